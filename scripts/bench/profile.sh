@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# Where the processor time of one broker of this build goes under a load of versus-kafka.sh: samples its stacks with async-profiler, which
+# Where the processor time of this build's brokers goes under a load of versus-kafka.sh: samples its stacks with async-profiler, which
 # comes from Maven Central, and prints a table for each case. Nothing else should run meanwhile.
 #
 #   scripts/bench/profile.sh [CASE...]     P1 C1 P5 F2 by default; in this order, since C1 reads what P1 wrote
 #
-# Environment:  SCALE (1: of the record counts)   PROFILES (target/profiles: a directory for the stacks, CASE.collapsed)
+# Environment:  NODES (1; 3 for the cases of three brokers, whose samples are added up)   SCALE (1: of the record counts)
+#               PROFILES (target/profiles: a directory for the stacks, CASE.collapsed)
 #
 # Threads are sampled by the processor time that they use. The compiler of the JVM is sampled too; the load is not.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 case ${1:-} in -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 0 ;; esac
 
-nodes=1
+nodes=${NODES:-1}
 system=millrace
 round=1
 scale=${SCALE:-1}
@@ -28,8 +29,17 @@ mkdir -p "$profiles"
 # shellcheck source=scripts/bench/profiler.sh
 source "$root/scripts/bench/profiler.sh"
 profiled=
-begin_profile() { [ -z "$profiled" ] || begin_samples "${pids[1]}"; }
-end_profile() { [ -z "$profiled" ] || end_samples "${pids[1]}" "$profiles/$profiled.collapsed"; }
+begin_profile() {
+  local pid
+  [ -z "$profiled" ] || for pid in "${pids[@]}"; do begin_samples "$pid"; done
+}
+end_profile() {
+  local pid
+  [ -z "$profiled" ] || for pid in "${pids[@]}"; do
+    end_samples "$pid" "$work/samples"
+    cat "$work/samples"
+  done >"$profiles/$profiled.collapsed"
+}
 
 start_millrace
 run_case W0
