@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>A batch of replies is a frame of kind MAIL with an empty envelope, followed by an int32 count
  * and, for each reply, an int32 length and its frame. A message or reply that cannot be encoded
  * becomes a frame of kind VOID, because an exception in a codec would block the connection. Every
- * length and count is checked against the remaining bytes before it is used. Records are copied
- * into the message in small pieces, and not copied at all when a message is read.
+ * length and count is checked against the remaining bytes before it is used. Records are read
+ * straight into the message, and not copied at all when a message is read.
  *
  * <p>Threading: any thread.
  */
@@ -130,15 +130,21 @@ public final class BusCodec implements MessageCodec<BusMessage, BusMessage> {
     out.appendBytes(envelope, 0, length);
   }
 
-  /** Appends bytes in pieces, so that the intermediate copy stays small. */
+  /**
+   * Appends bytes where they belong in the message, without a copy in between. In pieces, because
+   * the JDK reads a file into the heap through a buffer of the same size, which the thread keeps.
+   */
   static void appendInPieces(Buffer out, int sizeBytes, PieceReader reader) {
-    byte[] piece = new byte[Math.min(sizeBytes, PIECE_BYTES)];
+    ByteBuf frame = ((BufferInternal) out).unwrap();
+    if (frame.writableBytes() < sizeBytes) {
+      // Netty would round up to a power of two, and a full reply is just above one.
+      frame.capacity(Math.max(frame.writerIndex() + sizeBytes, 2 * frame.capacity()));
+    }
     int copied = 0;
     while (copied < sizeBytes) {
-      int count =
-          reader.read(
-              ByteBuffer.wrap(piece, 0, Math.min(piece.length, sizeBytes - copied)), copied);
-      out.appendBytes(piece, 0, count);
+      int length = Math.min(PIECE_BYTES, sizeBytes - copied);
+      int count = reader.read(frame.nioBuffer(frame.writerIndex(), length), copied);
+      frame.writerIndex(frame.writerIndex() + count);
       copied += count;
     }
   }
