@@ -3,11 +3,10 @@ package io.millrace.verticle.shard;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,23 +84,30 @@ final class FlushScheduler {
   /** Starts the fsyncs that are due, oldest write first. */
   void run() {
     closeLongestClean();
-    if (dirty.isEmpty() || inFlight >= maxInFlight) {
-      return;
-    }
-    List<HostedPartition> oldestFirst = new ArrayList<>(dirty);
-    for (HostedPartition hosted : oldestFirst) {
-      if (inFlight >= maxInFlight) {
+    while (inFlight < maxInFlight) {
+      HostedPartition due = oldestDue();
+      if (due == null) {
         return;
       }
+      begin(due);
+    }
+  }
+
+  /** Null if no fsync is due; forgets the partitions before it that need none any more. */
+  private @Nullable HostedPartition oldestDue() {
+    Iterator<HostedPartition> oldestFirst = dirty.iterator();
+    while (oldestFirst.hasNext()) {
+      HostedPartition hosted = oldestFirst.next();
       if (tooManyOpen() > 0) {
         hosted.partition().requestFlush();
       }
       if (hosted.partition().isFlushDue()) {
-        begin(hosted);
+        return hosted;
       } else if (!hosted.partition().isDirty() || hosted.partition().offline().isPresent()) {
-        dirty.remove(hosted);
+        oldestFirst.remove();
       }
     }
+    return null;
   }
 
   private void begin(HostedPartition hosted) {
