@@ -55,6 +55,11 @@ public final class FetchWatch {
     return changed;
   }
 
+  /** Whether any of its partitions has changed, also if that was not enough to fire. */
+  public boolean hasChanges() {
+    return !changed.isEmpty();
+  }
+
   boolean isEnded() {
     return ended;
   }

@@ -53,6 +53,11 @@ public record ReplicaFetchReply(long correlationId, int heldMs, List<Result> res
           partition, error, reason, -1, fetchOffset, -1, -1, -1, NOT_DIVERGING, Optional.empty());
     }
 
+    /** The size of its batches in bytes. */
+    public int recordBytes() {
+      return slice.isPresent() ? slice.get().sizeBytes() : 0;
+    }
+
     public void discard() {
       slice.ifPresent(RecordSlice::release);
     }
@@ -62,7 +67,7 @@ public record ReplicaFetchReply(long correlationId, int heldMs, List<Result> res
   public long recordBytes() {
     long bytes = 0;
     for (Result result : results) {
-      bytes += result.slice().map(RecordSlice::sizeBytes).orElse(0);
+      bytes += result.recordBytes();
     }
     return bytes;
   }

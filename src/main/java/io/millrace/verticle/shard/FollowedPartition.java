@@ -32,6 +32,8 @@ final class FollowedPartition {
   private int askedEpoch;
   private long retryAtNanos;
   private int failures;
+  private boolean gotRecords;
+  private long gotRecordsNanos;
 
   FollowedPartition(HostedPartition hosted, NodeId leader, int leaderEpoch, boolean adding) {
     this.hosted = hosted;
@@ -81,6 +83,16 @@ final class FollowedPartition {
 
   boolean isIn(long number) {
     return state == State.IN_FLIGHT && callNumber == number;
+  }
+
+  /** Called when a reply had records for it. */
+  void onRecords(long nowNanos) {
+    gotRecords = true;
+    gotRecordsNanos = nowNanos;
+  }
+
+  boolean gotRecordsAfter(long nanos) {
+    return gotRecords && gotRecordsNanos - nanos > 0;
   }
 
   void toBusy() {

@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.ReplicaRead;
+import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordSlice;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
@@ -20,9 +21,12 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * The handler of followers' fetches. A fetch waits if there are no records, no errors and no high
- * watermark that is new to the follower. It is then only an entry here and at its partitions; the
- * next append or commit wakes it, and it is answered without records when its time is over.
+ * The handler of followers' fetches. A fetch waits if there are no records and no errors. It is
+ * then only an entry here and at its partitions; the next append wakes it, and it is answered
+ * without records when its time is over.
+ *
+ * <p>A new high watermark goes with the next records, or at the next tick: under load, a reply of
+ * its own would double the round trips. Only if consumers read from followers is it sent at once.
  *
  * <p>Threading: the shard's thread.
  */
@@ -32,6 +36,7 @@ final class ReplicaFetchHandler {
   private final Outbox outbox;
   private final TimeSource time;
   private final Executor afterwards;
+  private final boolean followersServeReads;
   private final Set<Pass> waiting = new LinkedHashSet<>();
 
   ReplicaFetchHandler(
@@ -39,26 +44,28 @@ final class ReplicaFetchHandler {
       Tasks tasks,
       Outbox outbox,
       TimeSource time,
-      Executor afterwards) {
+      Executor afterwards,
+      boolean followersServeReads) {
     this.partitions = partitions;
     this.tasks = tasks;
     this.outbox = outbox;
     this.time = time;
     this.afterwards = afterwards;
+    this.followersServeReads = followersServeReads;
   }
 
   void handle(ReplicaFetchRequest request) {
     new Pass(request, time.monotonicNanos(), true).run();
   }
 
-  /** Answers the fetches whose wait time is over. */
+  /** Answers the fetches whose wait time is over, or whose follower lacks a high watermark. */
   void expire() {
     if (waiting.isEmpty()) {
       return;
     }
     long now = time.monotonicNanos();
     for (Pass pass : List.copyOf(waiting)) {
-      if (now - pass.request.waitUntilNanos() >= 0) {
+      if (now - pass.request.waitUntilNanos() >= 0 || pass.hasNewHighWatermark()) {
         waiting.remove(pass);
         pass.again(false);
       }
@@ -77,6 +84,7 @@ final class ReplicaFetchHandler {
     private Optional<FetchWatch> watch = Optional.empty();
     private long sizeBytes;
     private boolean hasNews;
+    private boolean readNewHighWatermark;
 
     Pass(ReplicaFetchRequest request, long begunNanos, boolean mayWait) {
       this.request = request;
@@ -91,6 +99,7 @@ final class ReplicaFetchHandler {
         }
       }
       long now = time.monotonicNanos();
+      hasNews |= followersServeReads && readNewHighWatermark;
       if (hasNews || !mayWait || now - request.waitUntilNanos() >= 0) {
         int heldMs = (int) ((now - begunNanos) / 1_000_000);
         outbox.reply(
@@ -101,10 +110,15 @@ final class ReplicaFetchHandler {
       }
     }
 
+    boolean hasNewHighWatermark() {
+      return readNewHighWatermark || watch.filter(FetchWatch::hasChanges).isPresent();
+    }
+
     private void waitForNews() {
+      // A move of a high watermark counts as one byte, a batch as its header at least.
       FetchWatch news =
           new FetchWatch(
-              1,
+              followersServeReads ? 1 : BatchHeader.SIZE_BYTES,
               () -> {
                 waiting.remove(this);
                 // After the event, so that several appends in one event wake a follower once.
@@ -211,7 +225,7 @@ final class ReplicaFetchHandler {
         }
         hasNews = true;
       }
-      hasNews |= answer.highWatermark() > entry.highWatermark();
+      readNewHighWatermark |= answer.highWatermark() > entry.highWatermark();
       add(result(entry, answer, slice));
     }
 

@@ -13,20 +13,19 @@ import io.millrace.partition.PartitionReplication;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The fetcher of all partitions that this shard follows. It has one fetch loop per leader with a
- * few concurrent fetches, and each partition is in at most one of them. {@link
- * FollowerReplyHandler} applies the replies. The loops are inner classes, since a partition moves
- * between them and the sets of waiting and followed partitions.
+ * The fetcher of all partitions that this shard follows. It has one {@link FetchLoop} per leader
+ * with a few concurrent fetches, and each partition is in at most one of them. {@link
+ * FollowerReplyHandler} applies the replies.
  *
  * <p>Threading: the shard's thread.
  */
@@ -40,16 +39,13 @@ final class ReplicaFetcher {
   private final FollowerReplyHandler steps;
   private final LongSupplier brokerEpoch;
   private final LongSupplier imageVersion;
-  private final int maxFetches;
-  private final int maxPartitions;
-  private final int maxBytes;
-  private final long waitNanos;
+  private final SettingValues settings;
   private final long timeoutNanos;
   private final long backoffNanos;
   private final long backoffMaxNanos;
   private final ByteRateLimit addingBudget;
   private final Map<PartitionId, FollowedPartition> followed = new HashMap<>();
-  private final Map<NodeId, Loop> loops = new HashMap<>();
+  private final Map<NodeId, FetchLoop> loops = new HashMap<>();
   private final Set<FollowedPartition> waiting = new LinkedHashSet<>();
   private long lastCall;
 
@@ -72,10 +68,7 @@ final class ReplicaFetcher {
     this.steps = steps;
     this.brokerEpoch = brokerEpoch;
     this.imageVersion = imageVersion;
-    this.maxFetches = settings.get(ReplicationSettings.NUM_REPLICA_FETCHERS);
-    this.maxPartitions = settings.get(ReplicationSettings.REPLICA_FETCH_PARTITIONS_MAX);
-    this.maxBytes = settings.get(ReplicationSettings.REPLICA_FETCH_RESPONSE_MAX_BYTES);
-    this.waitNanos = settings.get(ReplicationSettings.REPLICA_FETCH_WAIT_MAX_MS) * NANOS_PER_MS;
+    this.settings = settings;
     this.timeoutNanos = settings.get(ReplicationSettings.REPLICA_FETCH_TIMEOUT_MS) * NANOS_PER_MS;
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;
     this.backoffMaxNanos =
@@ -112,8 +105,7 @@ final class ReplicaFetcher {
   private void makeReady(FollowedPartition partition) {
     partition.toReady();
     loops
-        .computeIfAbsent(partition.leader(), node -> new Loop(node, maxBytes))
-        .ready
+        .computeIfAbsent(partition.leader(), node -> new FetchLoop(settings, this::forget))
         .add(partition);
   }
 
@@ -121,9 +113,9 @@ final class ReplicaFetcher {
   private void forget(FollowedPartition partition) {
     followed.remove(partition.hosted().partition().id(), partition);
     waiting.remove(partition);
-    Loop loop = loops.get(partition.leader());
+    FetchLoop loop = loops.get(partition.leader());
     if (loop != null) {
-      loop.ready.remove(partition);
+      loop.remove(partition);
     }
   }
 
@@ -143,7 +135,7 @@ final class ReplicaFetcher {
       wakeUp();
     }
     if (brokerEpoch.getAsLong() >= 0) {
-      loops.values().forEach(Loop::send);
+      loops.forEach(this::sendReady);
     }
   }
 
@@ -165,77 +157,44 @@ final class ReplicaFetcher {
     return followed.size();
   }
 
-  /** The fetch loop to one leader. */
-  private final class Loop {
-    private final NodeId leader;
-    private final AdaptiveFetchSize pace;
-    private final Set<FollowedPartition> ready = new LinkedHashSet<>();
-    private int inFlight;
-
-    Loop(NodeId leader, int mostBytes) {
-      this.leader = leader;
-      this.pace = new AdaptiveFetchSize(mostBytes);
-    }
-
-    void send() {
-      while (!ready.isEmpty() && inFlight < maxFetches) {
-        List<FollowedPartition> some = takeReady();
-        if (some.isEmpty()) {
-          return;
-        }
-        send(new Call(this, some, ++lastCall, time.monotonicNanos()));
-      }
-    }
-
-    /** The partitions for the next fetch; those being added only if the throttle permits. */
-    private List<FollowedPartition> takeReady() {
-      boolean addingToo = addingBudget.hasSome(time.monotonicNanos());
-      List<FollowedPartition> some = new ArrayList<>();
-      Iterator<FollowedPartition> each = ready.iterator();
-      while (each.hasNext() && some.size() < maxPartitions) {
-        FollowedPartition next = each.next();
-        if (next.hosted().partition().replication().leaderToFetchFrom().isEmpty()) {
-          each.remove(); // It is offline now.
-          followed.remove(next.hosted().partition().id(), next);
-        } else if (addingToo || !next.isAdding()) {
-          some.add(next);
-          each.remove();
-        }
-      }
-      return some;
-    }
-
-    private void send(Call call) {
-      inFlight++;
-      long now = call.sentNanos;
+  private void sendReady(NodeId leader, FetchLoop loop) {
+    long now = time.monotonicNanos();
+    for (Optional<FetchLoop.Fetch> next = loop.next(now, addingBudget);
+        next.isPresent();
+        next = loop.next(now, addingBudget)) {
+      Call call = new Call(leader, loop, next.get(), now);
+      long waitUntilNanos = next.get().waitUntilNanos();
       peers.fetch(
           leader,
           new ReplicaClient.Question(
               self,
               brokerEpoch.getAsLong(),
               imageVersion.getAsLong(),
-              pace.bytes(),
-              now + waitNanos,
-              now + waitNanos + timeoutNanos,
+              call.maxBytes,
+              waitUntilNanos,
+              waitUntilNanos + timeoutNanos,
               call.entries),
           call);
     }
   }
 
-  /** A fetch in flight. */
+  /** The receiver of the replies to a fetch. */
   private final class Call implements ReplicaClient.Listener {
-    private final Loop loop;
-    private final List<FollowedPartition> requested;
+    private final NodeId leader;
+    private final FetchLoop loop;
+    private final FetchLoop.Fetch fetch;
     private final List<ReplicaFetchRequest.Entry> entries = new ArrayList<>();
-    private final long number;
+    private final long number = ++lastCall;
+    private final int maxBytes;
     private final long sentNanos;
 
-    Call(Loop loop, List<FollowedPartition> partitions, long number, long sentNanos) {
+    Call(NodeId leader, FetchLoop loop, FetchLoop.Fetch fetch, long sentNanos) {
+      this.leader = leader;
       this.loop = loop;
-      this.requested = List.copyOf(partitions);
-      this.number = number;
+      this.fetch = fetch;
+      this.maxBytes = loop.size().bytes();
       this.sentNanos = sentNanos;
-      for (FollowedPartition partition : requested) {
+      for (FollowedPartition partition : fetch.partitions()) {
         ReplicaFetchRequest.Entry entry =
             FollowerReplyHandler.entry(partition.hosted().partition());
         partition.toInFlight(number, entry.lastFetchedEpoch());
@@ -246,14 +205,18 @@ final class ReplicaFetcher {
     @Override
     public void onPart(ReplicaFetchReply part) {
       long now = time.monotonicNanos();
-      if (part.recordBytes() > 0) {
-        loop.pace.onRoundTrip(now - sentNanos - part.heldMs() * NANOS_PER_MS);
+      long recordBytes = part.recordBytes();
+      if (recordBytes > 0) {
+        loop.size().onRoundTrip(now - sentNanos - part.heldMs() * NANOS_PER_MS);
       }
-      for (ReplicaFetchReply.Result result : inTurn(part)) {
+      // Those that got least come first in the next fetch, or the others would keep all its room.
+      List<ReplicaFetchReply.Result> inTurn = new ArrayList<>(part.results());
+      inTurn.sort(Comparator.comparingInt(ReplicaFetchReply.Result::recordBytes));
+      for (ReplicaFetchReply.Result result : inTurn) {
         FollowedPartition partition = followed.get(result.partition());
         try {
           if (partition != null && partition.isIn(number)) {
-            take(partition, result, part, now);
+            take(partition, result, 2 * recordBytes >= maxBytes, now);
           }
         } finally {
           result.discard();
@@ -262,31 +225,18 @@ final class ReplicaFetcher {
       run();
     }
 
-    /**
-     * The results in the order of the next fetch. Where records fill the reply, partitions without
-     * any come first, or those before them would take all the room until they have caught up.
-     */
-    private List<ReplicaFetchReply.Result> inTurn(ReplicaFetchReply part) {
-      return isFilled(part)
-          ? part.results().stream()
-              .sorted(Comparator.comparing(result -> result.slice().isPresent()))
-              .toList()
-          : part.results();
-    }
-
-    private boolean isFilled(ReplicaFetchReply part) {
-      return 2L * part.recordBytes() >= loop.pace.bytes();
-    }
-
     private void take(
         FollowedPartition partition,
         ReplicaFetchReply.Result result,
-        ReplicaFetchReply part,
+        boolean isReplyFilled,
         long now) {
-      if (partition.isAdding()) {
-        addingBudget.take(result.slice().map(slice -> (long) slice.sizeBytes()).orElse(0L));
+      if (result.slice().isPresent()) {
+        partition.onRecords(now);
       }
-      boolean isFull = result.slice().isPresent() && isFilled(part);
+      if (partition.isAdding()) {
+        addingBudget.take(result.recordBytes());
+      }
+      boolean isFull = result.slice().isPresent() && isReplyFilled;
       FollowerReplyHandler.Next next = steps.take(partition, result, () -> onBusyEnded(partition));
       if (next == FollowerReplyHandler.Next.FETCH) {
         partition.succeeded();
@@ -313,10 +263,10 @@ final class ReplicaFetcher {
     /** Retries unanswered partitions after a delay. */
     @Override
     public void onEnd() {
-      loop.inFlight--;
+      loop.onEnd(fetch);
       long now = time.monotonicNanos();
       int unanswered = 0;
-      for (FollowedPartition partition : requested) {
+      for (FollowedPartition partition : fetch.partitions()) {
         PartitionId id = partition.hosted().partition().id();
         if (partition.isIn(number) && followed.get(id) == partition) {
           delay(partition, now);
@@ -326,7 +276,7 @@ final class ReplicaFetcher {
       if (unanswered > 0) {
         LOGGER.debug(
             "a leader left a replica fetch unanswered, trying again: leader={} partitions={} afterMs={}",
-            loop.leader,
+            leader,
             unanswered,
             (now - sentNanos) / NANOS_PER_MS);
       }

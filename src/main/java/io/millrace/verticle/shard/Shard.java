@@ -6,6 +6,7 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.transaction.TransactionPartition;
@@ -96,7 +97,14 @@ final class Shard {
             afterwards::add,
             environment.settings().get(ServerSettings.SHARD_WAITING_FETCHES));
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
-    this.replicaFetches = new ReplicaFetchHandler(partitions, tasks, outbox, time, afterwards::add);
+    this.replicaFetches =
+        new ReplicaFetchHandler(
+            partitions,
+            tasks,
+            outbox,
+            time,
+            afterwards::add,
+            !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty());
     // A single-node cluster has no other replicas.
     this.inSync =
         environment.isAlone()

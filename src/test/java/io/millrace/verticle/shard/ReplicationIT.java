@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,34 +122,6 @@ class ReplicationIT {
     assertThat(logOf(zero)).hasSize(2);
   }
 
-  @Test
-  void shouldCatchUpWithAllPartitionsSideBySide() throws Exception {
-    // given
-    int count = 1;
-    while (new PartitionId(TOPIC, count).shard(2) != PARTITION.shard(2)) {
-      count++;
-    }
-    PartitionId other = new PartitionId(TOPIC, count);
-    publish(ZERO, 1, List.of(ZERO), count + 1);
-    setConnected(false);
-    for (int i = 0; i < 100; i++) {
-      zero.produce(PARTITION, Acks.LEADER, TestBatches.of(5_000)).get(20, TimeUnit.SECONDS);
-      zero.produce(other, Acks.LEADER, TestBatches.of(5_000)).get(20, TimeUnit.SECONDS);
-    }
-
-    // when
-    setConnected(true);
-
-    // then
-    long all = 500_000;
-    awaitTrue(() -> Math.max(endOffset(PARTITION), endOffset(other)) == all);
-    assertThat(Math.min(endOffset(PARTITION), endOffset(other))).isGreaterThan(all / 2);
-  }
-
-  private long endOffset(PartitionId partition) {
-    return one.logs.opened(partition).endOffset();
-  }
-
   /**
    * Where its folder should be there is a file, for a while: a disk that could not be read is not
    * trusted again before a restart.
@@ -183,27 +154,13 @@ class ReplicationIT {
   }
 
   private void publish(NodeId leader, int leaderEpoch, List<NodeId> inSync) {
-    publish(leader, leaderEpoch, inSync, 1);
-  }
-
-  private void publish(NodeId leader, int leaderEpoch, List<NodeId> inSync, int count) {
     version++;
-    partitionEpoch++;
-    List<PartitionImage> partitions =
-        IntStream.range(0, count)
-            .mapToObj(
-                number ->
-                    new PartitionImage(
-                        number,
-                        Optional.of(leader),
-                        leaderEpoch,
-                        partitionEpoch,
-                        List.of(ZERO, ONE),
-                        inSync))
-            .toList();
+    PartitionImage partition =
+        new PartitionImage(
+            0, Optional.of(leader), leaderEpoch, ++partitionEpoch, List.of(ZERO, ONE), inSync);
     TopicImage topic =
         new TopicImage(
-            TOPIC, new TopicName("flights"), partitions, TopicSettings.of(Map.of()), false);
+            TOPIC, new TopicName("flights"), List.of(partition), TopicSettings.of(Map.of()), false);
     ClusterImage image =
         TestImage.of(
             version,

@@ -1,0 +1,190 @@
+package io.millrace.verticle.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.bus.request.ReplicaFetchRequest;
+import io.millrace.model.config.KafkaSettings;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The fetches of a follower and the replies of its leader. */
+class ReplicaFetcherTest {
+  private static final long WAIT_MS = 500;
+  private static final Map<String, String> ONE_FETCH = Map.of("num.replica.fetchers", "1");
+
+  /**
+   * A reply holds one batch of 5,000 records or two of 3,000. Batches of 100 also fill what those
+   * leave, so their partition is ahead by more.
+   */
+  @ParameterizedTest
+  @CsvSource({"5000, 5000, 290000", "3000, 100, 150000", "100, 5000, 140000"})
+  void shouldCatchUpWithAllPartitionsSideBySide(int batchOfFirst, int batchOfSecond, long least) {
+    try (ShardPair shards = new ShardPair(2, ONE_FETCH)) {
+      // given
+      int all = 300_000;
+      for (int records = 0; records < all; records += batchOfFirst) {
+        shards.produce(0, batchOfFirst);
+      }
+      for (int records = 0; records < all; records += batchOfSecond) {
+        shards.produce(1, batchOfSecond);
+      }
+
+      // when
+      while (Math.max(shards.followerEndOffset(0), shards.followerEndOffset(1)) < all) {
+        shards.deliverNext();
+      }
+
+      // then
+      assertThat(Math.min(shards.followerEndOffset(0), shards.followerEndOffset(1)))
+          .isGreaterThan(least);
+    }
+  }
+
+  @Test
+  void shouldGetALargeBatchThoughAnotherPartitionHasSomethingForEveryFetch() {
+    try (ShardPair shards = new ShardPair(2, ONE_FETCH)) {
+      // given
+      shards.pass(WAIT_MS);
+      shards.produce(0, 1);
+      shards.produce(1, 10_000);
+
+      // when
+      for (int roundTrip = 0; roundTrip < 4; roundTrip++) {
+        shards.deliverNext();
+        shards.produce(0, 1);
+        shards.deliverNext();
+      }
+
+      // then
+      assertThat(shards.followerEndOffset(1)).isEqualTo(10_000);
+    }
+  }
+
+  @Test
+  void shouldWaitForAllQuietPartitionsInOneFetch() {
+    try (ShardPair shards = new ShardPair(6, Map.of())) {
+      // given
+      assertThat(shards.inFlight()).hasSize(4);
+
+      // when
+      shards.pass(WAIT_MS);
+
+      // then
+      assertThat(shards.inFlight()).containsExactly(List.of(0, 1, 2, 3, 4, 5));
+    }
+  }
+
+  @Test
+  void shouldKeepQuietPartitionsOutOfTheFetchesOfBusyOnes() {
+    try (ShardPair shards = new ShardPair(6, Map.of())) {
+      // given
+      shards.pass(WAIT_MS);
+
+      // when
+      for (long ms = 0; ms < 3 * WAIT_MS; ms += ShardPair.TICK_MS) {
+        for (int partition = 1; partition <= 3; partition++) {
+          shards.produce(partition, 1);
+          shards.deliverAll();
+        }
+        shards.pass(ShardPair.TICK_MS);
+      }
+
+      // then
+      assertThat(shards.inFlight()).contains(List.of(0, 4, 5)).hasSizeLessThan(4);
+      assertThat(shards.followerEndOffset(3)).isEqualTo(3 * WAIT_MS / ShardPair.TICK_MS);
+    }
+  }
+
+  @Test
+  void shouldTakeAPartitionBackAmongTheQuietOnes() {
+    try (ShardPair shards = new ShardPair(3, Map.of())) {
+      // given
+      shards.pass(WAIT_MS);
+      shards.produce(1, 1);
+      shards.deliverAll();
+      assertThat(shards.inFlight()).containsExactlyInAnyOrder(List.of(1), List.of(0, 2));
+
+      // when
+      shards.pass(3 * WAIT_MS);
+
+      // then
+      assertThat(shards.inFlight()).containsExactly(List.of(0, 1, 2));
+    }
+  }
+
+  @Test
+  void shouldNotWaitLongForAQuietFetchWhoseReplyIsLost() {
+    try (ShardPair shards = new ShardPair(2, Map.of())) {
+      // given
+      shards.deliverAll();
+      for (long ms = 0; ms < WAIT_MS; ms += ShardPair.TICK_MS) {
+        shards.tick();
+      }
+      shards.deliverNext();
+      shards.loseAll();
+      shards.produce(0, 1);
+      shards.produce(1, 1);
+
+      // when
+      shards.pass(FetchLoop.GATHER_NANOS / 1_000_000);
+
+      // then
+      assertThat(shards.followerEndOffset(0) + shards.followerEndOffset(1)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void shouldNeedOneRoundTripForEachBatch() {
+    try (ShardPair shards = new ShardPair(1, Map.of())) {
+      // given
+      shards.deliverAll();
+
+      // when
+      for (int batch = 0; batch < 10; batch++) {
+        shards.produce(0, 1);
+        shards.deliverAll();
+      }
+
+      // then
+      assertThat(shards.replies).hasSize(10);
+      assertThat(lastAsked(shards).fetchOffset()).isEqualTo(10);
+      assertThat(lastAsked(shards).highWatermark()).isEqualTo(9);
+    }
+  }
+
+  @Test
+  void shouldTellTheLastHighWatermarkAtTheNextTick() {
+    try (ShardPair shards = new ShardPair(1, Map.of())) {
+      // given
+      shards.produce(0, 3);
+      shards.deliverAll();
+
+      // when
+      shards.pass(ShardPair.TICK_MS);
+
+      // then
+      assertThat(lastAsked(shards).highWatermark()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void shouldTellTheHighWatermarkAtOnceIfConsumersReadFromFollowers() {
+    Map<String, String> settings =
+        Map.of("replica.selector.class", KafkaSettings.RACK_AWARE_SELECTOR);
+    try (ShardPair shards = new ShardPair(1, settings)) {
+      // when
+      shards.produce(0, 3);
+      shards.deliverAll();
+
+      // then
+      assertThat(lastAsked(shards).highWatermark()).isEqualTo(3);
+    }
+  }
+
+  private static ReplicaFetchRequest.Entry lastAsked(ShardPair shards) {
+    return shards.fetches.get(shards.fetches.size() - 1).entries().get(0);
+  }
+}

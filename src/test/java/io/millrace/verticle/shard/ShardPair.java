@@ -1,0 +1,217 @@
+package io.millrace.verticle.shard;
+
+import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.ReplicaClient;
+import io.millrace.bus.request.Addresses;
+import io.millrace.bus.request.BusReply;
+import io.millrace.bus.request.ImageUpdate;
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.bus.request.ReplicaFetchReply;
+import io.millrace.bus.request.ReplicaFetchRequest;
+import io.millrace.bus.request.ShardRequest;
+import io.millrace.log.ManualTime;
+import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.model.Acks;
+import io.millrace.model.Metrics;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.UnservedPartitions;
+import io.millrace.partition.TestBatches;
+import io.millrace.testing.TestImage;
+import io.millrace.verticle.Outbox;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Vertx;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The shards of a leader and of its follower on the test's thread, with logs in memory. The test
+ * moves their clock, and their messages one by one.
+ */
+final class ShardPair implements AutoCloseable {
+  static final long TICK_MS = 25;
+
+  private static final NodeId LEADER = new NodeId(0);
+  private static final NodeId FOLLOWER = new NodeId(1);
+  private static final TopicId TOPIC = new TopicId(7, 1);
+
+  /** All that the follower has asked, and all that it was answered. */
+  final List<ReplicaFetchRequest> fetches = new ArrayList<>();
+
+  final List<ReplicaFetchReply> replies = new ArrayList<>();
+
+  private final Vertx vertx = Vertx.vertx();
+  private final TypedBus bus = new TypedBus(vertx);
+  private final ManualTime time = new ManualTime();
+  private final QueuedTasks tasks = new QueuedTasks();
+  private final InMemoryLogs followerLogs = new InMemoryLogs();
+  private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
+  private final Map<Long, ReplicaClient.Listener> unanswered = new LinkedHashMap<>();
+  private final Shard leader;
+  private final Shard follower;
+
+  /** The follower has sent its first fetches when this returns; none has arrived. */
+  ShardPair(int partitions, Map<String, String> brokerSettings) {
+    SettingValues settings = BrokerSettings.of(brokerSettings);
+    leader = shard(LEADER, new InMemoryLogs(), settings);
+    follower = shard(FOLLOWER, followerLogs, settings);
+    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image(partitions));
+    for (Shard shard : List.of(leader, follower)) {
+      shard.run(() -> shard.onImage(update));
+      while (tasks.waiting() > 0) {
+        shard.run(tasks::runNext);
+      }
+    }
+  }
+
+  private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings) {
+    ShardEnvironment environment =
+        new ShardEnvironment(
+            0,
+            1,
+            self,
+            bus,
+            logs,
+            settings,
+            time,
+            Metrics.NONE,
+            new TopicMeters(Metrics.NONE),
+            new NodeCompaction(settings, Metrics.NONE, () -> 1),
+            new ReplicationEnvironment(
+                () -> true, () -> ReplicaNode.BROKER_EPOCH, (proposal, whenRefused) -> {}),
+            SlowTransactions::new,
+            BatchCheck.NONE,
+            new UnservedPartitions());
+    return new Shard(
+        environment,
+        new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),
+        tasks,
+        nanos -> {},
+        (node, question, listener) -> sendFetch(question, listener),
+        (request, deadlineNanos, whenAnswered) -> {},
+        messages::add);
+  }
+
+  private static ClusterImage image(int count) {
+    List<NodeId> both = List.of(LEADER, FOLLOWER);
+    List<PartitionImage> partitions =
+        IntStream.range(0, count)
+            .mapToObj(number -> new PartitionImage(number, Optional.of(LEADER), 1, 1, both, both))
+            .toList();
+    return TestImage.of(
+        1,
+        "c",
+        both.stream().map(node -> TestImage.broker(node, ReplicaNode.BROKER_EPOCH, false)).toList(),
+        List.of(
+            new TopicImage(
+                TOPIC, new TopicName("flights"), partitions, TopicSettings.of(Map.of()), false)));
+  }
+
+  private void sendFetch(ReplicaClient.Question question, ReplicaClient.Listener listener) {
+    ReplicaFetchRequest request =
+        new ReplicaFetchRequest(
+            fetches.size(),
+            Addresses.loop(1),
+            question.replica(),
+            question.brokerEpoch(),
+            question.imageVersion(),
+            question.maxBytes(),
+            question.waitUntilNanos(),
+            question.deadlineNanos(),
+            question.entries());
+    fetches.add(request);
+    unanswered.put(request.correlationId(), listener);
+    messages.add(() -> leader.run(() -> leader.onReplicaFetch(request)));
+  }
+
+  private void sendReply(BusReply reply) {
+    if (reply instanceof ReplicaFetchReply fetched) {
+      messages.add(
+          () -> {
+            replies.add(fetched);
+            ReplicaClient.Listener listener = unanswered.remove(fetched.correlationId());
+            follower.run(() -> listener.onPart(fetched));
+            follower.run(listener::onEnd);
+          });
+    }
+  }
+
+  /** Appends a batch of so many records on the leader. */
+  void produce(int partition, int records) {
+    ProduceRequest.Entry entry =
+        new ProduceRequest.Entry(
+            new PartitionId(TOPIC, partition),
+            new OwnedBuffer(Unpooled.wrappedBuffer(TestBatches.of(records))));
+    ShardRequest.Append append =
+        new ShardRequest.Append(
+            0, Addresses.loop(0), Acks.LEADER, List.of(entry), 1, time.monotonicNanos());
+    leader.run(() -> leader.onRequest(append));
+  }
+
+  /** Delivers the oldest message. */
+  void deliverNext() {
+    messages.remove().run();
+  }
+
+  /** Delivers messages until there are no more. */
+  void deliverAll() {
+    while (!messages.isEmpty()) {
+      deliverNext();
+    }
+  }
+
+  /** Loses the messages that are on their way. */
+  void loseAll() {
+    messages.clear();
+  }
+
+  /** Lets one tick pass on both shards, without delivering what they send. */
+  void tick() {
+    time.advanceMs(TICK_MS);
+    leader.run(leader::onFlushTick);
+    follower.run(follower::onFlushTick);
+  }
+
+  /** Lets time pass, and delivers all messages after each tick. */
+  void pass(long ms) {
+    for (long passed = 0; passed < ms; passed += TICK_MS) {
+      tick();
+      deliverAll();
+    }
+  }
+
+  /** The numbers of the partitions of each fetch that is not answered yet. */
+  List<List<Integer>> inFlight() {
+    return unanswered.keySet().stream()
+        .map(
+            number ->
+                fetches.get(number.intValue()).entries().stream()
+                    .map(entry -> entry.partition().partition())
+                    .sorted()
+                    .toList())
+        .toList();
+  }
+
+  long followerEndOffset(int partition) {
+    return followerLogs.logs.get(new PartitionId(TOPIC, partition)).endOffset();
+  }
+
+  @Override
+  public void close() {
+    TestNode.get(vertx.close());
+  }
+}
