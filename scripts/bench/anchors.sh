@@ -27,8 +27,8 @@ source "$root/scripts/bench/measure.sh"
 # shellcheck source=scripts/bench/cases.sh
 source "$root/scripts/bench/cases.sh"
 
-LEAST_PORT=33011
-RABBITMQ_PORT=33012 # And the next three.
+LEAST_PORT=30011
+RABBITMQ_PORT=30012 # And the next three.
 gcc -O2 -o "$work/least-server" "$root/scripts/bench/anchors/least-server.c"
 if [[ $systems == *rabbitmq* ]]; then
   rabbit_libraries=$root/target/compat/rabbitmq-stream-1.13.1

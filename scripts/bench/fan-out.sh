@@ -32,8 +32,9 @@ PATH=$PATH:/usr/sbin # Where Debian has it.
 command -v jq >/dev/null || install_or_fail jq jq
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
-NATS_PORT=33001
-NATS_WEBSOCKET_PORT=33002
+# Below 32768, where Linux begins to hand out ports to the thousands of consumers.
+NATS_PORT=30001
+NATS_WEBSOCKET_PORT=30002
 
 start_nats() {
   rm -rf "$work/nats"
