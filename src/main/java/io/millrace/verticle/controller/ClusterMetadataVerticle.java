@@ -20,7 +20,6 @@ import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -91,7 +90,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
         new ControllerDriver(
             self,
             environment.log(),
-            new Controller(environment.settings(), new SecureRandom()),
+            new Controller(environment.settings(), environment.random()),
             state -> onCommitted(state.cluster(), publications),
             environment.onFailure());
     BrokerSupervisor supervisor = createSupervisor(driver);

@@ -9,6 +9,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Context;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The dependencies of the metadata verticles.
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * @param membership this node's cluster id and node id
  * @param latest the holder of the newest image that the shards have applied
  * @param shards the number of log shards on this node
+ * @param random the source of topic ids and of the placement of replicas
  * @param onOwner receives the verticle's context before the log is used
  * @param onFailure called once if the metadata log failed permanently, so that the node must stop
  */
@@ -30,5 +32,6 @@ public record MetadataEnvironment(
     int shards,
     SettingValues settings,
     TimeSource time,
+    RandomGenerator random,
     Consumer<Context> onOwner,
     Consumer<Throwable> onFailure) {}

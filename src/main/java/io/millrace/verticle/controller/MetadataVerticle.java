@@ -15,7 +15,6 @@ import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +47,7 @@ public final class MetadataVerticle extends VerticleBase {
         new ControllerDriver(
             environment.membership().nodeId(),
             environment.log(),
-            new Controller(settings, new SecureRandom()),
+            new Controller(settings, environment.random()),
             state -> publications.committed(state.cluster()),
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);

@@ -92,6 +92,7 @@ class ClusterMetadataVerticleIT {
                 SHARDS,
                 settings,
                 TimeSource.SYSTEM,
+                new Random(1),
                 owner::set,
                 failures::add),
             new ClusterEnvironment(

@@ -81,6 +81,7 @@ class MetadataVerticleIT {
                 SHARDS,
                 settings,
                 TimeSource.SYSTEM,
+                new Random(1),
                 owner::set,
                 failures::add));
     deployment = TestNode.get(node.vertx.deployVerticle(verticle));
