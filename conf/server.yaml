@@ -51,6 +51,9 @@
 # Timeout of a request that does not give one itself. [int, ms, 100 to 2147483647]
 #request.timeout.ms: 30000
 
+# How long a start may make no progress before it fails. Waiting for other nodes never fails. [int, ms, 1000 to 2147483647]
+#start.stall.timeout.ms: 300000
+
 # How long requests in flight may still take after SIGTERM. [int, ms, 0 to 3600000]
 #shutdown.timeout.ms: 10000
 

@@ -4,6 +4,8 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
 
 /** A network address: host name or IP address, and port. */
 public record HostPort(String host, int port) {
@@ -40,6 +42,19 @@ public record HostPort(String host, int port) {
       return port == atPort && InetAddress.getByName(host).equals(address);
     } catch (UnknownHostException e) {
       return false; // A name that does not resolve now is nowhere now.
+    }
+  }
+
+  /**
+   * The numeric addresses of the host, with this port; none for a name that does not resolve now.
+   */
+  List<HostPort> resolved() {
+    try {
+      return Arrays.stream(InetAddress.getAllByName(host))
+          .map(address -> new HostPort(address.getHostAddress(), port))
+          .toList();
+    } catch (UnknownHostException e) {
+      return List.of();
     }
   }
 

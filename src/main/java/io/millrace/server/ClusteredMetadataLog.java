@@ -83,19 +83,20 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
             new LogMembers(Set.of(identity.founder()), Set.of()),
             settings);
     MetadataLinks links =
-        Futures.await(
-            loops.call(
-                context ->
-                    Future.succeededFuture(
-                        new MetadataLinks(
-                            loops.vertx(),
-                            loops.bus(),
-                            limits,
-                            TimeSource.SYSTEM,
-                            identity.self(),
-                            () -> others(latest.get(), identity, routes)))),
-            TIMEOUT_MS,
-            "opening the connections of the metadata log");
+        loops
+            .startWait()
+            .await(
+                loops.call(
+                    context ->
+                        Future.succeededFuture(
+                            new MetadataLinks(
+                                loops.vertx(),
+                                loops.bus(),
+                                limits,
+                                TimeSource.SYSTEM,
+                                identity.self(),
+                                () -> others(latest.get(), identity, routes)))),
+                "opening the connections of the metadata log");
     OwnerContext owner = new OwnerContext();
     ExecutorService worker =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "metadata-log-open"));

@@ -86,9 +86,7 @@ final class CoordinatorStep implements StartStep {
 
   @Override
   public void start() throws Exception {
-    deployment =
-        Futures.await(
-            loops.vertx().deployVerticle(verticle.get()), TIMEOUT_MS, "starting the " + name);
+    deployment = loops.deploy(verticle.get(), "starting the " + name);
   }
 
   @Override

@@ -28,6 +28,7 @@ final class DirectoryLogs implements PartitionLogs {
   private final LogLimits limits;
   private final TimeSource time;
   private final RecoverySummary recoveries = new RecoverySummary();
+  private final LogOpenings openings = new LogOpenings();
 
   DirectoryLogs(DataDirectory directory, Disk disk, LogLimits limits, TimeSource time) {
     this.directory = directory;
@@ -41,8 +42,17 @@ final class DirectoryLogs implements PartitionLogs {
     return recoveries;
   }
 
+  LogOpenings openings() {
+    return openings;
+  }
+
   @Override
   public LogTask<OpenedLog> open(PartitionId id, TopicPartition name, SettingValues topicSettings) {
+    return openings.counted(name, opening(id, name, topicSettings));
+  }
+
+  private LogTask<OpenedLog> opening(
+      PartitionId id, TopicPartition name, SettingValues topicSettings) {
     return () -> {
       boolean existed = directory.hasPartition(id);
       PartitionDirectory place = directory.createPartition(id, name);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(EndpointStep.class);
   private static final int NO_LISTENER = -1;
-  private static final long START_MS = 10_000;
+  private static final long STOP_MS = 10_000;
   private static final long NO_TIMER = -1;
 
   /** A port that is free on one address may be in use on the next one. */
@@ -144,8 +144,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   }
 
   private void deploy(E endpoint) throws Exception {
-    deployments.add(
-        Futures.await(loops.vertx().deployVerticle(endpoint), START_MS, "listening for " + name()));
+    deployments.add(loops.deploy(endpoint, "listening for " + name()));
   }
 
   /** The bound port, -1 if the listener is off. */
@@ -169,7 +168,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     deployments.clear();
     Futures.await(
         Future.join(stops),
-        settings.get(ServerSettings.SHUTDOWN_TIMEOUT_MS) + START_MS,
+        settings.get(ServerSettings.SHUTDOWN_TIMEOUT_MS) + STOP_MS,
         "closing the connections of " + name());
   }
 }

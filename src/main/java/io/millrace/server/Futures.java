@@ -5,7 +5,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Blocks the starting or stopping thread until the event loops complete a future. */
+/**
+ * Blocks the stopping thread until the event loops complete a future; see also {@link StartWait}.
+ */
 final class Futures {
   private Futures() {}
 

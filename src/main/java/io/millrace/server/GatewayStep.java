@@ -64,8 +64,7 @@ final class GatewayStep implements StartStep {
   }
 
   private void deploy(Deployable verticle) throws Exception {
-    deployments.add(
-        Futures.await(loops.vertx().deployVerticle(verticle), TIMEOUT_MS, "opening the gateway"));
+    deployments.add(loops.deploy(verticle, "opening the gateway"));
   }
 
   @Override

@@ -33,7 +33,7 @@ final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
   private static final long ANSWER_MS = 1_500;
   private static final long PAUSE_MS = 500;
-  private static final long TIMEOUT_MS = 10_000;
+
   private static final int TELL_EVERY = 6;
 
   private final VertxStep loops;
@@ -47,8 +47,9 @@ final class JoinClient {
   }
 
   void pause() throws Exception {
-    Futures.await(
-        loops.vertx().timer(PAUSE_MS, TimeUnit.MILLISECONDS), TIMEOUT_MS, "waiting to ask again");
+    loops
+        .startWait()
+        .await(loops.vertx().timer(PAUSE_MS, TimeUnit.MILLISECONDS), "waiting to ask again");
   }
 
   /** Asks the node with this key for its identity; empty if it does not answer. */
@@ -124,13 +125,15 @@ final class JoinClient {
   }
 
   private <T> T request(Function<LoopBus, Future<T>> message, String what) throws Exception {
-    return Futures.await(
-        loops.call(
-            context -> {
-              LoopBus loop = LoopBus.open(loops.vertx(), loops.bus(), TimeSource.SYSTEM, limits);
-              return message.apply(loop).onComplete(done -> loop.close());
-            }),
-        TIMEOUT_MS,
-        what);
+    return loops
+        .startWait()
+        .await(
+            loops.call(
+                context -> {
+                  LoopBus loop =
+                      LoopBus.open(loops.vertx(), loops.bus(), TimeSource.SYSTEM, limits);
+                  return message.apply(loop).onComplete(done -> loop.close());
+                }),
+            what);
   }
 }

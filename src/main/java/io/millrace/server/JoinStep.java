@@ -75,13 +75,8 @@ final class JoinStep implements StartStep {
     ClusterNode node = cluster.get();
     MemberAttributes self = node.self();
     deployment =
-        Futures.await(
-            loops
-                .vertx()
-                .deployVerticle(
-                    new HelloVerticle(
-                        loops.bus(), "d-" + self.directoryId(), () -> identity(self))),
-            TIMEOUT_MS,
+        loops.deploy(
+            new HelloVerticle(loops.bus(), "d-" + self.directoryId(), () -> identity(self)),
             "answering who this node is");
     JoinClient client = new JoinClient(loops, node, limits);
     JoinDecision decided =

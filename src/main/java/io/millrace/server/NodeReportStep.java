@@ -34,11 +34,8 @@ final class NodeReportStep implements StartStep {
   @Override
   public void start() throws Exception {
     deployment =
-        Futures.await(
-            loops
-                .vertx()
-                .deployVerticle(new NodeReportVerticle(loops.bus(), identity.self(), sources)),
-            TIMEOUT_MS,
+        loops.deploy(
+            new NodeReportVerticle(loops.bus(), identity.self(), sources),
             "starting the node's reports");
   }
 

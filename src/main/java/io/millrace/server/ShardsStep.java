@@ -34,7 +34,7 @@ import org.slf4j.event.Level;
  */
 final class ShardsStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(ShardsStep.class);
-  private static final long START_MS = 10_000;
+  private static final long STOP_MS = 10_000;
 
   private final SettingValues settings;
   private final DataDirectoryStep data;
@@ -132,12 +132,12 @@ final class ShardsStep implements StartStep {
               transactions,
               check,
               unserved);
-      deployments.add(
-          Futures.await(
-              loops.vertx().deployVerticle(new LogVerticle(environment)),
-              START_MS,
-              "starting a shard"));
+      deployments.add(loops.deploy(new LogVerticle(environment), "starting a shard"));
     }
+  }
+
+  LogOpenings openings() {
+    return Objects.requireNonNull(logs, "the shards have not started").openings();
   }
 
   /** Logs the summary of the recoveries; called once every log is open. */
@@ -157,7 +157,7 @@ final class ShardsStep implements StartStep {
     List<Future<Void>> stops = deployments.stream().map(loops.vertx()::undeploy).toList();
     Futures.await(
         Future.join(stops),
-        settings.get(ServerSettings.SHUTDOWN_TIMEOUT_MS) + START_MS,
+        settings.get(ServerSettings.SHUTDOWN_TIMEOUT_MS) + STOP_MS,
         "closing the logs");
     data.allClosed();
   }

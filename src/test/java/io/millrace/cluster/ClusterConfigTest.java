@@ -91,4 +91,14 @@ class ClusterConfigTest {
       "node.id", nodeId
     };
   }
+
+  @Test
+  void shouldTellWhyAHostIsNotThisMachine() {
+    // when // then
+    assertThat(OwnAddress.problem("localhost")).isEmpty();
+    assertThat(OwnAddress.problem("[no:address]").orElseThrow())
+        .contains("cluster.host", "does not resolve");
+    assertThat(OwnAddress.problem("192.0.2.1").orElseThrow())
+        .contains("192.0.2.1 is not an address of this machine");
+  }
 }

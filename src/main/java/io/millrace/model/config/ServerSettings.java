@@ -66,6 +66,10 @@ public final class ServerSettings {
   public static final Setting<Integer> REQUEST_TIMEOUT_MS =
       Setting.integer("request.timeout.ms", 30_000, 100, Integer.MAX_VALUE)
           .doc("Timeout of a request that does not give one itself.");
+  public static final Setting<Integer> START_STALL_TIMEOUT_MS =
+      Setting.integer("start.stall.timeout.ms", 300_000, 1_000, Integer.MAX_VALUE)
+          .doc(
+              "How long a start may make no progress before it fails. Waiting for other nodes never fails.");
   public static final Setting<Integer> SHUTDOWN_TIMEOUT_MS =
       Setting.integer("shutdown.timeout.ms", 10_000, 0, 3_600_000)
           .doc("How long requests in flight may still take after SIGTERM.");
