@@ -47,6 +47,7 @@ class ReleasedHttpIT {
     post(
         "/v1/topics/t/records",
         "{\"partition\":0,\"key\":\"k\",\"value\":\"v\",\"headers\":[{\"name\":\"h\",\"value\":\"x\"}]}");
+    post("/v1/groups/g/positions", "{\"topic\":\"t\",\"to\":\"earliest\"}");
   }
 
   private static void post(String path, String json) throws Exception {
@@ -119,7 +120,11 @@ class ReleasedHttpIT {
     assertThat(parts.matches()).as(route).isTrue();
     String method = parts.group(1);
     String path =
-        parts.group(2).replace("{topic}", "t").replace("{id}", "0").replace("from=", "from=latest");
+        parts
+            .group(2)
+            .replace("{topic}", "t")
+            .replaceAll("\\{\\w+}", "1")
+            .replace("from=", "from=latest");
     String kind = parts.group(3);
     if (method.equals("WebSocket")) {
       return kind == null
@@ -132,7 +137,9 @@ class ReleasedHttpIT {
   /** Asked by a method that no resource has, so that nothing happens. */
   private static boolean isAllowed(String method, String path) throws Exception {
     HttpResponse<Void> refused =
-        CLIENT.send(request(path).PUT(BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+        CLIENT.send(
+            request(path).method("TRACE", BodyPublishers.noBody()).build(),
+            BodyHandlers.discarding());
     return refused.statusCode() == 405
         && refused.headers().allValues("Allow").stream()
             .anyMatch(methods -> List.of(methods.split(", ")).contains(method));

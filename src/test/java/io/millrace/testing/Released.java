@@ -15,18 +15,27 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What the release of commit 190c16c had and wrote: lists of its interfaces, data directories, and
- * what clients saw of them. These files are never changed, since programs and disks out there are
- * not either.
+ * What each release had and wrote: lists of its interfaces, data directories, and what clients saw
+ * of them. These files are never changed, since programs and disks out there are not either.
  */
 public final class Released {
-  private static final String FOLDER = "/released/190c16c/";
+  /** The released commits, oldest first. Each names a folder of resources. */
+  public static final List<String> COMMITS = List.of("190c16c", "95cca10");
 
   private Released() {}
 
-  /** The lines of a list, as they are or compressed by gzip. */
+  /** The lines of a list in all releases that have it, each line once. */
   public static List<String> lines(String file) {
-    try (InputStream raw = open(file);
+    return COMMITS.stream()
+        .filter(commit -> Released.class.getResource(resource(commit, file)) != null)
+        .flatMap(commit -> lines(commit, file).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** The lines of a list of one release, as they are or compressed by gzip. */
+  public static List<String> lines(String commit, String file) {
+    try (InputStream raw = open(commit, file);
         InputStream text = file.endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
       return new String(text.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     } catch (IOException e) {
@@ -53,9 +62,10 @@ public final class Released {
   }
 
   /** Unpacks the data directories whose paths begin so, without that beginning, into a folder. */
-  public static void unpack(String prefix, Path folder) {
+  public static void unpack(String commit, String prefix, Path folder) {
     // Uncompressed inside and compressed as a whole: replicas are nearly the same.
-    try (ZipInputStream files = new ZipInputStream(new GZIPInputStream(open("data.zip.gz")))) {
+    try (ZipInputStream files =
+        new ZipInputStream(new GZIPInputStream(open(commit, "data.zip.gz")))) {
       for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
         if (file.getName().startsWith(prefix)) {
           Path target = folder.resolve(file.getName().substring(prefix.length()));
@@ -68,10 +78,14 @@ public final class Released {
     }
   }
 
-  private static InputStream open(String file) {
-    InputStream found = Released.class.getResourceAsStream(FOLDER + file);
+  private static String resource(String commit, String file) {
+    return "/released/" + commit + "/" + file;
+  }
+
+  private static InputStream open(String commit, String file) {
+    InputStream found = Released.class.getResourceAsStream(resource(commit, file));
     if (found == null) {
-      throw new IllegalArgumentException("no resource " + FOLDER + file);
+      throw new IllegalArgumentException("no resource " + resource(commit, file));
     }
     return found;
   }

@@ -39,6 +39,8 @@ final class KafkaFacts implements AutoCloseable {
     Map<String, Object> settings = new HashMap<>();
     client.forEach((name, value) -> settings.put((String) name, value));
     settings.put("default.api.timeout.ms", 30_000);
+    // A fetch that waits at the end of one partition holds up that of the next.
+    settings.put("fetch.max.wait.ms", 20);
     admin = Admin.create(settings);
     consumer =
         new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.raft.StoredBrokers;
@@ -10,9 +11,15 @@ import io.millrace.model.image.BrokerListener;
 import io.millrace.testing.Released;
 import java.io.IOException;
 import java.io.Reader;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -21,7 +28,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data directories that a release wrote open, and clients see in them what they saw then. */
 class ReleasedDataIT {
@@ -30,34 +38,55 @@ class ReleasedDataIT {
   private static final String[] SETTINGS = {
     // The data gets older, and what expires by its age would be missing some day.
     "offsets.retention.minutes", NEVER,
-    "log.retention.check.interval.ms", NEVER
+    "log.retention.check.interval.ms", NEVER,
+    "http.port", "0"
   };
 
   @TempDir private Path folder;
 
+  static Stream<Arguments> singleNodes() {
+    return Released.COMMITS.stream()
+        .flatMap(
+            commit ->
+                Stream.of(arguments(commit, "one-node"), arguments(commit, "one-node-killed")));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"one-node", "one-node-killed"})
-  void shouldShowTheDataOfOneNode(String name) {
+  @MethodSource("singleNodes")
+  void shouldShowTheDataOfOneNode(String commit, String name) {
     // given
-    Released.unpack(name + "/", folder);
+    Released.unpack(commit, name + "/", folder);
 
     // when
     try (KafkaBroker broker = new KafkaBroker(folder, SETTINGS)) {
 
       // then
-      assertFacts("one-node.facts.gz", broker.client());
+      assertFacts(commit, "one-node", broker.client(), broker.httpPort());
+    }
+  }
+
+  @Test
+  void shouldShowTheDataOfThreeNodes() {
+    // given
+    Released.unpack("95cca10", "three-nodes/", folder);
+
+    // when
+    try (KafkaCluster cluster = new KafkaCluster(folder, 3, SETTINGS)) {
+
+      // then
+      awaitFacts("95cca10", cluster);
     }
   }
 
   /**
-   * As in an upgrade from the release, which did not write nodes.properties: nodes that discovery
-   * does not show to each other have only the metadata log to go by. Before that they start once on
-   * free ports, which the log knows from then on.
+   * As in an upgrade from 190c16c, which did not write nodes.properties: nodes that discovery does
+   * not show to each other have only the metadata log to go by. Before that they start once on free
+   * ports, which the log knows from then on.
    */
   @Test
   void shouldShowTheDataOfThreeNodesThatOnlyTheMetadataLogBringsTogether() throws Exception {
     // given
-    Released.unpack("three-nodes/", folder);
+    Released.unpack("190c16c", "three-nodes/", folder);
     try (KafkaCluster cluster = new KafkaCluster(folder, 3, SETTINGS)) {
       KafkaCluster.until(
           "every copy of the metadata log has the new ports", () -> areLogged(cluster, 3));
@@ -70,14 +99,18 @@ class ReleasedDataIT {
       cluster.reopenWithoutDiscovery();
 
       // then
-      KafkaCluster.until(
-          "every partition has a leader and shows its data", // CoordinatorCalls without one are not
-          // listed.
-          () -> {
-            assertFacts("three-nodes.facts.gz", cluster.client());
-            return true;
-          });
+      awaitFacts("190c16c", cluster);
     }
+  }
+
+  /** Groups whose coordinator has no leader yet are not listed. */
+  private static void awaitFacts(String commit, KafkaCluster cluster) {
+    KafkaCluster.until(
+        "every partition has a leader and shows its data",
+        () -> {
+          assertFacts(commit, "three-nodes", cluster.client(), cluster.httpPort(1));
+          return true;
+        });
   }
 
   /** A member may have seen a registration that its own copy of the log does not have yet. */
@@ -116,14 +149,38 @@ class ReleasedDataIT {
     return ports;
   }
 
-  private static void assertFacts(String released, Properties client) {
+  private static void assertFacts(String commit, String sample, Properties client, int httpPort) {
     Set<String> seen = KafkaFacts.seenBy(client);
-    Set<String> known = new TreeSet<>(Released.lines(released));
+    Set<String> known = new TreeSet<>(Released.lines(commit, sample + ".facts.gz"));
+    // Transactional ids expire.
+    known.removeIf(fact -> fact.startsWith("transaction "));
+    if (!commit.equals("190c16c")) {
+      seen.addAll(UserFacts.seenBy(client));
+      seen.addAll(registryFacts(known, httpPort));
+    }
     Set<String> missing = new TreeSet<>(known);
     missing.removeAll(seen);
     Set<String> added = new TreeSet<>(seen);
     added.removeAll(known);
     assertThat(missing).as("lost").isEmpty();
     assertThat(added).as("not there before").isEmpty();
+  }
+
+  /** Today's answers to the requests that the facts {@code registry PATH ANSWER} name. */
+  private static List<String> registryFacts(Set<String> known, int httpPort) {
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    List<String> facts = new ArrayList<>();
+    for (String fact : known) {
+      if (fact.startsWith("registry ")) {
+        String path = fact.split(" ")[1];
+        URI uri = URI.create("http://127.0.0.1:" + httpPort + "/registry" + path);
+        String answer =
+            KafkaBroker.await(
+                    http.sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()))
+                .body();
+        facts.add("registry " + path + " " + answer.replaceAll("\\s+", " "));
+      }
+    }
+    return facts;
   }
 }

@@ -18,7 +18,7 @@ class StoredBrokersTest {
   @Test
   void shouldReadTheAddressesThatAReleaseStored() throws Exception {
     // given
-    Released.unpack("three-nodes/node-1/metadata/", folder);
+    Released.unpack("190c16c", "three-nodes/node-1/metadata/", folder);
     MemberId self = MemberId.parse("1@E6a4Z260R15042LHMIo3Fg").orElseThrow();
 
     // when

@@ -1,0 +1,96 @@
+package io.millrace.avro;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.testing.Released;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.avro.SchemaNormalization;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The baseline tests hold schemas to their baselines, and this one holds the baselines to the
+ * releases: a changed schema cannot pass by being copied over a released one. Docs may change.
+ */
+class ReleasedBaselinesTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Schemas of stored records, a folder for each version. A released version gets no more. */
+  private static final Path STORED = Path.of("src/main/resources");
+
+  /** Schemas and frames of messages. New ones are added beside them. */
+  private static final Path SENT = Path.of("src/test/resources/schemas");
+
+  /** Messages whose last field is a union of contents, which may grow at its end. */
+  private static final List<String> ENVELOPES =
+      List.of("bus/ControllerQuestion.avsc", "bus/ControllerAnswer.avsc");
+
+  private final List<String> today = new ArrayList<>();
+
+  @Test
+  void shouldKeepEveryReleasedBaseline() throws IOException {
+    // when
+    for (String kind : List.of("metadata-schemas", "group-schemas", "transaction-schemas")) {
+      for (Path version : list(STORED.resolve(kind))) {
+        today.add(name(STORED, version) + " has " + list(version).size() + " schemas");
+        addSchemas(STORED, version);
+      }
+    }
+    for (Path entry : list(SENT)) {
+      if (Files.isDirectory(entry)) {
+        addSchemas(SENT, entry);
+      } else {
+        for (String frame : Files.readAllLines(entry)) {
+          today.add(name(SENT, entry) + " " + frame.split(" ")[0] + " " + fingerprint(frame));
+        }
+      }
+    }
+
+    // then
+    Released.assertKept("schemas.txt", today);
+  }
+
+  private void addSchemas(Path root, Path folder) throws IOException {
+    for (Path file : list(folder)) {
+      String name = name(root, file);
+      JsonNode schema = JSON.readTree(file.toFile());
+      removeDocs(schema);
+      if (ENVELOPES.contains(name)) {
+        JsonNode fields = schema.get("fields");
+        JsonNode contents = ((ObjectNode) fields.get(fields.size() - 1)).remove("type");
+        for (int i = 0; i < contents.size(); i++) {
+          today.add(name + " branch " + i + " " + contents.get(i));
+        }
+      }
+      today.add(name + " " + fingerprint(schema.toString()));
+    }
+  }
+
+  private static void removeDocs(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      object.remove("doc");
+    }
+    node.forEach(ReleasedBaselinesTest::removeDocs);
+  }
+
+  private static String fingerprint(String text) {
+    return "%016x"
+        .formatted(SchemaNormalization.fingerprint64(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static String name(Path root, Path file) {
+    return root.relativize(file).toString().replace('\\', '/');
+  }
+
+  private static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.toList();
+    }
+  }
+}
