@@ -9,6 +9,7 @@ import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.User;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.Quota;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,10 @@ public sealed interface MetadataRecord {
     R on(TopicCreated record);
 
     R on(TopicDeleted record);
+
+    R on(DeletedTopicsListed record);
+
+    R on(TopicReplicationChanged record);
 
     R on(TopicSettingsChanged record);
 
@@ -152,6 +157,30 @@ public sealed interface MetadataRecord {
 
   /** A topic was deleted. */
   record TopicDeleted(TopicId topicId) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** The ids of the topics that were deleted last, oldest first; only in snapshots. */
+  record DeletedTopicsListed(List<TopicId> topicIds) implements MetadataRecord {
+    public DeletedTopicsListed {
+      topicIds = List.copyOf(topicIds);
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /**
+   * The replicas that a topic is to have changed; the components are those of {@link TopicImage}.
+   */
+  record TopicReplicationChanged(
+      TopicId topicId, int replicationFactor, boolean replicationGrows, boolean placedByHand)
+      implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataRecord.BrokerChanged;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.ControllerElected;
+import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
 import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
@@ -18,6 +19,7 @@ import io.millrace.metadata.MetadataRecord.QuotasChanged;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.MetadataRecord.TopicSettingsChanged;
 import io.millrace.metadata.MetadataRecord.UserDeleted;
 import io.millrace.metadata.MetadataRecord.UserStored;
@@ -26,6 +28,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.DeletedTopics;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.QuorumImage;
@@ -129,6 +132,10 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
         record.metadataVersion() > cluster.metadataVersion(),
         "version " + record.metadataVersion() + " follows version " + cluster.metadataVersion());
     checkVersion(record.metadataVersion());
+    if (!cluster.hasSafeOperations()) {
+      // Older snapshots lack them, so each node knows other ones. From here on all must agree.
+      cluster = cluster.withDeletedTopics(DeletedTopics.NONE);
+    }
     cluster = cluster.withMetadataVersion(record.metadataVersion());
     return true;
   }
@@ -136,6 +143,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   @Override
   public Boolean on(TopicCreated record) {
     check(cluster.topic(record.topicId()).isEmpty(), "id " + record.topicId() + " is in use");
+    check(
+        !cluster.deletedTopics().contains(record.topicId()),
+        "id " + record.topicId() + " is that of a deleted topic");
     check(cluster.topic(record.name()).isEmpty(), "topic " + record.name() + " exists");
     check(!record.partitions().isEmpty(), "topic " + record.name() + " has no partitions");
     cluster =
@@ -152,6 +162,42 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   @Override
   public Boolean on(TopicDeleted record) {
     cluster = cluster.withoutTopic(topic(record.topicId()).id());
+    rememberDeleted(record.topicId());
+    return true;
+  }
+
+  @Override
+  public Boolean on(DeletedTopicsListed record) {
+    for (TopicId id : record.topicIds()) {
+      check(cluster.topic(id).isEmpty(), "topic " + id + " is listed as deleted, but exists");
+      rememberDeleted(id);
+    }
+    return true;
+  }
+
+  private void rememberDeleted(TopicId id) {
+    cluster = cluster.withDeletedTopics(cluster.deletedTopics().with(id));
+  }
+
+  @Override
+  public Boolean on(TopicReplicationChanged record) {
+    TopicImage topic = topic(record.topicId());
+    check(
+        cluster.hasSafeOperations(),
+        "version " + cluster.metadataVersion() + " has no replication factors");
+    check(
+        record.replicationFactor() >= 1,
+        "topic " + topic.name() + " has replication factor " + record.replicationFactor());
+    cluster =
+        cluster.withTopic(
+            new TopicImage(
+                topic.id(),
+                topic.name(),
+                topic.partitions(),
+                topic.settings(),
+                record.replicationGrows(),
+                record.replicationFactor(),
+                record.placedByHand()));
     return true;
   }
 
@@ -280,6 +326,10 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 topic.name(),
                 partitions,
                 settingChanges.isEmpty() ? topic.settings() : topic.settings().with(settingChanges),
-                topic.replicationGrows()));
+                topic.replicationGrows(),
+                cluster.hasSafeOperations()
+                    ? topic.replicationFactor()
+                    : TopicImage.mostSettledReplicas(partitions),
+                topic.placedByHand()));
   }
 }

@@ -3,16 +3,19 @@ package io.millrace.metadata;
 import io.millrace.metadata.MetadataRecord.AclsAdded;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
+import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
 import io.millrace.metadata.MetadataRecord.QuotasChanged;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
+import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +31,7 @@ import java.util.List;
 public record MetadataState(
     ClusterImage cluster, long controllerTerm, long lastProposal, long nextProducerId) {
   /** The latest metadata version that this build supports; a log of a later one is refused. */
-  public static final int SUPPORTED_VERSION = 6;
+  public static final int SUPPORTED_VERSION = 7;
 
   /** The first version in which partitions have eligible leader replicas. */
   static final int ELIGIBLE_LEADERS_VERSION = 4;
@@ -76,17 +79,10 @@ public record MetadataState(
           new VotersChanged(List.copyOf(cluster.voters()), List.copyOf(cluster.learners())));
     }
     cluster.brokers().forEach(broker -> records.add(new BrokerRegistered(broker)));
-    cluster
-        .topics()
-        .forEach(
-            topic ->
-                records.add(
-                    new TopicCreated(
-                        topic.id(),
-                        topic.name(),
-                        topic.partitions(),
-                        topic.settings().given(),
-                        topic.replicationGrows())));
+    cluster.topics().forEach(topic -> addRecords(topic, records));
+    if (cluster.hasSafeOperations() && !cluster.deletedTopics().ids().isEmpty()) {
+      records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));
+    }
     cluster
         .groups()
         .forEach(
@@ -106,5 +102,23 @@ public record MetadataState(
       records.add(new QuotasChanged(cluster.quotas().quotas()));
     }
     return records;
+  }
+
+  private void addRecords(TopicImage topic, List<MetadataRecord> records) {
+    records.add(
+        new TopicCreated(
+            topic.id(),
+            topic.name(),
+            topic.partitions(),
+            topic.settings().given(),
+            topic.replicationGrows()));
+    if (cluster.hasSafeOperations()) {
+      records.add(
+          new TopicReplicationChanged(
+              topic.id(),
+              topic.replicationFactor(),
+              topic.replicationGrows(),
+              topic.placedByHand()));
+    }
   }
 }

@@ -244,6 +244,7 @@ final class TopicRules {
     while (true) {
       TopicId id = new TopicId(random.nextLong(), random.nextLong());
       if (image.topic(id).isEmpty()
+          && !image.deletedTopics().contains(id)
           && !id.equals(new TopicId(0, 0))
           && !id.toString().startsWith("-")) {
         return id;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
@@ -16,7 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Nodes of two releases talk to each other while a cluster is upgraded, and no frame carries its
  * schema. So a message is what its baseline in {@code src/test/resources/schemas/bus} says, and a
- * changed one is another kind of frame.
+ * changed one is another kind of frame. Only the unions of the controller's commands and answers
+ * may grow at their ends: that keeps the bytes of the others, and an older node refuses a branch
+ * that it does not know.
  */
 class BusSchemaBaselineTest {
   private static final Path SCHEMAS = Path.of("src/main/avro/bus");
@@ -51,12 +54,29 @@ class BusSchemaBaselineTest {
     Schema schema = SpecificData.get().getSchema(type);
 
     // then
-    assertThat(SchemaNormalization.toParsingForm(schema))
+    assertThat(SchemaNormalization.toParsingForm(withoutAppendedBranches(schema)))
         .as(
             "%s differs from %s: before the first release copy it there; after it, a changed"
                 + " message is another kind of frame",
             message, BASELINES)
         .isEqualTo(SchemaNormalization.toParsingForm(baseline(message)));
+  }
+
+  private static Schema withoutAppendedBranches(Schema schema) throws IOException {
+    if (!ENVELOPES.contains(schema.getName())) {
+      return schema;
+    }
+    Schema released = baseline(schema.getName());
+    List<Schema.Field> fields = new ArrayList<>();
+    for (Schema.Field field : schema.getFields()) {
+      Schema type = field.schema();
+      if (type.isUnion()) {
+        int branches = released.getField(field.name()).schema().getTypes().size();
+        type = Schema.createUnion(type.getTypes().stream().limit(branches).toList());
+      }
+      fields.add(new Schema.Field(field.name(), type));
+    }
+    return Schema.createRecord(schema.getName(), null, schema.getNamespace(), false, fields);
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import io.millrace.metadata.record.BrokerChanged;
 import io.millrace.metadata.record.BrokerRegistered;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
+import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
 import io.millrace.metadata.record.MetadataVersionRaised;
@@ -19,6 +20,7 @@ import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.SnapshotBegun;
 import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
+import io.millrace.metadata.record.TopicReplicationChanged;
 import io.millrace.metadata.record.TopicSettingsChanged;
 import io.millrace.metadata.record.UserDeleted;
 import io.millrace.metadata.record.UserStored;
@@ -76,6 +78,8 @@ final class RecordDecoding {
               new Kind<>(MetadataVersionRaised::new, RecordDecoding::metadataVersionRaised),
               new Kind<>(TopicCreated::new, RecordDecoding::topicCreated),
               new Kind<>(TopicDeleted::new, RecordDecoding::topicDeleted),
+              new Kind<>(DeletedTopicsListed::new, RecordDecoding::deletedTopicsListed),
+              new Kind<>(TopicReplicationChanged::new, RecordDecoding::topicReplicationChanged),
               new Kind<>(TopicSettingsChanged::new, RecordDecoding::topicSettingsChanged),
               new Kind<>(GroupSettingsChanged::new, RecordDecoding::groupSettingsChanged),
               new Kind<>(UserStored::new, RecordDecoding::userStored),
@@ -176,6 +180,19 @@ final class RecordDecoding {
 
   private static MetadataRecord topicDeleted(TopicDeleted record) {
     return new MetadataRecord.TopicDeleted(TopicId.parse(record.getTopicId()));
+  }
+
+  private static MetadataRecord deletedTopicsListed(DeletedTopicsListed record) {
+    return new MetadataRecord.DeletedTopicsListed(
+        record.getTopicIds().stream().map(TopicId::parse).toList());
+  }
+
+  private static MetadataRecord topicReplicationChanged(TopicReplicationChanged record) {
+    return new MetadataRecord.TopicReplicationChanged(
+        TopicId.parse(record.getTopicId()),
+        record.getReplicationFactor(),
+        record.getReplicationGrows(),
+        record.getPlacedByHand());
   }
 
   private static MetadataRecord topicSettingsChanged(TopicSettingsChanged record) {

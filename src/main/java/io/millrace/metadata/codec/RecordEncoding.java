@@ -8,6 +8,7 @@ import io.millrace.metadata.record.BrokerChanged;
 import io.millrace.metadata.record.BrokerRegistered;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
+import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.EndpointState;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
@@ -22,12 +23,14 @@ import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.SnapshotBegun;
 import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
+import io.millrace.metadata.record.TopicReplicationChanged;
 import io.millrace.metadata.record.TopicSettingsChanged;
 import io.millrace.metadata.record.UserDeleted;
 import io.millrace.metadata.record.UserStored;
 import io.millrace.metadata.record.VerifierState;
 import io.millrace.metadata.record.VotersChanged;
 import io.millrace.model.NodeId;
+import io.millrace.model.TopicId;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.User;
 import io.millrace.model.image.BrokerImage;
@@ -98,6 +101,20 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.TopicDeleted record) {
     return new TopicDeleted(record.topicId().toString());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.DeletedTopicsListed record) {
+    return new DeletedTopicsListed(record.topicIds().stream().map(TopicId::toString).toList());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.TopicReplicationChanged record) {
+    return new TopicReplicationChanged(
+        record.topicId().toString(),
+        record.replicationFactor(),
+        record.replicationGrows(),
+        record.placedByHand());
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * An immutable image of the cluster's metadata at one version. A version is an index in the
@@ -33,47 +34,63 @@ public final class ClusterImage {
   /** The first metadata version with Streams groups. */
   private static final int STREAMS_GROUPS_VERSION = 6;
 
-  private static final ClusterImage EMPTY =
-      new ClusterImage(
-          0,
-          0,
-          "",
-          Map.of(),
-          TopicsImage.EMPTY,
-          QuorumImage.EMPTY,
-          Map.of(),
-          AccessImage.EMPTY,
-          QuotaImage.EMPTY);
+  /** The first metadata version with deleted topic ids, replication factors and their commands. */
+  public static final int SAFE_OPERATIONS_VERSION = 7;
+
+  private static final ClusterImage EMPTY = new ClusterImage(new Builder());
 
   private final long version;
   private final int metadataVersion;
   private final String clusterId;
   private final Map<NodeId, BrokerImage> brokers;
   private final TopicsImage topics;
+  private final DeletedTopics deletedTopics;
   private final QuorumImage quorum;
   private final Map<String, GroupImage> groups;
   private final AccessImage access;
   private final QuotaImage quotas;
 
-  private ClusterImage(
-      long version,
-      int metadataVersion,
-      String clusterId,
-      Map<NodeId, BrokerImage> brokers,
-      TopicsImage topics,
-      QuorumImage quorum,
-      Map<String, GroupImage> groups,
-      AccessImage access,
-      QuotaImage quotas) {
-    this.version = version;
-    this.metadataVersion = metadataVersion;
-    this.clusterId = clusterId;
-    this.brokers = brokers;
-    this.topics = topics;
-    this.quorum = quorum;
-    this.groups = groups;
-    this.access = access;
-    this.quotas = quotas;
+  /** The parts of an image that is being made; at first those of the empty one. */
+  private static final class Builder {
+    long version;
+    int metadataVersion;
+    String clusterId = "";
+    Map<NodeId, BrokerImage> brokers = Map.of();
+    TopicsImage topics = TopicsImage.EMPTY;
+    DeletedTopics deletedTopics = DeletedTopics.NONE;
+    QuorumImage quorum = QuorumImage.EMPTY;
+    Map<String, GroupImage> groups = Map.of();
+    AccessImage access = AccessImage.EMPTY;
+    QuotaImage quotas = QuotaImage.EMPTY;
+  }
+
+  private ClusterImage(Builder parts) {
+    version = parts.version;
+    metadataVersion = parts.metadataVersion;
+    clusterId = parts.clusterId;
+    brokers = parts.brokers;
+    topics = parts.topics;
+    deletedTopics = parts.deletedTopics;
+    quorum = parts.quorum;
+    groups = parts.groups;
+    access = parts.access;
+    quotas = parts.quotas;
+  }
+
+  private ClusterImage with(Consumer<Builder> change) {
+    Builder parts = new Builder();
+    parts.version = version;
+    parts.metadataVersion = metadataVersion;
+    parts.clusterId = clusterId;
+    parts.brokers = brokers;
+    parts.topics = topics;
+    parts.deletedTopics = deletedTopics;
+    parts.quorum = quorum;
+    parts.groups = groups;
+    parts.access = access;
+    parts.quotas = quotas;
+    change.accept(parts);
+    return new ClusterImage(parts);
   }
 
   /** The image of a cluster without any metadata record. */
@@ -106,6 +123,24 @@ public final class ClusterImage {
   /** Whether all brokers support users, ACLs and quotas, so that there may be some. */
   public boolean hasAccessControl() {
     return metadataVersion >= ACCESS_VERSION;
+  }
+
+  /** Whether all brokers support the records and commands of {@link #SAFE_OPERATIONS_VERSION}. */
+  public boolean hasSafeOperations() {
+    return metadataVersion >= SAFE_OPERATIONS_VERSION;
+  }
+
+  /**
+   * The failure of a command before {@link #hasSafeOperations()}.
+   *
+   * @param action such as "forget a node"
+   */
+  public static StreamException noSafeOperations(String action) {
+    return new StreamException(
+        ErrorCode.UNSUPPORTED_VERSION,
+        "cannot "
+            + action
+            + " yet: some brokers of this cluster run an older release; upgrade them first");
   }
 
   /** The failure of a change of users, ACLs or quotas before {@link #hasAccessControl()}. */
@@ -169,6 +204,15 @@ public final class ClusterImage {
     return topics.all();
   }
 
+  /**
+   * The topics that were deleted last. Before {@link #hasSafeOperations()} they are only those
+   * deleted since the snapshot that this node began with, and they are forgotten when that version
+   * begins.
+   */
+  public DeletedTopics deletedTopics() {
+    return deletedTopics;
+  }
+
   /** The groups that have settings of their own, ordered by id. */
   public Collection<GroupImage> groups() {
     return groups.values();
@@ -201,28 +245,23 @@ public final class ClusterImage {
   }
 
   public ClusterImage withVersion(long newVersion) {
-    return new ClusterImage(
-        newVersion, metadataVersion, clusterId, brokers, topics, quorum, groups, access, quotas);
+    return with(parts -> parts.version = newVersion);
   }
 
   public ClusterImage withMetadataVersion(int newMetadataVersion) {
-    return new ClusterImage(
-        version, newMetadataVersion, clusterId, brokers, topics, quorum, groups, access, quotas);
+    return with(parts -> parts.metadataVersion = newMetadataVersion);
   }
 
   public ClusterImage withClusterId(String newClusterId) {
-    return new ClusterImage(
-        version, metadataVersion, newClusterId, brokers, topics, quorum, groups, access, quotas);
+    return with(parts -> parts.clusterId = newClusterId);
   }
 
   public ClusterImage withQuorum(QuorumImage newQuorum) {
-    return new ClusterImage(
-        version, metadataVersion, clusterId, brokers, topics, newQuorum, groups, access, quotas);
+    return with(parts -> parts.quorum = newQuorum);
   }
 
   private ClusterImage withTopics(TopicsImage newTopics) {
-    return new ClusterImage(
-        version, metadataVersion, clusterId, brokers, newTopics, quorum, groups, access, quotas);
+    return with(parts -> parts.topics = newTopics);
   }
 
   /** A copy with this broker, in place of an earlier one of its id. */
@@ -230,16 +269,7 @@ public final class ClusterImage {
     Map<NodeId, BrokerImage> next = new TreeMap<>(Comparator.comparingInt(NodeId::value));
     next.putAll(brokers);
     next.put(broker.id(), broker);
-    return new ClusterImage(
-        version,
-        metadataVersion,
-        clusterId,
-        Collections.unmodifiableMap(next),
-        topics,
-        quorum,
-        groups,
-        access,
-        quotas);
+    return with(parts -> parts.brokers = Collections.unmodifiableMap(next));
   }
 
   /**
@@ -256,6 +286,10 @@ public final class ClusterImage {
     return withTopics(topics.without(id));
   }
 
+  public ClusterImage withDeletedTopics(DeletedTopics deleted) {
+    return with(parts -> parts.deletedTopics = deleted);
+  }
+
   /** A copy with this group, in place of an earlier one of its id. */
   public ClusterImage withGroup(GroupImage group) {
     Map<String, GroupImage> next = new TreeMap<>(groups);
@@ -264,25 +298,14 @@ public final class ClusterImage {
     } else {
       next.put(group.groupId(), group);
     }
-    return new ClusterImage(
-        version,
-        metadataVersion,
-        clusterId,
-        brokers,
-        topics,
-        quorum,
-        Collections.unmodifiableMap(next),
-        access,
-        quotas);
+    return with(parts -> parts.groups = Collections.unmodifiableMap(next));
   }
 
   public ClusterImage withAccess(AccessImage newAccess) {
-    return new ClusterImage(
-        version, metadataVersion, clusterId, brokers, topics, quorum, groups, newAccess, quotas);
+    return with(parts -> parts.access = newAccess);
   }
 
   public ClusterImage withQuotas(QuotaImage newQuotas) {
-    return new ClusterImage(
-        version, metadataVersion, clusterId, brokers, topics, quorum, groups, access, newQuotas);
+    return with(parts -> parts.quotas = newQuotas);
   }
 }

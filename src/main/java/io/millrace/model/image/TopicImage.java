@@ -11,15 +11,43 @@ import java.util.List;
  *
  * @param replicationGrows whether the topic was created with the automatic replication factor, so
  *     that it gets more replicas as brokers join
+ * @param replicationFactor the number of replicas that each partition is to have; they have fewer
+ *     while brokers are lacking. Before {@link ClusterImage#hasSafeOperations()} it is not stored,
+ *     and equals {@link #mostSettledReplicas}
+ * @param placedByHand whether an operator chose brokers for its partitions, so that they are not
+ *     moved for balance
  */
 public record TopicImage(
     TopicId id,
     TopicName name,
     List<PartitionImage> partitions,
     SettingValues settings,
-    boolean replicationGrows) {
+    boolean replicationGrows,
+    int replicationFactor,
+    boolean placedByHand) {
   public TopicImage {
     partitions = List.copyOf(partitions);
+  }
+
+  /** A topic whose replication factor is the number of replicas that it has. */
+  public TopicImage(
+      TopicId id,
+      TopicName name,
+      List<PartitionImage> partitions,
+      SettingValues settings,
+      boolean replicationGrows) {
+    this(id, name, partitions, settings, replicationGrows, mostSettledReplicas(partitions), false);
+  }
+
+  /** The largest number of replicas of one partition, without those being added. */
+  public static int mostSettledReplicas(List<PartitionImage> partitions) {
+    return partitions.stream().mapToInt(PartitionImage::settledReplicas).max().orElse(0);
+  }
+
+  /** The number of replicas that a partition lacks of the factor, also after a move under way. */
+  public int missingReplicas(PartitionImage partition) {
+    return Math.max(
+        0, replicationFactor - partition.replicas().size() + partition.removingReplicas().size());
   }
 
   public PartitionId partitionId(int partition) {

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * parts, so a copy costs time logarithmic in the number of topics.
  */
 final class TopicsImage {
+  static final Comparator<TopicId> ID_ORDER =
+      Comparator.comparingLong(TopicId::mostSignificantBits)
+          .thenComparingLong(TopicId::leastSignificantBits);
+
   static final TopicsImage EMPTY =
       new TopicsImage(
-          PersistentMap.empty(
-              Comparator.comparingLong(TopicId::mostSignificantBits)
-                  .thenComparingLong(TopicId::leastSignificantBits)),
+          PersistentMap.empty(ID_ORDER),
           PersistentMap.empty(Comparator.<TopicName>naturalOrder()),
           0);
 
@@ -104,7 +106,7 @@ final class TopicsImage {
   }
 
   /** A hash of the id, so that consecutive ids do not degrade the tree to a list. */
-  private static long priority(TopicId id) {
+  static long priority(TopicId id) {
     long mixed = (id.mostSignificantBits() * 31 + id.leastSignificantBits()) * 0x9E3779B97F4A7C15L;
     mixed = (mixed ^ (mixed >>> 32)) * 0xD6E8FEB86659FD93L;
     return mixed ^ (mixed >>> 32);

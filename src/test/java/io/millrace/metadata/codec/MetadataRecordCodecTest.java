@@ -85,6 +85,8 @@ class MetadataRecordCodecTest {
         new MetadataRecord.TopicCreated(
             TOPIC, new TopicName("t"), List.of(led, leaderless), Map.of("retention.ms", "1"), true),
         new MetadataRecord.TopicDeleted(TOPIC),
+        new MetadataRecord.DeletedTopicsListed(List.of(TOPIC, new TopicId(1, 2))),
+        new MetadataRecord.TopicReplicationChanged(TOPIC, 3, false, true),
         new MetadataRecord.TopicSettingsChanged(TOPIC, Map.of("retention.ms", "")),
         new MetadataRecord.GroupSettingsChanged(
             "group", Map.of("consumer.session.timeout.ms", "50000")),

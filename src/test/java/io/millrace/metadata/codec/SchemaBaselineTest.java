@@ -119,7 +119,7 @@ class SchemaBaselineTest {
       case MAP -> java.util.Map.of("retention.ms", "1");
       case STRING ->
           switch (field) {
-            case "topicId" -> TOPIC_ID;
+            case "topicId", "topicIds" -> TOPIC_ID;
             case "listener" -> "HTTP";
             case "resourceType" -> "TOPIC";
             case "patternType" -> "LITERAL";
