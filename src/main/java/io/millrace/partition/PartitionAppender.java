@@ -130,7 +130,8 @@ final class PartitionAppender {
           "a transaction needs acks=all: without a batch that is lost later it would be"
               + " incomplete");
     }
-    return isFull()
+    // The batches that fill the queue may be waiting for this marker.
+    return isFull() && !origin.isMarker()
         ? BatchResult.failed(
             ErrorCode.THROTTLED,
             "too many batches of this partition wait for acknowledgement: " + pending())

@@ -175,4 +175,23 @@ class PartitionTransactionTest {
     end(Acks.ALL, true);
     assertThat(woken).containsExactly(Isolation.UNCOMMITTED, Isolation.COMMITTED);
   }
+
+  @Test
+  void shouldTakeAMarkerWhileNoOtherBatchMayWait() {
+    // given
+    List<NodeId> both = List.of(SELF, new NodeId(1));
+    partition.follow(
+        new PartitionImage(0, Optional.of(SELF), 5, 2, both, both), TopicSettings.of(Map.of()));
+    for (int i = 0; i < 4; i++) {
+      partition.append(
+          TestBatches.of(1), Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), answers::add);
+    }
+    assertThat(answers).extracting(BatchResult::error).containsExactly(ErrorCode.THROTTLED);
+
+    // when
+    end(Acks.ALL, true);
+
+    // then
+    assertThat(partition.log().endOffset()).isEqualTo(4);
+  }
 }

@@ -57,6 +57,18 @@ class SchemaValidationIT {
       assertThat(post(server, "/v1/topics/flights/records", record(1))).isEqualTo(200);
       assertThat(post(server, "/v1/topics/flights/records", record(5))).isEqualTo(400);
       assertThat(post(server, "/v1/topics/flights/records", "{\"value\":\"text\"}")).isEqualTo(400);
+      String transaction = "{\"topics\":[{\"topic\":\"flights\",\"records\":[%s,%s]},%s]}";
+      post(server, "/v1/topics/mails", "{}");
+      String mail = "{\"topic\":\"mails\",\"records\":[{\"value\":\"booked\"}]}";
+      assertThat(
+              post(server, "/v1/transactions", transaction.formatted(record(1), record(1), mail)))
+          .isEqualTo(200);
+      URI flights =
+          URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/topics/flights");
+      assertThat(
+              client.send(HttpRequest.newBuilder(flights).build(), BodyHandlers.ofString()).body())
+          .as("the marker needs no schema")
+          .containsPattern("\"lastStableOffset\":\"?4");
     }
   }
 }

@@ -103,7 +103,10 @@ final class AppendHandler {
   private @Nullable BatchResult refuse(
       HostedPartition hosted, ProduceRequest.Entry entry, ShardRequest.Append request) {
     TopicName topic = hosted.partition().name().topic();
-    if (entry.condition().isEmpty() && hosted.partition().isWrittenByServer()) {
+    // Whatever the topic demands by now, the transactions that it has taken must end.
+    boolean isOfServer =
+        entry.condition().isPresent() || (entry.origin().isMarker() && !topic.isInternal());
+    if (!isOfServer && hosted.partition().isWrittenByServer()) {
       return BatchResult.failed(
           ErrorCode.INVALID_TOPIC,
           "topic '" + topic + "' is internal: only the server writes to it");
@@ -114,8 +117,8 @@ final class AppendHandler {
       return BatchResult.failed(
           ErrorCode.INVALID_REQUIRED_ACKS, ErrorCode.INVALID_REQUIRED_ACKS.sentence());
     }
-    return entry.condition().isPresent()
-        ? null // The server's own.
+    return isOfServer
+        ? null
         : check.refuse(topic, hosted.partition().settings(), entry.batch().bytes());
   }
 

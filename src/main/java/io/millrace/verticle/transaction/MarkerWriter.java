@@ -12,6 +12,7 @@ import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.GroupReply;
@@ -83,18 +84,20 @@ final class MarkerWriter
               origin.report(
                   (coordinator, id, nowNanos, nowMs) ->
                       coordinator.onMarkersWritten(marker, List.of(error), nowNanos, nowMs));
-      if (isOfGroups(partition)) {
+      if (isOf(InternalTopics.OFFSETS, partition)) {
         writeToGroups(marker, partition.partition(), origin.leaderEpoch(), whenDone);
+      } else if (isOf(InternalTopics.TRANSACTIONS, partition)) {
+        whenDone.accept(ErrorCode.NONE); // A client can add it, but it takes no batch or marker.
       } else {
         append(marker, partition, origin.leaderEpoch(), whenDone);
       }
     }
   }
 
-  private boolean isOfGroups(PartitionId partition) {
+  private boolean isOf(TopicName name, PartitionId partition) {
     return latest
         .get()
-        .topic(InternalTopics.OFFSETS)
+        .topic(name)
         .filter(topic -> topic.id().equals(partition.topicId()))
         .isPresent();
   }

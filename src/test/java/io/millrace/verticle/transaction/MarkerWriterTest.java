@@ -56,6 +56,8 @@ class MarkerWriterTest
   private static final TopicImage FLIGHTS = TestNode.topic("flights", 1, 2, Map.of());
   private static final TopicImage OFFSETS = TestNode.topic("__consumer_offsets", 2, 3, Map.of());
 
+  private static final TopicImage STATES = TestNode.topic("__transaction_state", 3, 1, Map.of());
+
   private final ManualTime time = new ManualTime();
   private final LatestImage latest = new LatestImage();
   private final Map<PartitionId, Sent> sent = new LinkedHashMap<>();
@@ -146,7 +148,7 @@ class MarkerWriterTest
 
   @BeforeEach
   void load() {
-    latest.set(TestImage.of(1, "c", List.of(), List.of(FLIGHTS, OFFSETS)));
+    latest.set(TestImage.of(1, "c", List.of(), List.of(FLIGHTS, OFFSETS, STATES)));
     take(coordinator.onImage(latest.get(), time.monotonicNanos(), time.wallClockMs()));
     coordinator.loaded(time.monotonicNanos());
     ask(new TransactionRequest.InitProducerId("pay", 60_000, ProducerIdAndEpoch.NONE));
@@ -240,6 +242,16 @@ class MarkerWriterTest
     sent.get(FLIGHTS.partitionId(0)).answer(ErrorCode.INVALID_PRODUCER_EPOCH);
 
     // then
+    assertThat(state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
+  }
+
+  @Test
+  void shouldEndATransactionToWhichAClientHasAddedTheLogOfTransactions() {
+    // when
+    commit(TransactionVersion.V1, STATES.partitionId(0));
+
+    // then
+    assertThat(sent).isEmpty();
     assertThat(state()).isEqualTo(TransactionState.COMPLETE_COMMIT);
   }
 }
