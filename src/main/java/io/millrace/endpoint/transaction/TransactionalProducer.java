@@ -67,13 +67,14 @@ final class TransactionalProducer {
 
   /** Errors after which a coordinator may have done what it was asked for. */
   private static final Set<ErrorCode> UNCLEAR =
-      EnumSet.of(ErrorCode.NOT_COORDINATOR, ErrorCode.REQUEST_TIMED_OUT);
+      EnumSet.of(ErrorCode.NOT_COORDINATOR, ErrorCode.REQUEST_TIMED_OUT, ErrorCode.SHUTTING_DOWN);
 
   private final ProducerPool.Services services;
   private final String transactionalId;
   private final long deadlineNanos;
   private ProducerIdAndEpoch session = ProducerIdAndEpoch.NONE;
   private boolean mayBeCommitted;
+  private boolean areMarkersWritten;
 
   TransactionalProducer(
       ProducerPool.Services services, String transactionalId, long deadlineNanos) {
@@ -230,7 +231,14 @@ final class TransactionalProducer {
    * all markers are written. The transaction is committed already, whatever the answer is.
    */
   private Future<?> awaitMarkers(ProducerIdAndEpoch next) {
-    return retry(() -> ask(new AddPartitions(transactionalId, next, List.of()))).otherwiseEmpty();
+    return retry(() -> ask(new AddPartitions(transactionalId, next, List.of())))
+        .onSuccess(done -> areMarkersWritten = true)
+        .otherwiseEmpty();
+  }
+
+  /** Whether the transaction is known to be complete, so that the next need not wait for it. */
+  boolean isComplete() {
+    return areMarkersWritten;
   }
 
   /** Aborts at once what the timeout, or the next session, would abort as well. */

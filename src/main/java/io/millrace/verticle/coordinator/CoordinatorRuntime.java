@@ -291,7 +291,10 @@ public final class CoordinatorRuntime<C extends Coordinator<R, T>, R, T> {
   /** Fails all waiting requests and stops the coordinators. */
   void stop() {
     stopped = true;
-    closeAll(ErrorCode.SHUTTING_DOWN, "the server is shutting down");
+    // Not SHUTTING_DOWN, which promises that nothing was done: records may be on their way.
+    closeAll(
+        ErrorCode.NOT_COORDINATOR,
+        "the coordinator's node is shutting down; find the coordinator again");
     outbox.flush();
   }
 }

@@ -23,14 +23,18 @@ import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.model.transaction.TransactionRequest.AddPartitions;
 import io.millrace.model.transaction.TransactionRequest.EndTransaction;
+import io.millrace.model.transaction.TransactionState;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,7 +47,18 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
   private final InMemoryPartitions partitions = new InMemoryPartitions();
   private final List<TransactionRequest<?>> asked = new ArrayList<>();
   private Function<TransactionRequest<?>, ErrorCode> coordinator = request -> ErrorCode.NONE;
+  private final Set<String> awaitingMarkers = new HashSet<>();
+  private final ProducerPool pool =
+      new ProducerPool(
+          new ProducerPool.Services(
+              this, this::later, partitions, new NoGroups(), this, () -> 1, 1_000),
+          "pool-");
   private long nowNanos;
+
+  @BeforeEach
+  void openPartition() {
+    partitions.open(PARTITION);
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -51,6 +66,7 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
     "NONE,              NONE,                      CONCURRENT_TRANSACTIONS, NONE",
     "NONE,              NONE,                      PRODUCER_FENCED,         NONE",
     "NONE,              NOT_COORDINATOR,           NONE,                    UNKNOWN_OUTCOME",
+    "NONE,              SHUTTING_DOWN,             NONE,                    UNKNOWN_OUTCOME",
     "NONE,              COORDINATOR_NOT_AVAILABLE, NONE,                   "
         + " COORDINATOR_NOT_AVAILABLE",
     "NONE,              PRODUCER_FENCED,           NONE,                   "
@@ -92,8 +108,40 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
     assertThat(errorOf(write())).isEqualTo(ErrorCode.NONE);
   }
 
+  @Test
+  void shouldUseAnIdAgainOnlyOnceItsMarkersAreWritten() {
+    // given
+    coordinator =
+        request -> {
+          if (request instanceof EndTransaction && request.transactionalId().equals("pool-0")) {
+            awaitingMarkers.add("pool-0");
+          }
+          return ErrorCode.NONE;
+        };
+    assertThat(errorOf(write())).isEqualTo(ErrorCode.NONE);
+
+    // when // then
+    assertThat(errorOf(write())).isEqualTo(ErrorCode.NONE);
+    assertThat(errorOf(write())).isEqualTo(ErrorCode.NONE);
+    awaitingMarkers.clear();
+    assertThat(errorOf(write())).isEqualTo(ErrorCode.NONE);
+    assertThat(asked)
+        .filteredOn(EndTransaction.class::isInstance)
+        .map(TransactionRequest::transactionalId)
+        .containsExactly("pool-0", "pool-1", "pool-1", "pool-0");
+  }
+
+  @Test
+  void shouldPassOverIdsWhoseMarkersWaitSinceBeforeTheStart() {
+    // given
+    awaitingMarkers.addAll(List.of("pool-0", "pool-1"));
+
+    // when // then
+    assertThat(errorOf(write())).isEqualTo(ErrorCode.NONE);
+    assertThat(nowNanos).isZero();
+  }
+
   private Future<Outcome> write() {
-    partitions.open(PARTITION);
     RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 100);
     batch.append(1, new byte[1], null, List.of());
     TransactionContent content =
@@ -105,10 +153,7 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
                     List.of(new Batch(batch.build(), result -> {})))),
             Optional.empty(),
             Optional.empty());
-    ProducerPool.Services services =
-        new ProducerPool.Services(
-            this, this::later, partitions, new NoGroups(), this, () -> 1, 1_000);
-    return new ProducerPool(services, "pool-").write(content, TimeUnit.SECONDS.toNanos(1));
+    return pool.write(content, nowNanos + TimeUnit.SECONDS.toNanos(1));
   }
 
   private static ErrorCode errorOf(Future<Outcome> outcome) {
@@ -136,7 +181,15 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
   public <R extends TransactionReply> Future<R> ask(
       TransactionRequest<R> request, long deadlineNanos) {
     asked.add(request);
-    ErrorCode error = coordinator.apply(request);
+    boolean waits = awaitingMarkers.contains(request.transactionalId());
+    if (request instanceof TransactionRequest.Describe) {
+      TransactionState state = waits ? TransactionState.PREPARE_COMMIT : TransactionState.EMPTY;
+      return Future.succeededFuture(
+          (R)
+              new TransactionReply.Described(
+                  ErrorCode.NONE, "", state, PRODUCER, 1, -1, List.of()));
+    }
+    ErrorCode error = waits ? ErrorCode.CONCURRENT_TRANSACTIONS : coordinator.apply(request);
     if (error != ErrorCode.NONE) {
       return Future.failedFuture(new StreamException(error));
     }

@@ -297,7 +297,7 @@ class CoordinatorRuntimeTest extends ScriptedCoordinators {
     coordinators.stop();
 
     // then
-    assertThat(failure(waiting)).isEqualTo(ErrorCode.SHUTTING_DOWN);
+    assertThat(failure(waiting)).as("it may be committed").isEqualTo(ErrorCode.NOT_COORDINATOR);
     assertThat(failure(ask(TestCoordinators.positions("g")))).isEqualTo(ErrorCode.SHUTTING_DOWN);
   }
 
