@@ -7,7 +7,9 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import java.util.Map;
 import java.util.Set;
 
@@ -60,6 +62,9 @@ final class TopicSettingRules {
   Map<String, String> changes(
       MetadataState state, TopicName name, SettingValues now, Map<String, String> requested) {
     Map<String, String> changes = now.effective(requested);
+    if (StateTopics.holdsState(name, now) || StateTopics.holdsState(name, now.with(changes))) {
+      keepState(name, now, changes);
+    }
     if (!name.isInternal() && changes.containsKey(TopicSettings.MAX_MESSAGE_BYTES.name())) {
       checkMessageSize(now.with(changes).get(TopicSettings.MAX_MESSAGE_BYTES));
     }
@@ -84,6 +89,33 @@ final class TopicSettingRules {
       changes.forEach(TopicSettingRules::checkReadableByAll);
     }
     return changes;
+  }
+
+  /**
+   * Refuses changes by which retention would delete the server's state, or its coordinators could
+   * not write. A topic that has no such policy yet, as one that is adopted, becomes compacted.
+   */
+  private static void keepState(TopicName name, SettingValues now, Map<String, String> changes) {
+    SettingValues next = now.with(changes);
+    String policy = TopicSettings.CLEANUP_POLICY.name();
+    // Without a policy of its own, a topic has the default of whichever node holds it.
+    if (!next.given().containsKey(policy)
+        || next.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.DELETE)) {
+      if (changes.containsKey(policy)) {
+        throw new StreamException(
+            ErrorCode.INVALID_CONFIG,
+            "%s, which retention would delete; its %s must stay compact"
+                .formatted(StateTopics.describe(name), policy));
+      }
+      changes.put(policy, "compact");
+    }
+    Setting<Integer> size = TopicSettings.MAX_MESSAGE_BYTES;
+    if (changes.containsKey(size.name()) && next.get(size) < size.defaultValue()) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s, which the server must be able to write; its %s must be at least %s"
+              .formatted(StateTopics.describe(name), size, size.defaultValue()));
+    }
   }
 
   private void checkMessageSize(int bytes) {

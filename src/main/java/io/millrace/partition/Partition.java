@@ -343,7 +343,7 @@ public final class Partition {
     long stable = lastStableOffset();
     long target = beforeOffset == -1 ? stable : beforeOffset;
     Optional<RecordDeletion.Refused> wrong =
-        RecordDeletion.refusal(settings, target, stable, highWatermark());
+        RecordDeletion.refusal(name.topic(), settings, target, stable, highWatermark());
     if (wrong.isPresent()) {
       return wrong.get();
     }

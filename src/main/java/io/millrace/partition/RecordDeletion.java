@@ -2,7 +2,9 @@ package io.millrace.partition;
 
 import io.millrace.log.LogTask;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import java.util.List;
@@ -25,11 +27,21 @@ public sealed interface RecordDeletion {
   record Raised(long logStartOffset, LogTask<?> task) implements RecordDeletion {}
 
   /**
-   * Why the records before an offset cannot be deleted: the topic keeps the last record of each
-   * key, or the offset is beyond what is committed and decided.
+   * Why the records before an offset cannot be deleted: the topic holds the state of the server or
+   * keeps the last record of each key, or the offset is beyond what is committed and decided.
    */
   static Optional<Refused> refusal(
-      SettingValues settings, long beforeOffset, long lastStableOffset, long highWatermark) {
+      TopicName topic,
+      SettingValues settings,
+      long beforeOffset,
+      long lastStableOffset,
+      long highWatermark) {
+    if (StateTopics.holdsState(topic, settings)) {
+      return Optional.of(
+          new Refused(
+              ErrorCode.POLICY_VIOLATION,
+              StateTopics.describe(topic) + "; its records cannot be deleted"));
+    }
     List<CleanupPolicy> policy = settings.get(TopicSettings.CLEANUP_POLICY);
     if (policy.contains(CleanupPolicy.COMPACT) && !policy.contains(CleanupPolicy.DELETE)) {
       return Optional.of(new Refused(ErrorCode.POLICY_VIOLATION, COMPACTED));

@@ -90,6 +90,43 @@ final class TopicSettingRulesTest {
         .isNotEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "__consumer_offsets,  cleanup.policy,    delete",
+    "__consumer_offsets,  cleanup.policy,    ''",
+    "__transaction_state, cleanup.policy,    'compact,delete'",
+    "__transaction_state, max.message.bytes, 100",
+    "_schemas,            cleanup.policy,    delete"
+  })
+  void shouldRefuseSettingsThatEndangerTheServersState(String topic, String name, String value) {
+    // given
+    SettingValues now =
+        TopicSettings.of(Map.of("cleanup.policy", "compact", "schema.registry", "true"));
+    Map<String, String> changes = Map.of(name, value, "schema.registry", "");
+
+    // then
+    assertThatThrownBy(() -> rules.changes(version(6), new TopicName(topic), now, changes))
+        .isInstanceOf(StreamException.class)
+        .hasMessageContaining(name)
+        .hasMessageContaining(topic);
+    assertThat(rules.changes(version(6), FLIGHTS, now, changes)).isEqualTo(changes);
+  }
+
+  @Test
+  void shouldCompactATopicThatBeginsToHoldTheServersState() {
+    // given
+    Map<String, String> adopt = Map.of("schema.registry", "true");
+
+    // then
+    assertThat(rules.changes(version(6), InternalTopics.SCHEMAS, NOTHING_SET, adopt))
+        .isEqualTo(Map.of("schema.registry", "true", "cleanup.policy", "compact"));
+    assertThat(rules.changes(version(6), InternalTopics.OFFSETS, NOTHING_SET, Map.of()))
+        .isEqualTo(Map.of("cleanup.policy", "compact"));
+    assertThat(rules.changes(version(6), InternalTopics.SCHEMAS, NOTHING_SET, Map.of()))
+        .as("the topic of another registry")
+        .isEmpty();
+  }
+
   private static MetadataState version(int metadataVersion) {
     return new MetadataState(ClusterImage.empty().withMetadataVersion(metadataVersion), 1, 0, 0);
   }

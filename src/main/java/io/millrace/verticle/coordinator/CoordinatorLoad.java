@@ -22,6 +22,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
   private final Executor nextPass;
   private final Listener<C, R> listener;
   private C coordinator;
+  private long startOffset;
   private long recordCount;
   private long unknownCount;
   private boolean holdsSlot;
@@ -59,11 +60,16 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
   /**
    * A coordinator with the complete state of its log.
    *
+   * @param startOffset where the log begins; above 0 if records were deleted, not just compacted
    * @param recordCount the number of records in the log
    * @param unknownCount the number of records that were skipped because a newer release wrote them
    */
   record Loaded<C, R>(
-      C coordinator, CoordinatorLog.End<R> end, long recordCount, long unknownCount) {}
+      C coordinator,
+      CoordinatorLog.End<R> end,
+      long startOffset,
+      long recordCount,
+      long unknownCount) {}
 
   void start() {
     slots.acquire(
@@ -109,13 +115,14 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
       replay(records, 0);
     } else if (chunk instanceof CoordinatorLog.End<R> end) {
       releaseSlot();
-      listener.onLoaded(new Loaded<>(coordinator, end, recordCount, unknownCount));
+      listener.onLoaded(new Loaded<>(coordinator, end, startOffset, recordCount, unknownCount));
     } else if (chunk instanceof CoordinatorLog.Gone<R> gone) {
       // The log start has moved past the read position: start again with an empty coordinator.
       coordinator = factory.get();
       recordCount = 0;
       unknownCount = 0;
-      readFrom(gone.logStartOffset());
+      startOffset = gone.logStartOffset();
+      readFrom(startOffset);
     } else if (chunk instanceof CoordinatorLog.Unreadable<R> unreadable) {
       fail(unreadable.reason());
     }

@@ -250,6 +250,16 @@ final class CoordinatorShard<C extends Coordinator<R, T>, R, T> {
           leaderEpoch,
           loaded.recordCount(),
           tookNanos / 1_000_000);
+      if (loaded.startOffset() > 0) {
+        LOG.error(
+            "the start of a {} coordinator's log is missing, and with it all state that was not"
+                + " written again later; check the topic's cleanup.policy, which must be compact:"
+                + " topic={} partition={} logStartOffset={}",
+            name,
+            parts.type().topic(),
+            partition,
+            loaded.startOffset());
+      }
       if (loaded.unknownCount() > 0) {
         LOG.warn(
             "skipped {} records written by a newer release: partition={} records={}",

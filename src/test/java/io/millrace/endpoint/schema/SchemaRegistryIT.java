@@ -237,6 +237,10 @@ class SchemaRegistryIT {
           .startsWith("200");
       assertThat(answer(port, register)).isEqualTo("200 {\"id\":8}");
       assertThat(answer(http, records + record.encode())).startsWith("400");
+      String alter = "PATCH /v1/topics/_schemas {\"settings\":{\"%s\":\"%s\"}}";
+      assertThat(answer(http, alter.formatted("cleanup.policy", "delete"))).startsWith("400");
+      assertThat(answer(http, alter.formatted("cleanup.policy", "none"))).startsWith("200");
+      assertThat(answer(http, "DELETE /v1/topics/_schemas/records")).contains("POLICY_VIOLATION");
     }
   }
 }

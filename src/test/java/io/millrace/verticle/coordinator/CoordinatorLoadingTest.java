@@ -2,6 +2,9 @@ package io.millrace.verticle.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.group.GroupRecord;
@@ -9,6 +12,7 @@ import io.millrace.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Whoever waits for a coordinator to be loaded, and loads that fail. */
 class CoordinatorLoadingTest extends ScriptedCoordinators {
@@ -90,7 +94,7 @@ class CoordinatorLoadingTest extends ScriptedCoordinators {
     coordinators.stop();
 
     // then
-    assertThat(failure(waiting)).isEqualTo(ErrorCode.SHUTTING_DOWN);
+    assertThat(failure(waiting)).isEqualTo(ErrorCode.NOT_COORDINATOR);
     assertThat(failure(awaitLoaded())).isEqualTo(ErrorCode.SHUTTING_DOWN);
   }
 
@@ -151,5 +155,25 @@ class CoordinatorLoadingTest extends ScriptedCoordinators {
   private void failLoad(String reason) {
     ScriptedLog.Read<GroupRecord> read = log.reads.remove();
     run(() -> read.whenRead().accept(new CoordinatorLog.Unreadable<>(reason)));
+  }
+
+  @Test
+  void shouldWarnIfTheStartOfTheLogIsMissing() {
+    // given
+    Logger logger = (Logger) LoggerFactory.getLogger(CoordinatorShard.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    publish(4, SELF);
+
+    // when
+    run(() -> log.reads.remove().whenRead().accept(new CoordinatorLog.Gone<>(5)));
+    run(() -> log.reads.remove().whenRead().accept(new CoordinatorLog.End<>(4, 5)));
+    logger.detachAppender(lines);
+
+    // then
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .anyMatch(line -> line.contains("topic=__consumer_offsets partition=0 logStartOffset=5"));
   }
 }
