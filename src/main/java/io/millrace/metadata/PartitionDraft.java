@@ -133,7 +133,12 @@ final class PartitionDraft {
     lastKnownInSync = List.copyOf(all);
   }
 
+  /**
+   * Assigns the replicas. A removed replica deletes its log, so its removal begins a leader epoch:
+   * none of its earlier fetches counts if it is added again, whichever images a node skips.
+   */
   void setReplicas(List<NodeId> newReplicas, List<NodeId> newAdding, List<NodeId> newRemoving) {
+    newLeaderEpoch |= !newReplicas.containsAll(replicas);
     replicas = List.copyOf(newReplicas);
     adding = List.copyOf(newAdding);
     removing = List.copyOf(newRemoving);

@@ -29,6 +29,7 @@ final class LeaderRole {
   private final PartitionEnvironment environment;
   private final PartitionLog log;
   private final LeaderReplica replica;
+  private final ReturningReplicas returning;
   private PartitionImage image;
   private @Nullable IsrProposal lastProposal;
 
@@ -42,6 +43,7 @@ final class LeaderRole {
     this.environment = environment;
     this.log = log;
     this.image = image;
+    this.returning = new ReturningReplicas(image);
     this.replica =
         new LeaderReplica(
             environment.self(),
@@ -60,6 +62,7 @@ final class LeaderRole {
 
   /** Applies another image of the same leader epoch; returns whether the high watermark moved. */
   boolean follow(PartitionImage next) {
+    returning.onImage(image, next, environment.time().monotonicNanos()).forEach(replica::forget);
     image = next;
     return replica.onCommitted(
         next.partitionEpoch(),
@@ -113,6 +116,17 @@ final class LeaderRole {
         : Optional.of(answer(fetch, Optional.of(end)));
   }
 
+  /** Records an accepted fetch; returns whether the high watermark moved. */
+  boolean onFetch(NodeId follower, long brokerEpoch, ReplicaFetch fetch) {
+    return returning.onFetch(follower, fetch)
+        && replica.onFollowerFetch(
+            follower,
+            brokerEpoch,
+            fetch.fetchOffset(),
+            fetch.durableOffset(),
+            environment.time().monotonicNanos());
+  }
+
   /** The reply to an accepted fetch, without the batches. */
   ReplicaReply accept(ReplicaFetch fetch) {
     return answer(fetch, Optional.empty());
@@ -136,9 +150,10 @@ final class LeaderRole {
 
   /** The change of the in-sync replicas to propose now, if any. */
   Optional<IsrProposal> propose(long lagNanos) {
+    long now = environment.time().monotonicNanos();
+    returning.expire(now, lagNanos);
     return replica
-        .propose(
-            image.replicas(), environment.brokers(), environment.time().monotonicNanos(), lagNanos)
+        .propose(image.replicas(), environment.brokers(), now, lagNanos)
         .map(this::remember);
   }
 

@@ -74,7 +74,7 @@ public final class Partition {
     this.settings = settings;
     this.time = environment.time();
     this.acknowledgements = new Acknowledgements(environment.lease());
-    this.replication = new PartitionReplication(this, environment);
+    this.replication = new PartitionReplication(this);
     this.repair = new ReplicaRepair(this, environment);
     this.flush = new FlushState(log, settings);
     this.reader = new PartitionReader(this, log);

@@ -18,12 +18,11 @@ import java.util.Optional;
  */
 public final class PartitionReplication {
   private final Partition partition;
-  private final PartitionEnvironment environment;
+
   private boolean truncating;
 
-  PartitionReplication(Partition partition, PartitionEnvironment environment) {
+  PartitionReplication(Partition partition) {
     this.partition = partition;
-    this.environment = environment;
   }
 
   boolean isTruncating() {
@@ -151,10 +150,7 @@ public final class PartitionReplication {
     if (refused.isPresent()) {
       return ReplicaRead.without(refused.get());
     }
-    long now = environment.time().monotonicNanos();
-    if (leading
-        .replica()
-        .onFollowerFetch(replica, brokerEpoch, fetch.fetchOffset(), fetch.durableOffset(), now)) {
+    if (leading.onFetch(replica, brokerEpoch, fetch)) {
       partition.onHighWatermark(leading.replica());
     }
     ReplicaReply answer = leading.accept(fetch);

@@ -56,6 +56,12 @@ final class Followers {
     return true;
   }
 
+  /** Forgets the fetches of a follower. */
+  void forget(NodeId node) {
+    positions.remove(node);
+    joining.remove(node);
+  }
+
   /** Null before its first fetch. */
   @Nullable FollowerPosition position(NodeId node) {
     return positions.get(node);

@@ -132,6 +132,11 @@ public final class LeaderReplica {
         && advance();
   }
 
+  /** Forgets the position of a follower that is not in sync and may have deleted its log. */
+  public void forget(NodeId follower) {
+    followers.forget(follower);
+  }
+
   /**
    * Applies the in-sync replicas of a metadata image. A newer partition epoch settles all changes
    * proposed before; an image of the same partition epoch settles nothing.

@@ -13,6 +13,7 @@ import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -594,6 +595,28 @@ class BrokerRulesTest {
     assertThat(moved.inSyncReplicas()).containsExactly(THREE, TWO);
     assertThat(moved.leader()).contains(THREE);
     assertThat(moved.isMoving()).isFalse();
+  }
+
+  @Test
+  void shouldBeginALeaderEpochWheneverAReplicaIsRemoved() {
+    // given
+    threeInSync();
+    PartitionId id = rules.partitionId();
+    List<Integer> epochs = new ArrayList<>();
+
+    // when
+    for (Optional<List<NodeId>> target :
+        List.<Optional<List<NodeId>>>of(
+            Optional.of(List.of(ONE, TWO)),
+            Optional.of(List.of(ONE, TWO, THREE)),
+            Optional.empty())) {
+      rules.decide(brokers -> brokers.reassign(Map.of(id, target)));
+      epochs.add(rules.partition().leaderEpoch());
+    }
+
+    // then
+    assertThat(epochs).as("removed, being added, cancelled").containsExactly(1, 1, 2);
+    assertThat(rules.partition().leader()).contains(ONE);
   }
 
   @Test

@@ -35,8 +35,10 @@ import org.junit.jupiter.api.Test;
 class PartitionReplicationTest {
   private static final NodeId SELF = new NodeId(0);
   private static final NodeId OTHER = new NodeId(1);
+  private static final long LAG_NANOS = 30_000_000_000L;
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+  private final ManualTime time = new ManualTime();
   private final InMemoryLog log = new InMemoryLog();
   private final List<BatchResult> answers = new ArrayList<>();
   private boolean leased = true;
@@ -50,7 +52,7 @@ class PartitionReplicationTest {
         new TopicPartition(new TopicName("flights"), 0),
         new PartitionEnvironment(
             self,
-            new ManualTime(),
+            time,
             () -> leased,
             node -> OptionalLong.of(active),
             10,
@@ -368,6 +370,80 @@ class PartitionReplicationTest {
     assertThat(next).isEqualTo(new FollowerAction.Stop());
     assertThat(partition.offline()).isPresent();
     assertThat(log.endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldForgetWhatAReplicaHadBeforeItWasRemoved() {
+    // given
+    leadWithOtherCaughtUp();
+
+    // when
+    assign(List.of(SELF), List.of());
+    assign(List.of(SELF, OTHER), List.of(OTHER));
+
+    // then
+    assertThat(partition.replication().proposeInSync(LAG_NANOS)).isEmpty();
+  }
+
+  @Test
+  void shouldCountAReplicaThatWasAddedAgainUnseenOnlyAfterItBeganAnew() {
+    // given
+    leadWithOtherCaughtUp();
+
+    // when
+    partitionEpoch++; // The image that removed it.
+    assign(List.of(SELF, OTHER), List.of(OTHER));
+    fetch(3, 1, 2, 1);
+    Optional<IsrProposal> withItsOldLog = partition.replication().proposeInSync(LAG_NANOS);
+    fetch(3, 1, 0, -1);
+    fetch(3, 1, 2, 1);
+
+    // then
+    assertThat(withItsOldLog).isEmpty();
+    assertThat(partition.replication().proposeInSync(LAG_NANOS).orElseThrow().inSync())
+        .containsKey(OTHER);
+  }
+
+  @Test
+  void shouldCountAReplicaThatNeverSawItsRemovalAfterTheLagTime() {
+    // given
+    leadWithOtherCaughtUp();
+    assign(List.of(SELF), List.of());
+    assign(List.of(SELF, OTHER), List.of(OTHER));
+
+    // when
+    time.advanceMs(LAG_NANOS / 1_000_000 + 1);
+    partition.replication().proposeInSync(LAG_NANOS);
+    fetch(3, 1, 2, 1);
+
+    // then
+    assertThat(partition.replication().proposeInSync(LAG_NANOS).orElseThrow().inSync())
+        .containsKey(OTHER);
+  }
+
+  private void leadWithOtherCaughtUp() {
+    follow(SELF, 1);
+    partition.append(
+        TestBatches.of(2), Acks.LEADER, AppendOrigin.CLIENT, Optional.empty(), answers::add);
+    fetch(3, 1, 2, 1);
+  }
+
+  /** Changes the replicas within leader epoch 1, as the controller of an earlier release does. */
+  private void assign(List<NodeId> replicas, List<NodeId> adding) {
+    partition.follow(
+        new PartitionImage(
+            0,
+            Optional.of(SELF),
+            1,
+            ++partitionEpoch,
+            replicas,
+            List.of(SELF),
+            adding,
+            List.of(),
+            List.of(),
+            false,
+            List.of()),
+        TopicSettings.of(Map.of()));
   }
 
   private void replicateTo(Partition other) throws IOException {
