@@ -75,9 +75,9 @@ public record DiskStatus(
             : "Node %s cannot use its replicas of %s partitions.".formatted(node, offline.size()),
         "Their log cannot be opened, or a write failed: %s.".formatted(reasons.get(first)),
         evidence,
-        "Repair the disk, then restart the node: it goes on with what it has. If the log is damaged"
-            + " and other nodes have the partition, delete its folder in the data directory while"
-            + " the node is stopped; it is copied again.",
+        "Repair the disk or do what the cause says, then restart the node: it goes on with what it has. Delete"
+            + " nothing, since this may be the last copy. 'millrace log export' prints what can still be read from a"
+            + " partition's folder.",
         "millrace cluster nodes",
         List.of(Resource.CLUSTER));
   }

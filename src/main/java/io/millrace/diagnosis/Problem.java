@@ -45,14 +45,23 @@ public record Problem(
 
   /** The kinds of problems, the most severe first. */
   public enum Kind {
+    NO_CONTROLLER("a node has no controller", "nodes have no controller"),
     NO_LEADER("a partition is not served", "partitions are not served"),
+    RECORDS_LOST("a replica has lost records", "replicas have lost records"),
     TOO_FEW_REPLICAS(
         "a partition has too few replicas for acks=all",
         "partitions have too few replicas for acks=all"),
     NODE_AWAY("a node is away", "nodes are away"),
     DISK_FAILED("a disk failed", "disks failed"),
     DISK_FULL("a disk fills up", "disks fill up"),
+    STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
+    MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
     OUT_OF_SYNC("a partition lacks a replica", "partitions lack replicas"),
+    CLOCK_AHEAD("a node's clock is ahead", "nodes' clocks are ahead"),
+    RETENTION_DIFFERS(
+        "a retention default differs between nodes", "retention defaults differ between nodes"),
+    STRAY_FOLDERS("a node has set records aside", "nodes have set records aside"),
+    NODE_UNKNOWN("a node was not examined", "nodes were not examined"),
     OPEN_TRANSACTION("a transaction hangs", "transactions hang"),
     REBALANCES_OFTEN("a group rebalances again and again", "groups rebalance again and again"),
     REBALANCE("a group does not end its rebalance", "groups do not end their rebalance"),
@@ -63,7 +72,8 @@ public record Problem(
     CLIENT_SLOWED("a quota slows down a client", "quotas slow down clients"),
     RECORDS_REFUSED("records are refused", "producers' records are refused"),
     GROUP_MISSED_RECORDS("a group missed records", "groups missed records"),
-    NO_MEMBERS("a group has no members", "groups have no members");
+    NO_MEMBERS("a group has no members", "groups have no members"),
+    NOT_EXAMINED("not everything was examined", "nodes did not examine everything");
 
     private final String one;
     private final String many;
@@ -80,7 +90,9 @@ public record Problem(
 
     /** {@code warn}, or {@code note} for what may be as it should. */
     public String level() {
-      return this == NO_MEMBERS || this == GROUP_MISSED_RECORDS ? "note" : "warn";
+      return this == NO_MEMBERS || this == GROUP_MISSED_RECORDS || this == NOT_EXAMINED
+          ? "note"
+          : "warn";
     }
   }
 
@@ -123,7 +135,8 @@ public record Problem(
     return Stream.concat(some.stream(), more.stream()).distinct().limit(MAX_PARTS).toList();
   }
 
-  Problem since(long ms) {
+  /** The same problem with this beginning. */
+  public Problem since(long ms) {
     return new Problem(kind, subjects, ms, text, cause, evidence, todo, command, resources);
   }
 }

@@ -86,10 +86,10 @@ public final class ReplicationRules {
         List.of(
             new Evidence("replicas on it", String.valueOf(summary.of(node).replicas())),
             new Evidence("partitions that nobody leads now", String.valueOf(summary.offline()))),
-        "Nothing, if it is being restarted. Otherwise look at the end of its log, and start it"
-            + " again. If it is lost for good, 'millrace cluster drain %s' gives its replicas to the"
-                .formatted(node)
-            + " others.",
+        ("Nothing, if it is being restarted. Otherwise look at the end of its log, and start it"
+                + " again. If its disk is lost, start an empty node with node.id=%1$s, which the others fill. Or add"
+                + " another node, and then run 'millrace cluster forget %1$s'.")
+            .formatted(node),
         NODES,
         List.of(Resource.CLUSTER));
   }
@@ -133,6 +133,19 @@ public final class ReplicationRules {
     partition.replicas().stream()
         .filter(node -> partition.mayLead(node) && !able.contains(node))
         .forEach(able::add);
+    String acceptLoss =
+        "'millrace topic accept-loss %s --partition %s'"
+            .formatted(topic.name(), partition.partition());
+    if (able.isEmpty()) {
+      return problem(
+          Kind.NO_LEADER,
+          topic,
+          partition,
+          "has no leader: nobody can read or write it.",
+          "No replica is known to have all of its acknowledged records.",
+          "If a disk that has them can be brought back, do that first. Otherwise %s goes on without them; --dry-run tells what is lost."
+              .formatted(acceptLoss));
+    }
     boolean isAnyBack = able.stream().anyMatch(node -> !isAway(node));
     return problem(
         Kind.NO_LEADER,
@@ -141,14 +154,20 @@ public final class ReplicationRules {
         "has no leader: nobody can read or write it.",
         able.size() == 1
             ? "All of its records are only on %s, which %s."
-                .formatted(nodes(able), isAnyBack ? "cannot use its log" : "is away")
+                .formatted(
+                    nodes(able),
+                    isAnyBack ? "cannot use its log, or has only just returned" : "is away")
             : "All of its records are only on %s, which %s."
-                .formatted(nodes(able), isAnyBack ? "cannot use their logs" : "are away"),
+                .formatted(
+                    nodes(able),
+                    isAnyBack ? "cannot use their logs, or have only just returned" : "are away"),
         "Start %s again, or repair %s. Only if that data is lost for good, give up its last records"
                 .formatted(
                     able.size() == 1 ? "that node" : "one of them",
                     able.size() == 1 ? "its disk" : "a disk")
-            + " with Kafka's kafka-leader-election --election-type unclean.");
+            + " with "
+            + acceptLoss
+            + ".");
   }
 
   private Problem outOfSync(TopicImage topic, PartitionImage partition, List<NodeId> missing) {

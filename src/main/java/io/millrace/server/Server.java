@@ -4,6 +4,8 @@ import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
+import io.millrace.diagnosis.MissingReplicas;
+import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
 import io.millrace.endpoint.Listener;
@@ -26,6 +28,7 @@ import io.millrace.verticle.diagnosis.NodeDiagnosis;
 import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -241,11 +244,18 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 access.quotas()::pauses,
                 shards.topicMeters(),
                 shards.unserved()::offline,
+                problemSources(),
                 data.directory().path(),
                 TimeSource.SYSTEM));
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
     return reports;
+  }
+
+  private List<ProblemSource> problemSources() {
+    List<ProblemSource> sources = new ArrayList<>();
+    sources.add(new MissingReplicas());
+    return sources;
   }
 
   private void onRebalance(String groupId, int epoch, String cause, String repeatable) {

@@ -81,4 +81,41 @@ class ReplicationRulesTest {
     assertThat(examine(false, "partition t 0", new PartitionId(TOPIC, 0)).get(0).text())
         .isEqualTo("Partition t 0 can be neither read nor written: its leader cannot use its log.");
   }
+
+  @Test
+  void shouldAdviseNoDrainForANodeThatIsAwayAndLeaveALossToTheOperator() {
+    // when
+    List<Problem> problems = examine(true, "");
+
+    // then
+    assertThat(problems.get(0).todo())
+        .contains("an empty node with node.id=2", "millrace cluster forget 2")
+        .doesNotContain("drain");
+    assertThat(problems.get(1).todo()).contains("millrace topic accept-loss t --partition 2");
+  }
+
+  @Test
+  void shouldFindATopicWithFewerReplicasThanItsFactor() {
+    // given
+    List<NodeId> both = List.of(ONE, TWO);
+    TopicImage topic =
+        new TopicImage(
+            TOPIC,
+            new TopicName("t"),
+            List.of(partition(0, ONE, both, both), partition(1, ONE, List.of(ONE), List.of(ONE))),
+            TopicSettings.of(Map.of()),
+            false);
+    ClusterImage image =
+        TestImage.of(3, "c", List.of(TestImage.broker(ONE, 1, false)), List.of(topic));
+
+    // when
+    List<Problem> problems = new MissingReplicas().problems(image);
+
+    // then
+    assertThat(problems).hasSize(1);
+    assertThat(problems.get(0).subjects()).containsExactly("topic t", "partition t 1");
+    assertThat(problems.get(0).text())
+        .isEqualTo("Topic t has partitions with 1 of its 2 replicas.");
+    assertThat(problems.get(0).todo()).contains("millrace topic alter t --replication-factor 1");
+  }
 }

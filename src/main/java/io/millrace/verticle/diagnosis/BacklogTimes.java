@@ -2,6 +2,7 @@ package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.model.TimeSource;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -12,23 +13,28 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The times since when groups have been at their positions, and those of the first records that
  * they have not read there.
  *
- * <p>Threading: one event loop; one examination at a time.
+ * <p>Threading: one event loop.
  */
 final class BacklogTimes {
   /** Reading the time of a record means reading its batch. */
   private static final int TIMED_PARTITIONS = 3;
 
+  /** Beyond this, the groups that were examined longest ago are forgotten. */
+  private static final int MAX_POSITIONS = 50_000;
+
   private final PartitionClient partitions;
-  private Map<Position, Arrival> arrivals = new HashMap<>();
-  private Map<Position, Arrival> arrivalsBefore = Map.of();
-  private long nowMs;
+  private final TimeSource time;
+  private final Map<String, Map<Position, Arrival>> arrivals = new LinkedHashMap<>(16, 0.75f, true);
+  private int count;
 
   /**
    * When a group was first found at a position.
@@ -37,29 +43,49 @@ final class BacklogTimes {
    */
   record Arrival(long seenMs, long recordMs) {}
 
-  BacklogTimes(PartitionClient partitions) {
+  BacklogTimes(PartitionClient partitions, TimeSource time) {
+    this.time = time;
     this.partitions = partitions;
   }
 
-  /** Begins an examination: positions that are not found in it again are forgotten. */
-  void begin(long wallClockMs) {
-    nowMs = wallClockMs;
-    arrivalsBefore = arrivals;
-    arrivals = new HashMap<>();
+  /** Forgets the other positions of a group that was examined. */
+  void retain(String groupId, Set<Position> positions) {
+    Map<Position, Arrival> known = arrivals.get(groupId);
+    if (known != null) {
+      count -= known.size();
+      known.keySet().retainAll(positions);
+      count += known.size();
+      if (known.isEmpty()) {
+        arrivals.remove(groupId);
+      }
+    }
   }
 
-  /** When the group was first found at this position, in this examination or in those before. */
+  /** Forgets all but these groups. */
+  void retainGroups(Set<String> groupIds) {
+    List.copyOf(arrivals.keySet()).stream()
+        .filter(id -> !groupIds.contains(id))
+        .forEach(id -> retain(id, Set.of()));
+  }
+
+  /** When the group was first found at this position. */
   Arrival arrivalAt(Position position) {
-    Arrival arrival =
-        arrivals.getOrDefault(
-            position, arrivalsBefore.getOrDefault(position, new Arrival(nowMs, Long.MAX_VALUE)));
-    arrivals.put(position, arrival);
+    Arrival known = arrivals.getOrDefault(position.groupId(), Map.of()).get(position);
+    if (known != null) {
+      return known;
+    }
+    while (count >= MAX_POSITIONS) {
+      retain(arrivals.keySet().iterator().next(), Set.of());
+    }
+    Arrival arrival = new Arrival(time.wallClockMs(), Long.MAX_VALUE);
+    arrivals.computeIfAbsent(position.groupId(), id -> new HashMap<>()).put(position, arrival);
+    count++;
     return arrival;
   }
 
   /** For how long the group has been there. */
   long standstillMs(Arrival arrival) {
-    return nowMs - arrival.seenMs();
+    return time.wallClockMs() - arrival.seenMs();
   }
 
   /** Finds out the time of the first unread records, where there are the most. */
@@ -86,9 +112,12 @@ final class BacklogTimes {
             reply -> {
               for (int i = 0; i < timed.size(); i++) {
                 long recordMs = timeOf(reply.results().get(i));
-                arrivals.computeIfPresent(
-                    timed.get(i).position(),
-                    (position, arrival) -> new Arrival(arrival.seenMs(), recordMs));
+                Position position = timed.get(i).position();
+                Map<Position, Arrival> ofGroup = arrivals.get(position.groupId());
+                if (ofGroup != null) {
+                  ofGroup.computeIfPresent(
+                      position, (same, arrival) -> new Arrival(arrival.seenMs(), recordMs));
+                }
               }
               done.complete(backlogs);
             });

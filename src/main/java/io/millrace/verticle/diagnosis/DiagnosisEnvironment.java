@@ -7,6 +7,7 @@ import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.diagnosis.EventLog;
+import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
 import io.millrace.diagnosis.Refusals;
@@ -20,6 +21,7 @@ import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -33,6 +35,7 @@ import java.util.function.Supplier;
  * @param readers from this node
  * @param pauses of this node's clients because of quotas
  * @param offline the replicas that this node cannot use, each with the reason
+ * @param sources further finders of problems
  * @param data the data directory
  */
 public record DiagnosisEnvironment(
@@ -53,5 +56,6 @@ public record DiagnosisEnvironment(
     Supplier<Collection<QuotaPauses>> pauses,
     TopicMeters topics,
     Supplier<Map<PartitionId, String>> offline,
+    List<ProblemSource> sources,
     Path data,
     TimeSource time) {}

@@ -6,8 +6,10 @@ import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicDefaults;
@@ -35,11 +37,14 @@ import java.util.Set;
  * Collects the status of the groups that this node coordinates: what they have not read, since when
  * they have not moved, and who reads it.
  *
- * <p>Threading: one event loop; one examination at a time.
+ * <p>Threading: one event loop.
  */
 final class GroupExaminer {
   /** The groups that are examined together, so that clients' requests are not held up. */
   private static final int GROUPS_AT_ONCE = 50;
+
+  private static final String OUT_OF_TIME =
+      "An examination has less than a second, and that was not enough.";
 
   private final DiagnosisEnvironment node;
   private final TopicDefaults defaults;
@@ -48,36 +53,88 @@ final class GroupExaminer {
   GroupExaminer(DiagnosisEnvironment node) {
     this.node = node;
     this.defaults = TopicDefaults.of(node.settings());
-    this.times = new BacklogTimes(node.partitions());
+    this.times = new BacklogTimes(node.partitions(), node.time());
   }
 
-  /** The status of all groups that answer until then; never fails. */
-  Future<List<GroupStatus>> examine(long deadlineNanos) {
-    times.begin(node.time().wallClockMs());
+  /**
+   * The result of an examination.
+   *
+   * @param omission why some groups are not among the statuses, one sentence; empty if all are
+   */
+  record Examined(List<GroupStatus> statuses, Optional<String> omission) {
+    static final Examined NONE = new Examined(List.of(), Optional.empty());
+
+    static Examined failed(Throwable cause) {
+      return new Examined(List.of(), Optional.of(reason(cause)));
+    }
+  }
+
+  /** A sentence without the error's message, which may name what the reader must not know. */
+  static String reason(Throwable cause) {
+    ErrorCode code = StreamException.of(cause).code();
+    return code == ErrorCode.REQUEST_TIMED_OUT
+        ? OUT_OF_TIME
+        : "A coordinator or a partition answered %s.".formatted(code);
+  }
+
+  /** Examines one group, if this node coordinates it; never fails. */
+  Future<Examined> examineOne(String groupId, long deadlineNanos) {
+    boolean isHere =
+        node.metadata()
+            .image()
+            .topic(InternalTopics.OFFSETS)
+            .flatMap(
+                topic ->
+                    topic
+                        .partitions()
+                        .get(InternalTopics.partitionOf(groupId, topic.partitions().size()))
+                        .leader())
+            .filter(node.self()::equals)
+            .isPresent();
+    return isHere
+        ? examine(groupId, deadlineNanos)
+            .map(status -> new Examined(List.of(status), Optional.empty()))
+            .otherwise(Examined::failed)
+        : Future.succeededFuture(Examined.NONE);
+  }
+
+  /** Examines as many groups as the time allows; never fails. */
+  Future<Examined> examineAll(long deadlineNanos) {
     return node.groups()
         .list(Set.of(), Set.of(), deadlineNanos)
-        .otherwise(List.of())
-        .compose(all -> examine(all, new ArrayList<>(), 0, deadlineNanos));
+        .compose(
+            listed -> {
+              List<String> all = listed.stream().map(Listed::groupId).toList();
+              times.retainGroups(Set.copyOf(all));
+              return examine(all, new ArrayList<>(), Optional.empty(), deadlineNanos);
+            })
+        .otherwise(Examined::failed);
   }
 
-  private Future<List<GroupStatus>> examine(
-      List<Listed> all, List<GroupStatus> done, int from, long deadlineNanos) {
-    if (from >= all.size()) {
-      return Future.succeededFuture(done);
+  private Future<Examined> examine(
+      List<String> left, List<GroupStatus> done, Optional<String> omission, long deadlineNanos) {
+    if (left.isEmpty()) {
+      return Future.succeededFuture(new Examined(done, omission));
     }
-    int end = Math.min(all.size(), from + GROUPS_AT_ONCE);
+    if (node.time().monotonicNanos() - deadlineNanos >= 0) {
+      return Future.succeededFuture(new Examined(done, Optional.of(OUT_OF_TIME)));
+    }
+    int end = Math.min(left.size(), GROUPS_AT_ONCE);
     List<Future<GroupStatus>> some =
-        all.subList(from, end).stream().map(group -> examine(group, deadlineNanos)).toList();
+        left.subList(0, end).stream().map(group -> examine(group, deadlineNanos)).toList();
     return Future.join(some)
         .transform(
             joined -> {
               some.stream().filter(Future::succeeded).map(Future::result).forEach(done::add);
-              return examine(all, done, end, deadlineNanos);
+              return examine(
+                  left.subList(end, left.size()),
+                  done,
+                  joined.failed() ? Optional.of(reason(joined.cause())) : omission,
+                  deadlineNanos);
             });
   }
 
-  private Future<GroupStatus> examine(Listed group, long deadlineNanos) {
-    String groupId = group.groupId();
+  private Future<GroupStatus> examine(String groupId, long deadlineNanos) {
     GroupRequest.FetchOffsets positions =
         new GroupRequest.FetchOffsets(groupId, null, GroupRequest.NO_GENERATION, null, false);
     return node.groups()
@@ -85,8 +142,8 @@ final class GroupExaminer {
         .answer()
         .compose(
             fetched -> {
-              boolean hasNoPositions =
-                  group.state() == GroupState.STABLE && fetched.offsets().isEmpty();
+              requireNone(fetched.error().code());
+              boolean hasNoPositions = fetched.offsets().isEmpty();
               Set<String> topics = new HashSet<>();
               fetched.offsets().forEach(each -> topics.add(each.partition().topic().value()));
               return backlogs(groupId, fetched.offsets(), deadlineNanos)
@@ -121,13 +178,21 @@ final class GroupExaminer {
               for (int i = 0; i < known.size(); i++) {
                 OffsetResult end = ends.results().get(i);
                 long offset = known.get(i).offset();
-                if (end.error() == ErrorCode.NONE && offset < end.highWatermark()) {
+                requireNone(end.error());
+                if (offset < end.highWatermark()) {
                   Position position = new Position(groupId, known.get(i).partition(), offset);
                   backlogs.add(new Backlog(position, topics.get(i), end));
                 }
               }
               return times.readTimes(backlogs, image.version(), deadlineNanos);
             });
+  }
+
+  /** A lag that is not known must not pass for none. */
+  private static void requireNone(ErrorCode error) {
+    if (error != ErrorCode.NONE) {
+      throw new StreamException(error);
+    }
   }
 
   private Future<GroupStatus> status(
@@ -186,7 +251,12 @@ final class GroupExaminer {
               });
     }
     List<Unread> unread = new ArrayList<>();
-    if (hasNoPositions) {
+    Set<Position> positions = new HashSet<>();
+    backlogs.forEach(one -> positions.add(one.position()));
+    if (hasNoPositions && group.state() == GroupState.STABLE) {
+      readers
+          .keySet()
+          .forEach(partition -> positions.add(new Position(group.groupId(), partition, -1)));
       readers.forEach(
           (partition, memberId) ->
               unread.add(withoutPosition(group.groupId(), partition, memberId)));
@@ -207,6 +277,7 @@ final class GroupExaminer {
               retentionMs(one.topic()),
               Optional.empty()));
     }
+    times.retain(group.groupId(), positions);
     return new GroupStatus(
         group.groupId(), group.state(), group.rebalanceCause(), members, topics, unread, blocked);
   }

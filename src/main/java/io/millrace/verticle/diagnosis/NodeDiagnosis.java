@@ -6,9 +6,11 @@ import io.millrace.diagnosis.GroupRules;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.History;
 import io.millrace.diagnosis.History.Series;
+import io.millrace.diagnosis.Omissions;
 import io.millrace.diagnosis.OpenTransaction;
 import io.millrace.diagnosis.Problem;
 import io.millrace.diagnosis.ProblemLog;
+import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.QuotaRule;
 import io.millrace.diagnosis.ReplicationRules;
 import io.millrace.diagnosis.Resource;
@@ -20,6 +22,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.verticle.NodeReportVerticle.Source;
+import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -29,11 +32,16 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's reports for {@link io.millrace.bus.client.NodeReportClient}:
@@ -54,7 +62,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop that made it.
  */
 public final class NodeDiagnosis {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDiagnosis.class);
   private static final int MAX_PROBLEMS = 50;
+  private static final String GROUP = "group ";
 
   /** Less than endpoints wait for a report. */
   private static final long EXAMINATION_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
@@ -73,8 +83,13 @@ public final class NodeDiagnosis {
   private final History groupLags = new History(GROUP_SECONDS);
   private @Nullable Future<Findings> examination;
 
-  /** What an examination has found, except for groups that did not answer. */
-  private record Findings(List<GroupStatus> groups, List<Problem> problems) {}
+  /**
+   * The result of an examination.
+   *
+   * @param omissions the parts that were not examined, each with the cause
+   */
+  private record Findings(
+      List<GroupStatus> groups, List<Problem> problems, Map<String, String> omissions) {}
 
   /** Makes the reports, and samples the node from now on until the verticle of its loop stops. */
   public NodeDiagnosis(DiagnosisEnvironment node) {
@@ -123,7 +138,7 @@ public final class NodeDiagnosis {
 
   private Future<JsonObject> problems(String about) {
     ClusterImage image = node.metadata().image();
-    return examine()
+    return (about.startsWith(GROUP) ? examineGroup(about.substring(GROUP.length())) : examine())
         .map(
             found -> {
               List<Problem> all = new ArrayList<>(found.problems());
@@ -137,14 +152,31 @@ public final class NodeDiagnosis {
                           image,
                           node.metadata().unserved(),
                           TopicDefaults.of(node.settings()),
-                          MAX_PROBLEMS)
+                          MAX_PROBLEMS + 1)
                       .examine(about));
               JsonArray problems = new JsonArray();
-              known.lasting(all, about, nowMs).stream()
-                  .limit(MAX_PROBLEMS)
-                  .forEach(problem -> problems.add(json(problem)));
-              return new JsonObject().put("problems", problems);
+              List<Problem> lasting = known.lasting(all, about, nowMs);
+              lasting.stream().limit(MAX_PROBLEMS).forEach(problem -> problems.add(json(problem)));
+              omission(found, about).ifPresent(left -> problems.add(json(left.since(nowMs))));
+              return new JsonObject()
+                  .put("problems", problems)
+                  .put("truncated", lasting.size() > MAX_PROBLEMS);
             });
+  }
+
+  /**
+   * The problem that says what was left out; groups and transactions explain nothing about a node.
+   */
+  private Optional<Problem> omission(Findings found, String about) {
+    Map<String, String> omissions = found.omissions();
+    return omissions.isEmpty() || about.startsWith("node ")
+        ? Optional.empty()
+        : Optional.of(
+            Omissions.notExamined(
+                node.self(),
+                about,
+                String.join(" and ", omissions.keySet()),
+                omissions.values().stream().distinct().collect(Collectors.joining(" "))));
   }
 
   private static JsonObject json(Problem problem) {
@@ -171,47 +203,99 @@ public final class NodeDiagnosis {
         resources.stream().map(each -> each.type().name() + " " + each.name()).toList());
   }
 
-  /** Looks at groups, transactions and the disk; those who ask meanwhile share the result. */
+  /**
+   * Looks at all groups, the transactions and the node; those who ask meanwhile share the result.
+   */
   private Future<Findings> examine() {
     Future<Findings> running = examination;
     if (running != null) {
       return running;
     }
     long deadlineNanos = node.time().monotonicNanos() + EXAMINATION_NANOS;
-    long beganMs = node.time().wallClockMs();
-    Future<List<GroupStatus>> statuses =
-        groups
-            .examine(deadlineNanos)
-            .compose(
-                all -> readers.addReaders(all, group -> groupRules.isSuspicious(group, beganMs)));
+    Future<Examined> statuses = withReaders(groups.examineAll(deadlineNanos));
     Future<List<OpenTransaction>> open = transactions.examine(deadlineNanos);
-    Future<DiskStatus> disk = node.vertx().executeBlocking(this::disk, false);
+    Future<List<Problem>> own = node.vertx().executeBlocking(this::problemsOfNode, false);
     Future<Findings> result =
-        Future.join(statuses, open, disk)
+        Future.join(statuses, open, own)
             .transform(
                 done -> {
                   examination = null;
                   long nowMs = node.time().wallClockMs();
-                  List<Problem> problems = new ArrayList<>();
-                  if (statuses.succeeded()) {
-                    statuses
-                        .result()
-                        .forEach(group -> problems.addAll(groupRules.examine(group, nowMs)));
-                    remember(statuses.result(), nowMs);
-                  }
+                  Examined examined = statuses.result();
+                  remember(examined.statuses(), nowMs);
+                  List<Problem> problems = problemsOf(examined);
+                  Map<String, String> omissions = new LinkedHashMap<>();
+                  examined
+                      .omission()
+                      .ifPresent(cause -> omissions.put("some of its groups", cause));
                   if (open.succeeded()) {
                     open.result()
                         .forEach(
                             each -> transactionRules.examine(each, nowMs).ifPresent(problems::add));
+                  } else {
+                    omissions.put("its transactions", GroupExaminer.reason(open.cause()));
                   }
-                  if (disk.succeeded()) {
-                    problems.addAll(disk.result().problems(node.self()));
-                  }
+                  problems.addAll(
+                      own.succeeded() ? own.result() : List.of(unknownSelf(own.cause())));
                   return Future.succeededFuture(
-                      new Findings(statuses.succeeded() ? statuses.result() : List.of(), problems));
+                      new Findings(examined.statuses(), problems, omissions));
                 });
     examination = result.isComplete() ? null : result;
     return result;
+  }
+
+  /** Looks at one group alone, so that it is reached however many there are. */
+  private Future<Findings> examineGroup(String groupId) {
+    return withReaders(groups.examineOne(groupId, node.time().monotonicNanos() + EXAMINATION_NANOS))
+        .map(
+            examined ->
+                new Findings(
+                    examined.statuses(),
+                    problemsOf(examined),
+                    examined
+                        .omission()
+                        .map(cause -> Map.of("this group", cause))
+                        .orElse(Map.of())));
+  }
+
+  private Future<Examined> withReaders(Future<Examined> examination) {
+    long beganMs = node.time().wallClockMs();
+    return examination
+        .compose(
+            examined ->
+                readers
+                    .addReaders(
+                        examined.statuses(), group -> groupRules.isSuspicious(group, beganMs))
+                    .map(statuses -> new Examined(statuses, examined.omission())))
+        .otherwise(Examined::failed);
+  }
+
+  private List<Problem> problemsOf(Examined examined) {
+    long nowMs = node.time().wallClockMs();
+    List<Problem> problems = new ArrayList<>();
+    examined.statuses().forEach(group -> problems.addAll(groupRules.examine(group, nowMs)));
+    return problems;
+  }
+
+  /** Asks the disk and the other sources; blocks. A source that fails hides none of the others. */
+  private List<Problem> problemsOfNode() {
+    List<ProblemSource> sources = new ArrayList<>(node.sources());
+    sources.add(image -> disk().problems(node.self()));
+    List<Problem> problems = new ArrayList<>();
+    for (ProblemSource source : sources) {
+      try {
+        problems.addAll(source.problems(node.metadata().image()));
+      } catch (IOException | RuntimeException e) {
+        problems.add(unknownSelf(e));
+      }
+    }
+    return problems;
+  }
+
+  private Problem unknownSelf(Throwable cause) {
+    LOG.warn("cannot examine this node: {}", cause.toString());
+    return Omissions.unknownNode(
+        node.self(), "", "It could not examine itself; its log has the error.");
   }
 
   private Future<JsonObject> groups() {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finds out how members of groups read: their coordinator only knows what they commit, and the
@@ -35,6 +36,7 @@ final class ReaderFinder {
 
   private static final int MAX_PARTITIONS = 100;
   private static final int MAX_PARTITIONS_OF_GROUP = 3;
+  private static final int MAX_BEGINNINGS = 1_000;
   private static final int WAIT_MS = 300;
 
   private final DiagnosisEnvironment node;
@@ -96,7 +98,14 @@ final class ReaderFinder {
             .forEach(one -> places.add(new Place(group.groupId(), one.partition())));
       }
     }
-    beginnings.keySet().retainAll(places);
+    Set<String> examined = groups.stream().map(GroupStatus::groupId).collect(Collectors.toSet());
+    // An examination of one group says nothing of the others.
+    beginnings
+        .keySet()
+        .removeIf(
+            place ->
+                !places.contains(place)
+                    && (examined.contains(place.groupId()) || beginnings.size() > MAX_BEGINNINGS));
     if (places.isEmpty()) {
       return Future.succeededFuture(groups);
     }
