@@ -14,10 +14,11 @@ import java.util.Set;
  * The choice of voters and learners of the metadata log: 1 voter on one node; 1 voter and a learner
  * on two, since two voters would stop if either failed; 3 voters on three or four nodes; 5 from
  * five nodes on. The number is always odd, because an even one tolerates no more failures than one
- * less. Nodes that are offline count only while they are voters. An available voter stays; an
- * unavailable one is replaced once another node is available, but never just removed, since it may
- * return with entries of the majority. The log promotes learners to voters only when they have
- * caught up, and an initial member of the log never becomes a learner again.
+ * less. Offline nodes add no voters, but neither do they cause fewer: a voter that is being drained
+ * stays until one of them can take its place. An available voter stays; an unavailable one is
+ * replaced once another node is available, but never just removed, since it may return with entries
+ * of the majority. The log promotes learners to voters only when they have caught up, and an
+ * initial member of the log never becomes a learner again.
  */
 final class VoterPlan {
   private VoterPlan() {}
@@ -42,7 +43,9 @@ final class VoterPlan {
     Set<NodeId> candidates = new HashSet<>(now.voters());
     candidates.removeIf(node -> isDraining(image, node));
     candidates.addAll(healthy);
-    int wanted = wanted(candidates.size());
+    int staying = (int) image.brokers().stream().filter(BrokerImage::isStaying).count();
+    int wanted =
+        Math.max(wanted(candidates.size()), wanted(Math.min(now.voters().size(), staying)));
     Set<NodeId> voters = new LinkedHashSet<>();
     Set<NodeId> unableToLearn = nodesOf(image, founders);
     if (wanted == 1) {
@@ -54,6 +57,8 @@ final class VoterPlan {
     addFrom(voters, healthy, healthy, wanted);
     // Without an available replacement the offline voters stay.
     addFrom(voters, now.voters(), candidates, wanted);
+    addFrom(voters, now.voters(), running(image), wanted);
+    addFrom(voters, now.voters(), now.voters(), wanted);
     Set<NodeId> learners = wanted == 1 ? learners(now, healthy, voters, unableToLearn) : Set.of();
     return new QuorumImage(now.controller(), voters, learners);
   }
@@ -84,6 +89,14 @@ final class VoterPlan {
 
   private static boolean isDraining(ClusterImage image, NodeId node) {
     return image.broker(node).map(BrokerImage::draining).orElse(false);
+  }
+
+  /** The brokers that are not fenced. */
+  static List<NodeId> running(ClusterImage image) {
+    return image.brokers().stream()
+        .filter(broker -> !broker.fenced())
+        .map(BrokerImage::id)
+        .toList();
   }
 
   private static int wanted(int nodes) {

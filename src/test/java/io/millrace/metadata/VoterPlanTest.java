@@ -44,14 +44,14 @@ class VoterPlanTest {
   }
 
   @Test
-  void shouldNotCountANodeThatIsGoneAndDoesNotVote() {
+  void shouldAddNoVoterForANodeThatIsAwayButKeepTheirNumber() {
     // given
     List<BrokerImage> learnerReplaced = List.of(broker(1), gone(2), broker(3));
     List<BrokerImage> voterReplacedBefore = List.of(broker(1), broker(2), gone(3), drained(4));
 
     // then
     assertThat(next(learnerReplaced, voters(1), 2)).isEqualTo(quorum(voters(1), 3));
-    assertThat(next(voterReplacedBefore, voters(1, 2, 4))).isEqualTo(quorum(voters(1), 2));
+    assertThat(next(voterReplacedBefore, voters(1, 2, 4))).isEqualTo(quorum(voters(1, 2, 4)));
   }
 
   @Test

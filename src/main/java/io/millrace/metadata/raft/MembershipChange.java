@@ -1,22 +1,25 @@
 package io.millrace.metadata.raft;
 
 import io.microraft.Ordered;
-import io.microraft.RaftNode;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.MismatchingRaftGroupMembersCommitIndexException;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.LeaderState;
 import io.microraft.report.RaftGroupMembers;
-import io.microraft.report.RaftLogStats;
-import io.microraft.report.RaftNodeReport;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,14 +28,20 @@ import org.slf4j.LoggerFactory;
  * A membership change of the metadata log in progress, one step of {@link MembershipPlan} at a
  * time.
  *
+ * <p>Each change of voters follows a probe: an entry is appended, and a member counts as answering
+ * only if it stores that entry. An earlier match index may be that of a member that has died since.
+ *
  * <p>Threading: the thread of Raft; {@link #done} completes there.
  */
 final class MembershipChange {
   private static final Logger LOGGER = LoggerFactory.getLogger(MembershipChange.class);
-  private static final long CHECK_INTERVAL_MS = 100;
-  private static final long CAUGHT_UP_ENTRIES = 100;
+  private static final long CHECK_INTERVAL_MS = 50;
 
-  private final RaftNode node;
+  /** The time after a probe's commit from which members that lack it count as silent. */
+  private static final long PROBE_GRACE_MS = 500;
+
+  private final RaftNodeImpl node;
+  private final RaftLink link;
   private final RaftLoop loop;
   private final Clock clock;
   private final MemberId self;
@@ -41,9 +50,13 @@ final class MembershipChange {
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private long deadlineMs;
 
+  /** A committed entry, and the time of its commit. */
+  private record Probe(long index, long committedMs) {}
+
   MembershipChange(
       RaftReplica replica, Clock clock, MemberId self, LogMembers target, long stepTimeoutMs) {
     this.node = replica.node();
+    this.link = replica.link();
     this.loop = replica.loop();
     this.clock = clock;
     this.self = self;
@@ -62,32 +75,89 @@ final class MembershipChange {
 
   private void step() {
     RaftGroupMembers committed = node.getCommittedMembers();
-    LogMembers now = RaftMember.membersOf(committed.getMembers(), committed.getVotingMembers());
-    Set<MemberId> founders = RaftMember.idsOf(node.getInitialMembers().getMembers());
-    MembershipPlan.Next next =
-        MembershipPlan.next(now, target, self, founders::contains, this::hasCaughtUp);
-    if (next instanceof MembershipPlan.Change change) {
-      carryOut(change, committed.getLogIndex());
-    } else if (next instanceof MembershipPlan.AwaitCatchUp await) {
-      checkLater("member " + await.member() + " has not caught up yet");
-    } else {
+    LogMembers now = membersOf(committed);
+    MembershipPlan.Next ifAllAnswer = plan(now, member -> true);
+    if (!(ifAllAnswer instanceof MembershipPlan.Change change)) {
       done.complete(null);
+    } else if (MembershipPlan.changesVoters(change, now)) {
+      probe(now);
+    } else {
+      carryOut(change, committed.getLogIndex());
     }
   }
 
-  private boolean hasCaughtUp(MemberId member) {
-    AtomicReference<@Nullable RaftLogStats> stats = new AtomicReference<>();
-    loop.inline(
-        () -> {
-          CompletionStage<Ordered<RaftNodeReport>> reported = node.getReport();
-          reported.thenAccept(report -> stats.set(report.getResult().getLog()));
+  private static LogMembers membersOf(RaftGroupMembers members) {
+    return RaftMember.membersOf(members.getMembers(), members.getVotingMembers());
+  }
+
+  private MembershipPlan.Next plan(LogMembers now, Predicate<MemberId> answers) {
+    return MembershipPlan.next(now, target, self, founders()::contains, answers);
+  }
+
+  private Set<MemberId> founders() {
+    return RaftMember.idsOf(node.getInitialMembers().getMembers());
+  }
+
+  /** The members, and the founders that are to become voters without having been learners. */
+  private List<MemberId> probed(LogMembers now) {
+    return Stream.of(
+            now.voters().stream(),
+            now.learners().stream(),
+            target.voters().stream().filter(founders()::contains))
+        .flatMap(Function.identity())
+        .distinct()
+        .toList();
+  }
+
+  private void probe(LogMembers now) {
+    CompletionStage<Ordered<Object>> appended = node.replicate(new RaftOperation.Barrier());
+    appended.whenComplete(
+        (ordered, error) -> {
+          if (error == null) {
+            probed(now).stream().filter(member -> !now.contains(member)).forEach(link::probe);
+            Probe probe = new Probe(ordered.getCommitIndex(), clock.millis());
+            loop.submit(() -> onProbe(probe));
+          } else {
+            onRefused(error);
+          }
         });
-    RaftLogStats log = stats.get();
-    Long match = log == null ? null : log.getFollowerMatchIndices().get(new RaftMember(member));
-    return log != null
-        && match != null
-        && match > 0
-        && match >= log.getCommitIndex() - CAUGHT_UP_ENTRIES;
+  }
+
+  private void onProbe(Probe probe) {
+    RaftGroupMembers committed = node.getCommittedMembers();
+    LogMembers now = membersOf(committed);
+    Predicate<MemberId> answers = member -> hasAnswered(member, probe);
+    long ageMs = clock.millis() - probe.committedMs();
+    if (ageMs > TimeUnit.SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs())) {
+      checkLater(this::step, waitingFor(plan(now, answers)));
+      return;
+    }
+    MembershipPlan.Next next = plan(now, answers);
+    if (next instanceof MembershipPlan.Change change
+        && (ageMs >= PROBE_GRACE_MS || probed(now).stream().allMatch(answers))) {
+      carryOut(change, committed.getLogIndex());
+    } else {
+      checkLater(() -> onProbe(probe), waitingFor(next));
+    }
+  }
+
+  private static String waitingFor(MembershipPlan.Next next) {
+    if (next instanceof MembershipPlan.AwaitCatchUp await) {
+      return "member " + await.member() + " has not caught up yet";
+    }
+    return next instanceof MembershipPlan.AwaitMajority await
+        ? "the next step would leave no majority while members " + await.silent() + " are silent"
+        : "some members answer slowly";
+  }
+
+  private boolean hasAnswered(MemberId member, Probe probe) {
+    if (member.equals(self)) {
+      return true;
+    }
+    LeaderState leading = node.state().leaderState();
+    FollowerState follower =
+        leading == null ? null : leading.getFollowerStateOrNull(new RaftMember(member));
+    return follower == null ? link.hasAnswered(member) : follower.matchIndex() >= probe.index();
   }
 
   private void carryOut(MembershipPlan.Change change, long membersIndex) {
@@ -99,15 +169,15 @@ final class MembershipChange {
           if (error == null) {
             loop.submit(this::begin);
           } else {
-            onRefused(change, error);
+            onRefused(error);
           }
         });
   }
 
-  private void onRefused(MembershipPlan.Change change, Throwable error) {
+  private void onRefused(Throwable error) {
     if (error instanceof CannotReplicateException
         || error instanceof MismatchingRaftGroupMembersCommitIndexException) {
-      checkLater(change.member() + ": " + error.getMessage());
+      checkLater(this::step, error.getMessage());
     } else if (error instanceof IllegalArgumentException
         || error instanceof IllegalStateException) {
       done.completeExceptionally(
@@ -120,7 +190,7 @@ final class MembershipChange {
     }
   }
 
-  private void checkLater(@Nullable String why) {
+  private void checkLater(Runnable check, @Nullable String why) {
     if (clock.millis() >= deadlineMs) {
       done.completeExceptionally(
           new StreamException(
@@ -133,7 +203,7 @@ final class MembershipChange {
         || !RaftMember.idOf(node.getTerm().getLeaderEndpoint()).equals(self)) {
       done.completeExceptionally(LogErrors.notLeader());
     } else {
-      loop.schedule(this::step, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
+      loop.schedule(check, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.metadata.raft;
 import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesFailureResponse;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
@@ -11,6 +12,9 @@ import io.microraft.transport.Transport;
 import io.millrace.metadata.MemberId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *   <li>nothing is sent once the fuse has blown;
  *   <li>a member without a vote sends no vote requests, since the library would count its own vote;
  *   <li>parts of a snapshot that the leader does not have are deleted, see {@link SnapshotInstall};
- *   <li>a member that is far behind reports where its log ends, see {@link RefusedAppend}.
+ *   <li>a member that is far behind reports where its log ends, see {@link RefusedAppend};
+ *   <li>a founder, which cannot be a learner, is probed before it becomes a voter again.
  * </ul>
  *
  * <p>Threading: the thread of Raft, but for {@link #receive}.
@@ -38,6 +43,7 @@ final class RaftLink implements Transport {
   private final Fuse fuse;
   private final long maxWaitingBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
+  private final Map<MemberId, Boolean> answeredProbes = new HashMap<>();
   private @Nullable RaftNodeImpl node;
 
   RaftLink(MemberId self, RaftTransport transport, RaftLoop loop, Fuse fuse, long maxWaitingBytes) {
@@ -64,6 +70,27 @@ final class RaftLink implements Transport {
             : message;
     transport.send(
         ((RaftMember) target).getId(), ByteBuffer.wrap(RaftMessageEncoding.encode(sent)));
+  }
+
+  /** Sends an append without entries, which changes no log, to a node that is no member. */
+  void probe(MemberId outsider) {
+    answeredProbes.put(outsider, false);
+    if (node != null && node.state().leaderState() != null) {
+      send(
+          new RaftMember(outsider),
+          RaftBytesReader.MODELS
+              .createAppendEntriesRequestBuilder()
+              .setGroupId(node.getGroupId())
+              .setSender(node.getLocalEndpoint())
+              .setTerm(node.state().term())
+              .setLogEntries(List.of())
+              .build());
+    }
+  }
+
+  /** Whether the node has answered an append since its last {@link #probe}. */
+  boolean hasAnswered(MemberId outsider) {
+    return answeredProbes.getOrDefault(outsider, false);
   }
 
   private static boolean asksForVote(RaftMessage message) {
@@ -105,6 +132,12 @@ final class RaftLink implements Transport {
       message = RaftMessageDecoding.decode(bytes, self);
     } catch (UnreadableRaftBytesException e) {
       LOGGER.warn("dropping an invalid message to member {}: {}", self, e.getMessage());
+      return;
+    }
+    if ((message instanceof AppendEntriesSuccessResponse
+            || message instanceof AppendEntriesFailureResponse)
+        && !receiver.state().isKnownMember(message.getSender())
+        && answeredProbes.replace(RaftMember.idOf(message.getSender()), true) != null) {
       return;
     }
     if (message instanceof InstallSnapshotRequest snapshot) {

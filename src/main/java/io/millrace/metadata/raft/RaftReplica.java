@@ -42,7 +42,8 @@ final class RaftReplica {
 
   private final RaftLoop loop;
   private final RaftFileStore store;
-  private final RaftNode node;
+  private final RaftNodeImpl node;
+  private final RaftLink link;
   private final ElectionWatchdog electionWatchdog;
   private final LeadershipHandover handover;
   private final CommittedFeed feed;
@@ -64,7 +65,7 @@ final class RaftReplica {
     this.store = RaftFileStore.open(directory, self, fuse, diskFullPause);
     this.feed = new CommittedFeed(bytes);
     ReplicatedState state = new ReplicatedState(self, bytes, fuse, watch, feed);
-    RaftLink link =
+    this.link =
         new RaftLink(
             self, transport, loop, fuse, config.settings().get(RaftSettings.INBOUND_BYTES));
     RaftNode.RaftNodeBuilder builder =
@@ -152,8 +153,12 @@ final class RaftReplica {
     return node.start();
   }
 
-  RaftNode node() {
+  RaftNodeImpl node() {
     return node;
+  }
+
+  RaftLink link() {
+    return link;
   }
 
   RaftLoop loop() {

@@ -38,6 +38,16 @@ public record BrokerImage(
     return !fenced && !draining;
   }
 
+  /** Whether the broker has ever registered, and does not only have a node id. */
+  public boolean hasRegistered() {
+    return !endpoints.isEmpty() || !fenced;
+  }
+
+  /** Whether the broker has registered and is not being drained, although it may be away. */
+  public boolean isStaying() {
+    return hasRegistered() && !draining;
+  }
+
   public Optional<BrokerEndpoint> endpoint(BrokerListener listener) {
     return endpoints.stream().filter(endpoint -> endpoint.listener() == listener).findFirst();
   }

@@ -29,6 +29,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that observe, are taken in, and are left out again. */
 class ClusterMetadataLogTest {
@@ -56,12 +58,12 @@ class ClusterMetadataLogTest {
     boolean dead;
 
     Node(int number) {
-      this(number, new SimulatedDirectory());
+      this(RaftSamples.member(number).id(), new SimulatedDirectory());
     }
 
-    private Node(int number, SimulatedDirectory directory) {
+    private Node(MemberId id, SimulatedDirectory directory) {
       this.directory = directory;
-      id = RaftSamples.member(number).id();
+      this.id = id;
       log =
           new ClusterMetadataLog(
               config(),
@@ -105,7 +107,7 @@ class ClusterMetadataLogTest {
     /** The process ends at once and is started again. */
     Node restarted() {
       kill();
-      return new Node(id.nodeId().value(), directory.afterKill());
+      return new Node(id, directory.afterKill());
     }
 
     @Override
@@ -443,6 +445,78 @@ class ClusterMetadataLogTest {
     leader.propose();
     awaitIds(510, back, second, third);
     assertThat(back.log.members().voters()).contains(back.id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void shouldShrinkToOneVoterWhicheverOfTheOthersIsDead(int dead) {
+    // given
+    List<Node> three = three();
+    Node leader = three.get(0);
+    three.get(dead).kill();
+
+    // when
+    change(leader, new LogMembers(Set.of(leader.id), Set.of()));
+
+    // then
+    leader.propose();
+    awaitIds(520, leader);
+  }
+
+  @Test
+  void shouldNotPromoteALearnerThatHasJustDied() {
+    // given
+    Node founder = founder();
+    Node second = new Node(1);
+    change(founder, new LogMembers(Set.of(founder.id), Set.of(second.id)));
+    time.run(2_000);
+    second.kill();
+
+    // when // then
+    assertKeepsDecidingAlone(founder, Set.of(founder.id, second.id));
+  }
+
+  @Test
+  void shouldNotTakeBackAFounderThatIsDead() {
+    // given
+    List<Node> three = three();
+    Node founder = three.get(0);
+    founder.log.changeMembers(new LogMembers(Set.of(three.get(1).id, three.get(2).id), Set.of()));
+    Node leader = leaderAmong(three.get(1), three.get(2));
+    change(leader, new LogMembers(Set.of(leader.id), Set.of()));
+    founder.kill();
+
+    // when // then
+    assertKeepsDecidingAlone(leader, Set.of(founder.id));
+  }
+
+  private void assertKeepsDecidingAlone(Node leader, Set<MemberId> wanted) {
+    CompletableFuture<Void> changed =
+        leader.log.changeMembers(new LogMembers(wanted, Set.of())).toCompletableFuture();
+    assertThat(time.runUntil(changed::isDone, DEADLINE_MS)).isTrue();
+    assertThat(changed).isCompletedExceptionally();
+    assertThat(leader.log.members().voters()).containsExactly(leader.id);
+    long before = leader.state.nextProducerId();
+    leader.propose();
+    awaitIds(before + 10, leader);
+  }
+
+  @Test
+  void shouldReplaceAVoterThatReturnsWithAnotherDirectory() {
+    // given
+    List<Node> three = three();
+    Node leader = three.get(0);
+    three.get(2).kill();
+    Node empty =
+        new Node(new MemberId(three.get(2).id.nodeId(), "empty"), new SimulatedDirectory());
+
+    // when
+    change(leader, new LogMembers(Set.of(leader.id, three.get(1).id, empty.id), Set.of()));
+    three.get(1).kill();
+
+    // then
+    leader.propose();
+    awaitIds(520, leader, empty);
   }
 
   private void cutOff(Node one) {

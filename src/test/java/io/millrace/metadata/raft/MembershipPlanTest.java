@@ -33,7 +33,7 @@ class MembershipPlanTest {
   }
 
   @Test
-  void shouldReplaceADeadVoterOnlyOnceTheNewOneVotes() {
+  void shouldRemoveARunningVoterOnlyOnceTheNewOneVotes() {
     assertThat(steps(members(Set.of(A, B, C)), members(Set.of(A, B, D))))
         .containsExactly("learn 3", "vote 3", "remove 2");
   }
@@ -71,7 +71,7 @@ class MembershipPlanTest {
 
     // when
     MembershipPlan.Next next =
-        MembershipPlan.next(now, members(Set.of(A, B)), A, founder -> false, learner -> false);
+        MembershipPlan.next(now, members(Set.of(A, B)), A, founder -> false, A::equals);
 
     // then
     assertThat(next).isEqualTo(new MembershipPlan.AwaitCatchUp(B));
@@ -82,7 +82,7 @@ class MembershipPlanTest {
     // when
     MembershipPlan.Next next =
         MembershipPlan.next(
-            members(Set.of(B)), members(Set.of(A, B)), B, A::equals, learner -> false);
+            members(Set.of(B)), members(Set.of(A, B)), B, A::equals, member -> true);
 
     // then
     assertThat(next)
@@ -104,6 +104,41 @@ class MembershipPlanTest {
     assertThat(next).isEqualTo(new MembershipPlan.Done());
   }
 
+  @Test
+  void shouldRemoveSilentVotersFirst() {
+    assertThat(steps(members(Set.of(A, B, C)), members(Set.of(A)), C))
+        .containsExactly("remove 2", "remove 1");
+  }
+
+  @Test
+  void shouldKeepASilentVoterUntilItsSuccessorHasCaughtUp() {
+    LogMembers now = members(Set.of(A, B, C));
+    assertThat(steps(now, members(Set.of(A, B, D)), C))
+        .containsExactly("learn 3", "remove 2", "vote 3");
+    assertThat(steps(now, members(Set.of(A, B, D)), C, D)).containsExactly("learn 3", "wait");
+  }
+
+  @Test
+  void shouldNotLeaveTheSilentVotersInTheMajority() {
+    assertThat(steps(members(Set.of(A, B, C, D, E)), members(Set.of(A, D, E)), D, E))
+        .containsExactly("wait");
+  }
+
+  @Test
+  void shouldPromoteNobodyWhileAFounderThatIsToVoteIsSilent() {
+    // when
+    MembershipPlan.Next next =
+        MembershipPlan.next(
+            new LogMembers(Set.of(B), Set.of(C)),
+            members(Set.of(A, B, C)),
+            B,
+            A::equals,
+            member -> !member.equals(A));
+
+    // then
+    assertThat(next).isEqualTo(new MembershipPlan.AwaitCatchUp(A));
+  }
+
   private static MemberId member(int number) {
     return new MemberId(new NodeId(number), "d");
   }
@@ -113,13 +148,19 @@ class MembershipPlanTest {
   }
 
   /** What the plan does until it is done, when each step succeeds. */
-  private static List<String> steps(LogMembers from, LogMembers to) {
+  private static List<String> steps(LogMembers from, LogMembers to, MemberId... silent) {
     List<String> steps = new ArrayList<>();
     LogMembers now = from;
     while (steps.size() < 20) {
-      MembershipPlan.Next next = MembershipPlan.next(now, to, A, founder -> false, learner -> true);
-      if (!(next instanceof MembershipPlan.Change change)) {
+      MembershipPlan.Next next =
+          MembershipPlan.next(
+              now, to, A, founder -> false, member -> !List.of(silent).contains(member));
+      if (next instanceof MembershipPlan.Done) {
         assertThat(now).isEqualTo(to);
+        return steps;
+      }
+      if (!(next instanceof MembershipPlan.Change change)) {
+        steps.add("wait");
         return steps;
       }
       Set<MemberId> voters = new LinkedHashSet<>(now.voters());
