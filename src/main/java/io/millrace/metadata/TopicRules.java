@@ -14,6 +14,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
@@ -101,6 +102,13 @@ final class TopicRules {
           ErrorCode.POLICY_VIOLATION,
           "topic '%s' is an internal topic for groups and transactions and cannot be deleted"
               .formatted(name));
+    }
+    if (StateTopics.holdsState(name, topic.get().settings())) {
+      return new Deny<>(
+          ErrorCode.POLICY_VIOLATION,
+          StateTopics.describe(name)
+              + "; without it their ids would be given again. To replace it by that of another"
+              + " registry, set its schema.registry to false first");
     }
     return new Grant<>(List.of(new TopicDeleted(topic.get().id())), state -> topic.get());
   }
