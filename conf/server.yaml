@@ -24,6 +24,9 @@
 # Number of threads that open and recover partitions at start. [int, 1 to 256]
 #num.recovery.threads.per.data.dir: 2
 
+# Memory for topics, groups, offsets, transactional ids and schemas; more is refused. 0 for 1/2 of the heap. [long, bytes, 0 or more]
+#state.memory.bytes: 0
+
 # Memory for requests that are being received or processed; beyond it sockets pause. 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #request.memory.bytes: 0
 
@@ -625,6 +628,9 @@
 
 # Maximum length of a schema that is registered. [int, bytes, 1024 to 16777216]
 #schema.max.bytes: 1048576
+
+# Memory for parsed schemas and for decoding or encoding values; more is refused. 0 for 1/4 of the heap. [long, bytes, 0 or more]
+#schema.memory.bytes: 0
 
 # ---- Defaults of topic settings ----
 

@@ -229,8 +229,9 @@ public final class SchemaImage {
     return next;
   }
 
-  private SchemaImage withVersion(String subject, int number, @Nullable SchemaVersion version) {
+  private SchemaImage withVersion(String subject, int number, @Nullable SchemaVersion given) {
     String context = SubjectName.of(subject).context();
+    SchemaVersion version = given == null ? null : given.with(shared(context, given));
     List<SchemaVersion> versions = new ArrayList<>();
     SchemaIds used = version == null ? ids : ids.withUse(context, version.id(), version.content());
     for (SchemaVersion other : versions(subject)) {
@@ -250,5 +251,23 @@ public final class SchemaImage {
         configs,
         modes,
         foreignKeys);
+  }
+
+  /**
+   * The one instance of a version's content. Its text is also shared with the other image of the
+   * node that leads the registry, which has that of the coordinator and that of its follower.
+   */
+  private SchemaContent shared(String context, SchemaVersion version) {
+    SchemaContent content = version.content();
+    return schema(context, version.id())
+        .filter(content::equals)
+        .orElseGet(
+            () ->
+                new SchemaContent(
+                    content.type().intern(),
+                    content.text().intern(),
+                    content.references(),
+                    content.metadata().intern(),
+                    content.ruleSet().intern()));
   }
 }

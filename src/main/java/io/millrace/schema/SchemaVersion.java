@@ -19,4 +19,8 @@ public record SchemaVersion(
   SchemaVersion toDeleted() {
     return new SchemaVersion(subject, version, id, content, true, others);
   }
+
+  SchemaVersion with(SchemaContent sameContent) {
+    return new SchemaVersion(subject, version, id, sameContent, deleted, others);
+  }
 }

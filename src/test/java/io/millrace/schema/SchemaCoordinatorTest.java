@@ -148,8 +148,8 @@ class SchemaCoordinatorTest {
     }
 
     // when // then
-    assertThat(SchemaParser.parse(log.image(), ".", linked(100), false)).isNotNull();
-    assertThatThrownBy(() -> SchemaParser.parse(log.image(), ".", linked(101), false))
+    assertThat(new SchemaParser().begin().parse(log.image(), ".", linked(100), false)).isNotNull();
+    assertThatThrownBy(() -> new SchemaParser().begin().parse(log.image(), ".", linked(101), false))
         .hasMessageContaining("nested deeper than 100");
   }
 
@@ -253,5 +253,21 @@ class SchemaCoordinatorTest {
     assertThat(coordinator.image().subjects()).isEmpty();
     coordinator.replayTransaction(new TransactionEntry.End<>(2, (short) 0, true, 0));
     assertThat(coordinator.image().versions("s")).containsExactly(version);
+  }
+
+  @Test
+  void shouldHoldTheTextOfASchemaOnce() {
+    // given
+    log.register("a", avro("\"int\""));
+    log.register("b", avro("\"int\""));
+    SchemaImage ofCoordinator = log.image();
+
+    // when
+    log.compactAndReload();
+
+    // then
+    assertThat(log.image().versions("a").get(0).content().text())
+        .isSameAs(log.image().versions("b").get(0).content().text())
+        .isSameAs(ofCoordinator.versions("a").get(0).content().text());
   }
 }

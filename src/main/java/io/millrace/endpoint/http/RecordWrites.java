@@ -92,13 +92,25 @@ final class RecordWrites {
   /** Makes the values, which are JSON, what the schema says. */
   private ProduceRecords encode(ProduceRecords message, int schemaId) {
     List<PlainRecord> records = new ArrayList<>();
+    long growthBytes = 0;
     for (PlainRecord record : message.getRecords()) {
       ByteBuffer value = record.getValue();
       try {
+        if (value != null) {
+          growthBytes -= value.remaining();
+          value = schemas.encode(message.getTopic(), schemaId, value);
+          growthBytes += value.remaining();
+        }
+        if (growthBytes > schemas.maxGrowthBytes()) {
+          throw new StreamException(
+              ErrorCode.MESSAGE_TOO_LARGE,
+              "the values grow by more than %s bytes when they are encoded; send fewer at a time"
+                  .formatted(schemas.maxGrowthBytes()));
+        }
         records.add(
             new PlainRecord(
                 record.getKey(),
-                value == null ? null : schemas.encode(message.getTopic(), schemaId, value),
+                value,
                 record.getHeaders(),
                 record.getTimestampMs(),
                 record.getPartition()));

@@ -3,7 +3,9 @@ package io.millrace.endpoint.schema;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.endpoint.ClientAccess;
@@ -36,6 +38,14 @@ final class RegistryCall {
   static final String CONTEXT = "schemaContext";
 
   static final JsonMapper MAPPER = new JsonMapper();
+
+  /** The reader of bodies, whose schema is one token: each further one becomes an object. */
+  private static final JsonMapper BODY_READER =
+      new JsonMapper(
+          JsonFactory.builder()
+              .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(50_000).build())
+              .build());
+
   private static final int LATEST = -1;
 
   private final RoutingContext context;
@@ -220,7 +230,7 @@ final class RegistryCall {
   /** The body, which must be a JSON object. */
   JsonNode body() {
     try {
-      JsonNode body = MAPPER.readTree(ByteBufUtil.getBytes(BodyReader.bytes(context)));
+      JsonNode body = BODY_READER.readTree(ByteBufUtil.getBytes(BodyReader.bytes(context)));
       if (body.isObject()) {
         return body;
       }

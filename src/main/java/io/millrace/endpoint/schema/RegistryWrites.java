@@ -100,8 +100,11 @@ final class RegistryWrites {
     }
 
     private Compared compare(SchemaImage image) {
-      SchemaComparison comparison =
-          new SchemaComparison(services.parser(), image, subject, draft, normalize);
+      return SchemaComparison.run(
+          services.parser(), image, subject, draft, normalize, parsed -> compare(image, parsed));
+    }
+
+    private Compared compare(SchemaImage image, SchemaComparison comparison) {
       List<SchemaVersion> live = image.liveVersions(subject);
       Optional<SchemaVersion> known = draft.id() > 0 ? Optional.empty() : comparison.match(live);
       if (known.isEmpty() && draft.id() == 0) {

@@ -13,6 +13,7 @@ import io.millrace.schema.format.ParsedSchema;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: a worker.
  */
 final class SchemaComparison {
-  private final SchemaParser parser;
+  private final SchemaParser.Work parser;
   private final SchemaImage image;
   private final String subject;
   private final boolean normalizes;
@@ -29,6 +30,19 @@ final class SchemaComparison {
   private final @Nullable InvalidSchemaException fault;
   private final SchemaContent sent;
   private final SchemaContent content;
+
+  /** Does something with a comparison, for which memory is reserved meanwhile. */
+  static <T> T run(
+      SchemaParser parser,
+      SchemaImage image,
+      String subject,
+      SchemaDraft draft,
+      boolean normalize,
+      Function<SchemaComparison, T> comparing) {
+    try (SchemaParser.Work work = parser.begin()) {
+      return comparing.apply(new SchemaComparison(work, image, subject, draft, normalize));
+    }
+  }
 
   /**
    * Parses the schema. One that a registry may have accepted before can be compared, even if it
@@ -38,8 +52,8 @@ final class SchemaComparison {
    *     settings do not say so
    * @throws SchemaException INVALID_SCHEMA
    */
-  SchemaComparison(
-      SchemaParser parser,
+  private SchemaComparison(
+      SchemaParser.Work parser,
       SchemaImage image,
       String subject,
       SchemaDraft draft,
@@ -53,7 +67,7 @@ final class SchemaComparison {
     ParsedSchema schema;
     InvalidSchemaException problem = null;
     try {
-      schema = SchemaParser.parse(image, context, given, false);
+      schema = parser.parse(image, context, given, false);
     } catch (InvalidSchemaException e) {
       problem = e;
       schema = parsedByOlderRules(context, given, e);
@@ -69,7 +83,7 @@ final class SchemaComparison {
   private ParsedSchema parsedByOlderRules(
       String context, SchemaContent given, InvalidSchemaException fault) {
     try {
-      return SchemaParser.parse(image, context, given, true);
+      return parser.parse(image, context, given, true);
     } catch (InvalidSchemaException e) {
       throw invalid(fault);
     }
@@ -126,15 +140,20 @@ final class SchemaComparison {
           && stored.references().equals(wanted.references())
           && stored.metadata().equals(wanted.metadata())
           && stored.ruleSet().equals(wanted.ruleSet())
-          && text(parser.parse(image, version)).equals(wanted.text());
+          && text(parseStored(version)).equals(wanted.text());
     } catch (InvalidSchemaException e) {
       return false;
     }
   }
 
+  private ParsedSchema parseStored(SchemaVersion version) throws InvalidSchemaException {
+    return parser.parseStored(
+        image, SubjectName.of(version.subject()).context(), version.content());
+  }
+
   private ParsedSchema parsed(SchemaVersion version) {
     try {
-      return parser.parse(image, version);
+      return parseStored(version);
     } catch (InvalidSchemaException e) {
       throw new SchemaException(
           SchemaError.INVALID_SCHEMA,

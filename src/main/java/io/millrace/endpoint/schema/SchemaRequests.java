@@ -3,6 +3,7 @@ package io.millrace.endpoint.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaError;
 import io.millrace.model.schema.SchemaException;
@@ -47,9 +48,25 @@ final class SchemaRequests {
                           versions.stream().skip(latestOnly ? Math.max(0, versions.size() - 1) : 0))
                   .toList();
           ArrayNode json = RegistryCall.MAPPER.createArrayNode();
-          call.page(all).forEach(version -> json.add(view.version(version)));
+          List<SchemaVersion> page = call.page(all);
+          requireRoom(page);
+          page.forEach(version -> json.add(view.version(version)));
           return json;
         });
+  }
+
+  /** Versions share their texts in memory, but not in an answer. */
+  private void requireRoom(List<SchemaVersion> page) {
+    long sizeBytes = page.stream().mapToLong(version -> version.content().length()).sum();
+    long maxBytes = 2L * services.parser().maxValueBytes();
+    if (page.size() > 1 && sizeBytes > maxBytes) {
+      throw new SchemaException(
+          SchemaError.TOO_LARGE,
+          String.format(
+              "the %s schemas have %s characters, and %s allows %s in one answer; ask for fewer with"
+                  + " limit and offset",
+              page.size(), sizeBytes, SchemaSettings.SCHEMA_MEMORY_BYTES, maxBytes));
+    }
   }
 
   Future<JsonNode> types(RegistryCall call) {

@@ -3,7 +3,11 @@ package io.millrace.endpoint.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.http.ErrorBody;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.schema.SchemaError;
 import io.millrace.model.schema.SchemaException;
+import io.millrace.schema.SchemaMemoryException;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
@@ -56,6 +60,7 @@ final class SchemaResponse {
     }
     answered
         .compose(call::completed)
+        .recover(failure -> Future.failedFuture(refusal(failure)))
         .onSuccess(
             body -> send(context, 200, schemaOnly ? body.path("schema").asText() : body.toString()))
         .onFailure(
@@ -70,6 +75,16 @@ final class SchemaResponse {
                 context.fail(failure);
               }
             });
+  }
+
+  private static Throwable refusal(Throwable failure) {
+    if (!(failure instanceof SchemaMemoryException lack)) {
+      return failure;
+    }
+    String message = Objects.requireNonNull(lack.getMessage());
+    return lack.isRetriable()
+        ? new StreamException(ErrorCode.THROTTLED, message)
+        : new SchemaException(SchemaError.TOO_LARGE, message);
   }
 
   private static void send(RoutingContext context, int status, String body) {

@@ -157,8 +157,8 @@ final class SubjectRequests {
         .vertx()
         .executeBlocking(
             () ->
-                comparing.apply(
-                    new SchemaComparison(services.parser(), image, subject, draft, normalize)),
+                SchemaComparison.run(
+                    services.parser(), image, subject, draft, normalize, comparing),
             false);
   }
 

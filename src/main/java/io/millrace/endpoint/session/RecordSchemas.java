@@ -10,6 +10,7 @@ import io.millrace.record.RecordHeader;
 import io.millrace.schema.ContextId;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaImage;
+import io.millrace.schema.SchemaMemoryException;
 import io.millrace.schema.SchemaParser;
 import io.millrace.schema.SchemaVersion;
 import io.millrace.schema.format.InvalidSchemaException;
@@ -19,6 +20,7 @@ import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,6 @@ import java.util.function.Supplier;
  * <p>Threading: thread-safe; one for all event loops.
  */
 public final class RecordSchemas implements ContentDecoder {
-  /** Of a value in its other form: as much as a batch may have decompressed. */
-  private static final int MAX_BYTES = 64 << 20;
 
   private final LatestSchemas latest;
   private final SchemaParser parser;
@@ -72,10 +72,10 @@ public final class RecordSchemas implements ContentDecoder {
   /**
    * The first time that a schema was parsed.
    *
-   * @param image with what the schema refers to
+   * @param image with what the schema refers to; weak, or deleted schemas would stay in memory
    * @param problem why the schema is invalid; empty if it is not
    */
-  private record FirstParse(SchemaImage image, Future<String> problem) {
+  private record FirstParse(WeakReference<SchemaImage> image, Future<String> problem) {
     private boolean hasFailed() {
       return problem.isComplete() && !"".equals(problem.result());
     }
@@ -90,8 +90,10 @@ public final class RecordSchemas implements ContentDecoder {
   private ParsedSchema parsed(SchemaImage image, ContextId id, SchemaContent schema)
       throws InvalidSchemaException {
     FirstParse first = firstParses.get(id);
-    if (first == null || (first.hasFailed() && first.image() != image)) {
-      first = new FirstParse(image, workers.apply(() -> problem(image, id, schema)));
+    if (first == null || (first.hasFailed() && !first.image().refersTo(image))) {
+      first =
+          new FirstParse(
+              new WeakReference<>(image), workers.apply(() -> problem(image, id, schema)));
       firstParses.put(id, first);
     }
     if (!first.problem().isComplete()) {
@@ -108,6 +110,9 @@ public final class RecordSchemas implements ContentDecoder {
       return "";
     } catch (InvalidSchemaException e) {
       return String.valueOf(e.getMessage());
+    } catch (SchemaMemoryException e) {
+      // One that fits later is parsed where it is needed, like one that the parser has dropped.
+      return e.isRetriable() ? "" : String.valueOf(e.getMessage());
     }
   }
 
@@ -146,11 +151,19 @@ public final class RecordSchemas implements ContentDecoder {
       return failed(0, "no schema has the id " + named);
     }
     try {
+      ParsedSchema parsed = schemas.get(image, id, schema);
+      int indexesAt = prefix.indexes().position();
+      int contentAt = prefix.content().position();
       JsonValue value =
-          schemas.get(image, id, schema).toJson(prefix.indexes(), prefix.content(), MAX_BYTES);
+          parser.convert(
+              maxBytes ->
+                  parsed.toJson(
+                      prefix.indexes().position(indexesAt),
+                      prefix.content().position(contentAt),
+                      maxBytes));
       decoded.add(1);
       return new Decoded(id.id(), value.json(), value.message(), value.unknownFields(), "");
-    } catch (InvalidSchemaException | IOException e) {
+    } catch (InvalidSchemaException | IOException | SchemaMemoryException e) {
       return failed(id.id(), String.valueOf(e.getMessage()));
     }
   }
@@ -183,10 +196,19 @@ public final class RecordSchemas implements ContentDecoder {
             .orElseThrow(
                 () -> new StreamException(ErrorCode.INVALID_REQUEST, "no schema has the id " + id));
     try {
-      byte[] content = parsed(image, inContext, schema).fromJson(new JsonValue(json), MAX_BYTES);
+      ParsedSchema parsed = parsed(image, inContext, schema);
+      byte[] content = parser.convert(maxBytes -> parsed.fromJson(new JsonValue(json), maxBytes));
       return ByteBuffer.wrap(SchemaPrefix.write(id, content));
+    } catch (SchemaMemoryException e) {
+      ErrorCode error = e.isRetriable() ? ErrorCode.THROTTLED : ErrorCode.INVALID_RECORD;
+      throw new StreamException(error, String.valueOf(e.getMessage()), e);
     } catch (InvalidSchemaException | IOException e) {
       throw new StreamException(ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** How much larger than their JSON the values of one request may become, by defaults. */
+  public int maxGrowthBytes() {
+    return parser.maxValueBytes();
   }
 }

@@ -13,6 +13,11 @@ public final class SchemaSettings {
       Setting.integer("schema.max.bytes", 1 << 20, 1_024, 16 << 20)
           .doc("Maximum length of a schema that is registered.");
 
+  public static final Setting<Long> SCHEMA_MEMORY_BYTES =
+      Setting.longInteger("schema.memory.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "Memory for parsed schemas and for decoding or encoding values; more is refused. 0 for 1/4 of the heap.");
+
   static final List<Setting<?>> ALL = Setting.constantsOf(SchemaSettings.class);
 
   private SchemaSettings() {}

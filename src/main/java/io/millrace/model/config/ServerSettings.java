@@ -27,6 +27,10 @@ public final class ServerSettings {
   public static final Setting<Integer> RECOVERY_THREADS =
       Setting.integer("num.recovery.threads.per.data.dir", 2, 1, 256)
           .doc("Number of threads that open and recover partitions at start.");
+  public static final Setting<Long> STATE_MEMORY_BYTES =
+      Setting.longInteger("state.memory.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "Memory for topics, groups, offsets, transactional ids and schemas; more is refused. 0 for 1/2 of the heap.");
   public static final Setting<Long> REQUEST_MEMORY_BYTES =
       Setting.longInteger("request.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(

@@ -17,4 +17,12 @@ public record SchemaContent(
   public SchemaContent {
     references = List.copyOf(references);
   }
+
+  /** The number of characters in all its parts. */
+  public long length() {
+    return references.stream().mapToLong(one -> one.name().length() + one.subject().length()).sum()
+        + text.length()
+        + metadata.length()
+        + ruleSet.length();
+  }
 }

@@ -106,7 +106,7 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
-    JsonNode json = JsonTree.parseValue(value.json());
+    JsonNode json = JsonTree.parseValue(value.json(), maxBytes);
     if (isPlainBytes()) {
       return JsonValues.readBytes(json);
     }

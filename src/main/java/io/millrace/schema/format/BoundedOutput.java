@@ -27,9 +27,7 @@ final class BoundedOutput extends OutputStream {
   }
 
   private void requireRoom(int length) throws IOException {
-    if (length > maxBytes - bytes.size()) {
-      throw new IOException("the value takes more than " + maxBytes + " bytes in this form");
-    }
+    ValueTooLargeException.requireOutput((long) bytes.size() + length, maxBytes);
   }
 
   ByteBuffer toBuffer() {

@@ -58,10 +58,8 @@ final class JsonSchema implements ParsedSchema {
     ByteBuffer bytes =
         isOneLine(value)
             ? value.slice()
-            : StandardCharsets.UTF_8.encode(JsonTree.parseValue(value).toString());
-    if (bytes.remaining() > maxBytes) {
-      throw new IOException("the value takes more than " + maxBytes + " bytes in this form");
-    }
+            : StandardCharsets.UTF_8.encode(JsonTree.parseValue(value, maxBytes).toString());
+    ValueTooLargeException.requireOutput(bytes.remaining(), maxBytes);
     return new JsonValue(bytes);
   }
 
@@ -77,7 +75,7 @@ final class JsonSchema implements ParsedSchema {
 
   @Override
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
-    validator().requireValid(JsonTree.parseValue(value.json()), value.json().remaining());
+    validator().requireValid(JsonTree.parseValue(value.json(), maxBytes), value.json().remaining());
     byte[] bytes = new byte[value.json().remaining()];
     value.json().get(value.json().position(), bytes);
     return bytes;

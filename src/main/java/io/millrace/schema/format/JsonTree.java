@@ -39,6 +39,9 @@ final class JsonTree {
   /** With the message around it, a value stays below the 64 levels that many parsers allow. */
   private static final int MAX_VALUE_NESTING = 60;
 
+  /** The heap of one node of a value, and of what it is converted to. */
+  private static final int NODE_BYTES = 100;
+
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -85,7 +88,18 @@ final class JsonTree {
     return ADVICE.matcher(String.valueOf(e.getOriginalMessage())).replaceFirst("");
   }
 
-  static JsonNode parseValue(ByteBuffer json) throws InvalidValueException {
+  /**
+   * Parses a value.
+   *
+   * @param maxBytes the limit of the conversion that it is parsed for
+   */
+  static JsonNode parseValue(ByteBuffer json, int maxBytes) throws IOException {
+    long heapBytes = 2L * json.remaining();
+    for (int at = json.position(); at < json.limit(); at++) {
+      byte sign = json.get(at);
+      heapBytes += sign == '{' || sign == '[' || sign == ',' || sign == ':' ? NODE_BYTES : 0;
+    }
+    ValueTooLargeException.requireTree(heapBytes, maxBytes);
     try {
       JsonNode tree = MAPPER.readTree(new ByteBufferBackedInputStream(json.duplicate()));
       if (tree.isMissingNode()) {

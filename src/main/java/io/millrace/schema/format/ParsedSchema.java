@@ -10,6 +10,12 @@ import java.util.List;
  * <p>Threading: immutable.
  */
 public interface ParsedSchema {
+  /**
+   * A conversion takes at most this multiple of its limit on the heap: the objects that the value
+   * is read into, and the output while it grows.
+   */
+  int HEAP_PER_BYTE = ValueTooLargeException.TREE_FACTOR + 3;
+
   SchemaFormat format();
 
   /** The text without its formatting: the same for schemas that differ in nothing else. */
@@ -34,7 +40,7 @@ public interface ParsedSchema {
    *
    * @param indexes what follows the schema's id: message indexes, in Protobuf
    * @param value the value; the same buffer if it follows the id itself
-   * @param maxBytes larger JSON is refused
+   * @param maxBytes larger JSON is refused with {@link ValueTooLargeException}
    * @throws IOException if the value is not of this schema, or cannot be shown without loss
    */
   JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException;

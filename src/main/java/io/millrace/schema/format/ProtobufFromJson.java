@@ -28,8 +28,8 @@ final class ProtobufFromJson {
     this.unknownFields = unknownFields;
   }
 
-  byte[] convert(Descriptor type, ByteBuffer json) throws IOException {
-    DynamicMessage message = message(type, JsonTree.parseValue(json), "");
+  byte[] convert(Descriptor type, ByteBuffer json, int maxBytes) throws IOException {
+    DynamicMessage message = message(type, JsonTree.parseValue(json, maxBytes), "");
     if (!message.isInitialized()) {
       throw new InvalidValueException(
           "lacks required fields: " + String.join(", ", message.findInitializationErrors()));

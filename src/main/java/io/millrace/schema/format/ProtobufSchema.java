@@ -44,10 +44,9 @@ final class ProtobufSchema implements ParsedSchema {
 
   /** Parses a file that may be text or compiled; throws a runtime exception if it is neither. */
   static ProtoFileElement parseFile(String path, String text) {
-    boolean isText = text.indexOf('{') >= 0 || text.indexOf(';') >= 0;
     // Comments belong to the canonical text, whose lines must not depend on the editor.
     String proto =
-        isText
+        isText(text)
             ? text.lines().map(String::stripTrailing).collect(Collectors.joining("\n"))
             : decompiled(text);
     int depth = 0;
@@ -58,6 +57,10 @@ final class ProtobufSchema implements ParsedSchema {
       }
     }
     return ProtoParser.Companion.parse(Location.get(path), proto);
+  }
+
+  static boolean isText(String text) {
+    return text.indexOf('{') >= 0 || text.indexOf(';') >= 0;
   }
 
   private static String decompiled(String text) {
@@ -103,11 +106,15 @@ final class ProtobufSchema implements ParsedSchema {
     int valueAt = value.position();
     try {
       return toJson(MessageIndexes.read(indexes, file), value, maxBytes);
+    } catch (ValueTooLargeException e) {
+      throw e;
     } catch (IOException e) {
       indexes.position(indexesAt);
       value.position(valueAt);
       try {
         return toJson(MessageIndexes.readUnsigned(indexes, file), value, maxBytes);
+      } catch (ValueTooLargeException again) {
+        throw again;
       } catch (IOException again) {
         // What usual clients write counts.
         throw e;
@@ -125,10 +132,9 @@ final class ProtobufSchema implements ParsedSchema {
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
     Descriptor message = MessageIndexes.find(value.message(), file);
     byte[] indexes = MessageIndexes.write(message);
-    byte[] bytes = new ProtobufFromJson(value.unknownFields()).convert(message, value.json());
-    if (indexes.length + bytes.length > maxBytes) {
-      throw new IOException("the value takes more than " + maxBytes + " bytes in this form");
-    }
+    byte[] bytes =
+        new ProtobufFromJson(value.unknownFields()).convert(message, value.json(), maxBytes);
+    ValueTooLargeException.requireOutput(indexes.length + bytes.length, maxBytes);
     return ByteBuffer.allocate(indexes.length + bytes.length).put(indexes).put(bytes).array();
   }
 }

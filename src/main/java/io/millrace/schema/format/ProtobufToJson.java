@@ -29,10 +29,14 @@ final class ProtobufToJson {
 
   private final Map<String, String> unknownFields = new HashMap<>();
   private boolean mayLackBytes;
+  private int maxBytes;
+  private long pointerBytes;
 
   JsonValue convert(Descriptor type, ByteBuffer value, String messageName, int maxBytes)
       throws IOException {
     int size = value.remaining();
+    ProtobufParts.requireRoom(type, value, maxBytes);
+    this.maxBytes = maxBytes;
     DynamicMessage message =
         DynamicMessage.parseFrom(type, CodedInputStream.newInstance(value.duplicate()));
     BoundedOutput json = new BoundedOutput(maxBytes);
@@ -47,6 +51,8 @@ final class ProtobufToJson {
 
   private void writeMessage(Message message, String pointer, JsonGenerator out) throws IOException {
     if (!message.getUnknownFields().isEmpty()) {
+      pointerBytes += pointer.length();
+      ValueTooLargeException.requireOutput(pointerBytes, maxBytes);
       unknownFields.put(
           pointer, Base64.getEncoder().encodeToString(message.getUnknownFields().toByteArray()));
     } else if (message.getDescriptorForType().getFullName().equals(TIMESTAMP)

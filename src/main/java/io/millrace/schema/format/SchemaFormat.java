@@ -47,4 +47,31 @@ public enum SchemaFormat {
       throw new InvalidSchemaException("the schema is nested too deeply", e);
     }
   }
+
+  /**
+   * An estimate of the heap that a text takes while it is parsed, and at most afterwards. It
+   * follows the punctuation, since comments and descriptions cost little and small parts much.
+   */
+  public long heapBytes(String text) {
+    if (this == PROTOBUF && !ProtobufSchema.isText(text)) {
+      return 150L * text.length();
+    }
+    int perPart =
+        switch (this) {
+          case AVRO -> 160;
+          case JSON -> 240;
+          case PROTOBUF -> 420;
+        };
+    int perBlock = this == PROTOBUF ? 1_400 : perPart;
+    long bytes = 4_096 + 6L * text.length();
+    for (int at = 0; at < text.length(); at++) {
+      bytes +=
+          switch (text.charAt(at)) {
+            case '{' -> perBlock;
+            case '[', ',', ':', ';', '=' -> perPart;
+            default -> 0;
+          };
+    }
+    return bytes;
+  }
 }

@@ -59,18 +59,29 @@ final class SchemaFormatFuzzTest {
     requireSame("[]", schema.problemsReading(schema).toString());
   }
 
+  /** Begins with a limit below what most values need, at which their parts are counted first. */
+  private static JsonValue toJson(ParsedSchema schema, ByteBuffer value) throws IOException {
+    try {
+      ByteBuffer first = value.duplicate();
+      return schema.toJson(first, first, 100);
+    } catch (ValueTooLargeException e) {
+      return schema.toJson(value, value, MAX_BYTES);
+    }
+  }
+
   private static void readValue(ParsedSchema schema, ByteBuffer value) throws IOException {
     JsonValue json;
     try {
-      json = schema.toJson(value, value, MAX_BYTES);
+      json = toJson(schema, value);
     } catch (IOException e) {
       return;
     }
     ByteBuffer back = ByteBuffer.wrap(schema.fromJson(json, MAX_BYTES));
     // Trees, since a map may have a key twice; the last one counts.
     requireSame(
-        JsonTree.parseValue(json.json()).toString(),
-        JsonTree.parseValue(schema.toJson(back, back, MAX_BYTES).json()).toString());
+        JsonTree.parseValue(json.json(), Integer.MAX_VALUE).toString(),
+        JsonTree.parseValue(schema.toJson(back, back, MAX_BYTES).json(), Integer.MAX_VALUE)
+            .toString());
   }
 
   private static ParsedSchema parse(SchemaFormat format, String text)
