@@ -16,6 +16,12 @@ groups:
         annotations:
           summary: No node is the controller
           description: "A majority of the voters is away: no topic can change and no partition gets a new leader. 'millrace cluster status' names the voters."
+      - alert: MillraceNodeWithoutLease
+        expr: millrace_controller_lease_lapsed_seconds > 30
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has had no controller for {{ $value | humanizeDuration }}"
+          description: "It serves no partition, and its other figures of the cluster are old. 'millrace why' on that node names the silent voters."
       - alert: MillraceOfflinePartitions
         expr: sum(millrace_controller_offline_partitions) > 0
         for: 1m

@@ -38,20 +38,38 @@ final class ClusterCommand implements Runnable {
       name = "status",
       description = "Say whether all is well: controller, voters, partitions that lack replicas.",
       sortOptions = false)
-  int status(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
-    ClusterDetails cluster = describe(client);
+  int status(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Option(
+              names = "--check",
+              description = "End with code 5 unless all nodes, disks and replicas are well.")
+          boolean check)
+      throws InterruptedException {
+    ClusterHealth health = ClusterHealth.ask(client, check);
+    List<String> faults = health.faults();
     PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
-      out.println(json(cluster).encode());
+      JsonObject json = json(health.cluster());
+      health.warning().ifPresent(warning -> json.put("warning", warning));
+      out.println((check ? json.put("faults", new JsonArray(faults)) : json).encode());
     } else {
-      lines(cluster).forEach(out::println);
+      health.warning().ifPresent(out::println);
+      lines(health.cluster()).forEach(out::println);
+      if (check) {
+        out.println(
+            faults.isEmpty() ? "all is well" : "not well; 'millrace why' has causes and advice:");
+        faults.forEach(fault -> out.println("  " + Escapes.show(fault)));
+      }
     }
-    return ExitCode.OK;
+    return check && !faults.isEmpty() ? ExitCode.UNHEALTHY : ExitCode.OK;
   }
 
   @Command(name = "nodes", description = "List the nodes.", sortOptions = false)
   int nodes(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
-    ClusterDetails cluster = describe(client);
+    ClusterHealth health = ClusterHealth.ask(client, false);
+    health.warning().ifPresent(spec.commandLine().getErr()::println);
+    ClusterDetails cluster = health.cluster();
     PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
       out.println(json(cluster).getJsonArray("nodes").encode());
@@ -147,12 +165,6 @@ final class ClusterCommand implements Runnable {
     spec.commandLine().getOut().println(line);
   }
 
-  private static ClusterDetails describe(ClientOptions client) throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      return AdminSession.await(session.admin().describeCluster());
-    }
-  }
-
   /** A summary of the cluster, as lines of text. */
   static List<String> lines(ClusterDetails cluster) {
     List<Integer> fenced =
@@ -162,7 +174,9 @@ final class ClusterCommand implements Runnable {
     lines.add(
         "nodes: "
             + cluster.nodes().size()
-            + (fenced.isEmpty() ? ", all alive" : ", not heard of: " + fenced));
+            + (fenced.isEmpty()
+                ? cluster.controller() < 0 ? ", state unknown" : ", all alive"
+                : ", not heard of: " + fenced));
     lines.add(
         "controller: %s%s%s"
             .formatted(
@@ -185,7 +199,7 @@ final class ClusterCommand implements Runnable {
     for (NodeDetails node : cluster.nodes()) {
       table.row(
           node.nodeId(),
-          state(node),
+          cluster.controller() < 0 ? "unknown" : state(node),
           role(cluster, node.nodeId()),
           node.rack().isEmpty() ? "-" : node.rack(),
           node.leads(),

@@ -16,5 +16,8 @@ final class ExitCode {
   /** No broker answered at the given address. */
   static final int NO_BROKER = 4;
 
+  /** {@code cluster status --check} found that not all is well. */
+  static final int UNHEALTHY = 5;
+
   private ExitCode() {}
 }

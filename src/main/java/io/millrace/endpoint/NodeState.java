@@ -1,5 +1,7 @@
 package io.millrace.endpoint;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * The state of this node, which says whether it accepts work: STARTING, then READY, then STOPPING,
  * or from STARTING to STOPPING; never back.
@@ -14,6 +16,7 @@ public final class NodeState {
   }
 
   private volatile Phase phase = Phase.STARTING;
+  private volatile boolean hasCaughtUp;
 
   /** Recovery has finished and the partitions are open. */
   public void toReady() {
@@ -30,6 +33,19 @@ public final class NodeState {
 
   public boolean isReady() {
     return phase == Phase.READY;
+  }
+
+  /**
+   * Whether the node is ready and has caught up since its start. That is not taken back, so that
+   * one outage does not take every node out of service.
+   *
+   * @param isInSync asked until it is true once
+   */
+  public boolean hasCaughtUp(BooleanSupplier isInSync) {
+    if (isReady() && !hasCaughtUp && isInSync.getAsBoolean()) {
+      hasCaughtUp = true;
+    }
+    return isReady() && hasCaughtUp;
   }
 
   public boolean isStopping() {

@@ -13,4 +13,12 @@ public interface Lease {
   Lease ALWAYS = () -> true;
 
   boolean isValid();
+
+  /**
+   * For how long the node has been without a lease; 0 while it has one, and in the moments in which
+   * it only applies a change of its leaderships.
+   */
+  default long lapsedMs() {
+    return 0;
+  }
 }

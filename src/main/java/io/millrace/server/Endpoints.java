@@ -20,6 +20,7 @@ import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.endpoint.websocket.StreamRoutes;
+import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
@@ -78,10 +79,18 @@ final class Endpoints {
     this.recordSchemas = new RecordSchemas(schemas, schemaParser, this::onWorker);
   }
 
-  /** Adds the metrics of what connections share. */
+  /** Adds the metrics of what connections share, and of the lease that they depend on. */
   void measure() {
     memory.measure(loops.metrics());
     recordSchemas.measure(loops.metrics());
+    Lease lease = metadata.replication().lease();
+    var unused =
+        loops
+            .metrics()
+            .gauge(
+                "millrace.controller.lease.lapsed.seconds",
+                "For how long this node has had no lease from a controller; meanwhile it serves no partition, and its other figures of the cluster are old.",
+                () -> lease.lapsedMs() / 1_000.0);
   }
 
   TcpEndpoint tcp(SettingValues bound) {

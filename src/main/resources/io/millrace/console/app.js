@@ -1,6 +1,6 @@
 // The frame: sections, keys, finding things, the log-in, and the state of the connection.
 import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, say, topicAddress} from './ui.js';
-import {useTopics} from './answers.js';
+import {useProblems, useTopics} from './answers.js';
 import {later, logIn} from './api.js';
 import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 
@@ -106,13 +106,16 @@ function LogIn({close}) {
     <${Failed} error=${error} /><p class="actions"><button class="main">Log in</button></p></form><//>`;
 }
 
-/** Whether this node answers; looked at every two seconds. */
+/** Whether this node answers, and whether its lease has lapsed; looked at every two seconds. */
 function useReach() {
   const [state, setState] = useState({ok: true, since: 0});
+  const [lapsed, setLapsed] = useState(false);
   useEffect(() => {
     let cancel;
     const look = async () => {
-      const answers = await fetch('health/ready', {signal: AbortSignal.timeout(2 * LOOK_MS)}).then((r) => r.ok, () => false);
+      const health = await fetch('health/ready', {signal: AbortSignal.timeout(2 * LOOK_MS)}).then((r) => r.ok && r.json()).catch(() => false);
+      const answers = Boolean(health);
+      setLapsed(Boolean(health.leaseLapsedMs));
       setState((s) => {
         if (s.ok === answers) return s;
         if (answers) say(`This node answers again, after ${duration(Math.round((Date.now() - s.since) / 1000) * 1000)}.`);
@@ -120,10 +123,19 @@ function useReach() {
       });
       cancel = later(look, LOOK_MS);
     };
-    cancel = later(look, LOOK_MS);
+    cancel = later(look, 0);
     return () => cancel();
   }, []);
-  return state;
+  return {...state, lapsed};
+}
+
+/**
+ * The line on every page of a node without a lease.
+ * @returns {object} the element
+ */
+function NoController() {
+  const problem = useProblems().answer?.problems.find((p) => p.id.startsWith('no-controller:'));
+  return html`<p class="lost-line" role="alert">${problem?.text || 'This node has no lease from a controller.'} What you see is old or unknown. <a href="#/why">Why</a></p>`;
 }
 
 /**
@@ -197,9 +209,10 @@ function App() {
       <nav aria-label="Sections">${links(sections.slice(0, 5))}${sections.length > 5 && html`<button class="quiet more" aria-expanded=${more} onClick=${() => setMore(!more)}>More</button><span class="rest ${more ? 'open' : ''}">${links(sections.slice(5))}</span>`}</nav>
       <button class="find" onClick=${() => setOpen('find')}>Find <kbd>/</kbd></button>
       <button class="quiet" onClick=${() => setOpen('help')} aria-label="Keys and view">?</button>
-      ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok ? '' : 'lost'}" role="status">${reach.ok ? 'connected' : 'no answer'}</span>`}
+      ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no controller' : reach.ok ? 'connected' : 'no answer'}</span>`}
     </header>
     ${!reach.ok && html`<p class="lost-line" role="alert">This node has not answered since ${clock(reach.since, false, false)}. What you see is from then. It is asked again every 2 s; live records go on where they stopped.</p>`}
+    ${reach.lapsed && html`<${NoController} />`}
     <main id="main">${locked && !cluster.answer ? html`<h1 tabindex="-1">Log in to see this cluster</h1>` : html`<${Page} ...${at} />`}</main>
     <footer><span>Millrace ${cluster.answer?.serverVersion}</span><span id="said" role="status"></span></footer>
     ${open === 'find' && html`<${Find} sections=${sections} close=${close} />`}

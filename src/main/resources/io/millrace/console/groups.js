@@ -4,7 +4,7 @@ import {behind, useGroups, useProblems} from './answers.js';
 import {UNKNOWN, count, plural, short} from './format.js';
 
 const WORDS = {Empty: 'no members', Dead: 'gone', Stable: 'keeps up'};
-export const stateOf = (group, problem) => problem?.id.startsWith('group-behind') ? 'falls behind' : WORDS[group.state] || 'rebalances';
+export const stateOf = (group, problem) => problem?.id.startsWith('group-behind') ? 'falls behind' : group.state === 'Stable' && (group.lag ?? null) === null ? 'has members' : WORDS[group.state] || 'rebalances';
 
 export function GroupTable({groups}) {
   const [sort, setSort] = useState('-behindMs');
@@ -31,6 +31,6 @@ export default function Groups() {
   const found = answer?.groups.filter((g) => `${g.name} ${(g.topics || []).join(' ')}`.toLowerCase().includes(search.toLowerCase()));
   return html`<div class="title"><h1 tabindex="-1">Groups</h1></div>
     <div class="bar"><label class="grow"><span>Names or topics with</span><input type="search" value=${search} onInput=${(e) => setSearch(e.target.value)} /></label><span class="found" role="status">${found ? plural(found.length, 'group') : ' '}</span></div>
-    <${Failed} error=${error} /><${Missing} nodes=${answer?.missing} />
+    <${Failed} error=${error} />${answer?.notExamined > 0 ? html`<p class="note">Not examined, and so without figures: ${plural(answer.notExamined, 'group')}. A group's own page examines it.</p>` : html`<${Missing} nodes=${answer?.missing} />`}
     ${found?.length === 0 ? html`<p class="empty">${search ? 'No group has that in its name or topics.' : html`No group yet. One appears when a consumer with a <code>group.id</code> connects: <code>millrace consume TOPIC --group NAME</code>.`}</p>` : found && html`<${GroupTable} groups=${found} />`}`;
 }

@@ -35,6 +35,7 @@ export default function Nodes() {
   const nodes = answer?.brokers || [];
   if (!answer && !error) return html`<${Awaited} title="Nodes" />`;
   const away = nodes.filter((b) => b.fenced);
+  const isOld = answer?.leaseLapsedMs > 0;
   const stay = async (b) => {
     try {
       await request('DELETE', drainPath(b.nodeId));
@@ -47,8 +48,8 @@ export default function Nodes() {
   const columns = [
     ['Node', '', (b) => html`<b>${b.nodeId}</b> <span class="soft p3"><${Text} of=${(b.endpoints?.http || b.endpoints?.kafka || '').replace(/:\d+$/, '')} /></span>`],
     ['Rack', 'w6 p2', (b) => b.rack ? html`<${Text} of=${b.rack} />` : UNKNOWN],
-    ['State', 'w10', (b) => html`<${Warn} when=${b.fenced || b.outOfSync > 0}>${stateOf(b)}<//>`],
-    ['Leads', 'num p3', (b) => count(b.leads)],
+    ['State', 'w10', (b) => isOld ? html`<${Warn}>${answer.missing.includes(b.nodeId) ? 'silent' : 'unknown'}<//>` : html`<${Warn} when=${b.fenced || b.outOfSync > 0}>${stateOf(b)}<//>`],
+    ['Leads', 'num p3', (b) => isOld ? UNKNOWN : count(b.leads)],
     ['Replicas', 'num p2', (b) => count(b.replicas)],
     ['Written/s', 'num p4', (b) => short(b.recordsInPerSecond)],
     ['Read/s', 'num p4', (b) => short(b.recordsOutPerSecond)],
@@ -59,7 +60,7 @@ export default function Nodes() {
       : html`<button class="quiet" onClick=${() => setDrain(b)}>Drain…<span class="hidden"> node ${b.nodeId}</span></button>`],
   ];
   return html`
-    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${away.length ? `${away.length} of ${nodes.length} away.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
+    <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'As last known.' : away.length ? `${away.length} of ${nodes.length} away.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="What changed" kind="node" /></div>

@@ -32,11 +32,11 @@ export default function Overview() {
     <div class="title"><h1 tabindex="-1">${health.answer?.sentence || 'The state of the cluster is not known'}</h1>
       <p class="soft">${c && html`${plural(c.brokers.length, 'node')} · <a href="#/topics">${plural(topics.answer?.count ?? c.topicCount, 'topic')}</a> · ${plural(c.partitionCount, 'partition')}${Number.isFinite(started) && ` · up for ${ago(started)}`}`}</p></div>
     <${Failed} error=${health.error} /><${Missing} nodes=${topics.answer?.missing} away=${c?.brokers} />
+    ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems} /></section>`}
     ${topics.answer?.count === 0 ? html`<${FirstSteps} />` : html`
-      ${health.answer?.problems.length > 0 && html`<section aria-label="Needs attention"><${Problems} problems=${health.answer.problems} /></section>`}
       <div class="pair"><${Chart} title="Records per second" of="records" format=${short} /><${Chart} title="Bytes per second" of="bytes" format=${bytes} /></div>
       <div class="pair">
         <section><h2><a href="#/topics">Busiest topics</a></h2><${Failed} error=${topics.error} /><${Table} rows=${topics.answer?.topics || []} columns=${[['Topic', '', (t) => html`<${TopicLink} name=${t.name} />`], ['Records/s', 'num', (t) => short(t.recordsInPerSecond)], ['Bytes/s', 'num', (t) => bytes(t.bytesInPerSecond)]]} /></section>
-        <section><h2><a href="#/groups">Groups furthest behind</a></h2><${Failed} error=${groups.error} />${late.length === 0 ? html`<p class="empty">${groups.answer ? 'No group reads yet.' : 'The groups do not answer.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Unread', 'num', (g) => short(g.lag)], ['Behind by', 'num', behind]]} />`}</section>
+        <section><h2><a href="#/groups">Groups furthest behind</a></h2><${Failed} error=${groups.error} />${groups.answer?.notExamined > 0 && html`<p class="note">Not examined: ${plural(groups.answer.notExamined, 'group')}.</p>`}${late.length === 0 ? html`<p class="empty">${groups.answer ? 'No group reads yet.' : 'The groups do not answer.'}</p>` : html`<${Table} rows=${late} columns=${[['Group', '', (g) => html`<${GroupLink} name=${g.name} />`], ['Unread', 'num', (g) => short(g.lag)], ['Behind by', 'num', behind]]} />`}</section>
       </div>`}`;
 }

@@ -25,6 +25,6 @@ export default function WhyPage({query}) {
       <label class="grow"><span>Ask about</span><input type="search" list="subjects" placeholder="group delay-forecast" value=${text} onInput=${(e) => setText(e.target.value)} /></label>
       <datalist id="subjects">${problems.answer?.problems.map((p) => html`<option value=${p.subject} />`)}</datalist><button class="main">Why?</button></form>
     <div class="reply" aria-live="polite">${reply && html`<h2><${Text} of=${reply.about} /></h2>${reply.error ? html`<${Failed} error=${reply.error} />` : html`<${Why} problem=${reply} />`}`}</div>
-    <div class="pair"><section><h2>Now</h2><${Failed} error=${problems.error} />${problems.answer?.problems.length ? html`<${Problems} problems=${problems.answer.problems} />` : html`<p>Nothing needs attention.</p>`}</section>
+    <div class="pair"><section><h2>Now</h2><${Failed} error=${problems.error} />${problems.answer?.problems.length ? html`<${Problems} problems=${problems.answer.problems} />` : problems.answer && html`<p>Nothing needs attention.</p>`}</section>
       <${Events} title="What happened" /></div>`;
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
+import io.millrace.client.ClusterProblems.ProblemDetails;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,5 +49,66 @@ class ClusterCommandTest {
     // then
     assertThat(states).containsExactly("fenced", "draining");
     assertThat(roles).containsExactly("voter", "controller", "learner", "observer");
+  }
+
+  private static ClusterDetails cluster(int controller, NodeDetails... nodes) {
+    return new ClusterDetails(
+        "abc", controller, 1, List.of(1), List.of(), 1, 1, 0, 0, List.of(nodes));
+  }
+
+  private static ProblemDetails problem(String id, String level) {
+    return new ProblemDetails(
+        id, level, 0, id.substring(id.indexOf(':') + 1), id + ".", "", Map.of(), "", "");
+  }
+
+  @Test
+  void shouldFailACheckForNodesReplicasAndDisks() {
+    // when
+    ClusterHealth health = new ClusterHealth(CLUSTER, List.of(problem("disk-full:node 2", "warn")));
+
+    // then
+    assertThat(health.faults())
+        .containsExactly(
+            "Node 1 is not heard of.",
+            "These nodes do not vote yet: [4].",
+            "Partitions without a leader: 1.",
+            "Under-replicated partitions: 5.",
+            "disk-full:node 2.");
+  }
+
+  @Test
+  void shouldPassACheckDespiteConsumersNotesAndADrainedNode() {
+    // given
+    NodeDetails drained = new NodeDetails(2, true, true, "", Map.of(), 0, 0, 0);
+
+    // when
+    ClusterHealth health =
+        new ClusterHealth(
+            cluster(1, drained),
+            List.of(
+                problem("group-behind:group g", "warn"),
+                problem("open-transaction:topic t", "warn"),
+                problem("not-examined:node 1", "note")));
+
+    // then
+    assertThat(health.faults()).isEmpty();
+    assertThat(health.warning()).isEmpty();
+  }
+
+  @Test
+  void shouldCallNoNodeAliveWithoutAController() {
+    // given
+    ClusterDetails cluster = cluster(-1, new NodeDetails(1, false, false, "", Map.of(), 1, 1, 0));
+
+    // when
+    ClusterHealth health =
+        new ClusterHealth(cluster, List.of(problem("no-controller:node 1", "warn")));
+
+    // then
+    assertThat(health.warning()).contains("no-controller:node 1. All else is old or unknown.");
+    assertThat(health.faults()).containsExactly("no-controller:node 1.");
+    assertThat(new ClusterHealth(cluster, List.of()).faults())
+        .containsExactly("No controller is known.");
+    assertThat(ClusterCommand.lines(cluster)).contains("nodes: 1, state unknown");
   }
 }

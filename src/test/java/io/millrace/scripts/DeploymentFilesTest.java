@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,6 +29,8 @@ class DeploymentFilesTest {
   private static final Pattern SETTING = Pattern.compile("\\bMILLRACE_[A-Z_]+");
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:millrace|connections|process|jvm|stream|vertx)_[a-z0-9_]+");
+
+  private static final Pattern DECLARED_METRIC = Pattern.compile("(?<=\")millrace\\.[a-z.]+(?=\")");
 
   @ParameterizedTest
   @ValueSource(strings = {"Containerfile", "kubernetes.yaml"})
@@ -49,12 +52,18 @@ class DeploymentFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yaml", "grafana.json"})
   void shouldAskForMetricsThatExist(String file) throws IOException {
-    // given: whatever was released stays
+    // given: whatever was released stays, and newer metrics are named in the sources
     Set<String> known =
         Stream.of("metrics.txt", "cluster-metrics.txt")
             .flatMap(list -> Released.lines(list).stream())
             .map(line -> line.substring(0, line.indexOf(' ')))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
+      for (Path source : sources.filter(Files::isRegularFile).toList()) {
+        all(DECLARED_METRIC, Files.readString(source))
+            .forEach(name -> known.add(name.replace('.', '_')));
+      }
+    }
 
     // when
     Set<String> named = new TreeSet<>();

@@ -130,6 +130,7 @@ final class ClusterRoutes implements HttpRoutes {
   private JsonObject description(ClientAccess access, NodeReports loads) {
     ClusterImage image = metadata.image();
     ReplicationSummary summary = ReplicationSummary.of(image, metadata.unserved());
+    long lapsedMs = services.lease().lapsedMs();
     JsonArray brokers = new JsonArray();
     for (BrokerImage broker : image.brokers()) {
       JsonObject described = broker(broker, summary.of(broker.id()));
@@ -144,7 +145,8 @@ final class ClusterRoutes implements HttpRoutes {
         .put("serverVersion", services.serverVersion())
         .put("metadataVersion", JsonReply.number(image.version()))
         .put("features", features(image))
-        .put("controller", image.controller().map(NodeId::value).orElse(-1))
+        .put("leaseLapsedMs", JsonReply.number(lapsedMs))
+        .put("controller", lapsedMs > 0 ? -1 : image.controller().map(NodeId::value).orElse(-1))
         .put("voters", ids(image.voters()))
         .put("learners", ids(image.learners()))
         .put("brokers", brokers)

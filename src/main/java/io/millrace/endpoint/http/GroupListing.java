@@ -1,17 +1,22 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.NamedResources;
+import io.millrace.model.NodeId;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.image.GroupCoordinators;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The list of groups with their members, topics and lags, which the nodes of their coordinators
@@ -22,10 +27,12 @@ import java.util.Map;
 final class GroupListing {
   private final SessionRequests requests;
   private final NodeReportClient reports;
+  private final MetadataClient metadata;
 
-  GroupListing(SessionRequests requests, NodeReportClient reports) {
+  GroupListing(SessionRequests requests, NodeReportClient reports, MetadataClient metadata) {
     this.requests = requests;
     this.reports = reports;
+    this.metadata = metadata;
   }
 
   /** All groups that the client may describe. */
@@ -46,9 +53,24 @@ final class GroupListing {
                       .map(
                           all -> {
                             groups.forEach(group -> addFigures(group, all, access));
-                            return answer.put("missing", TopicListing.missing(all));
+                            return withOmissions(answer, groups, all);
                           });
             });
+  }
+
+  /** Adds how many groups have no figures, and counts their coordinators' nodes as missing. */
+  private JsonObject withOmissions(JsonObject answer, List<JsonObject> groups, NodeReports all) {
+    List<String> omitted =
+        groups.stream()
+            .filter(group -> !group.containsKey("lag"))
+            .map(group -> group.getString("name"))
+            .toList();
+    Set<NodeId> missing = new LinkedHashSet<>(all.missing());
+    omitted.forEach(
+        group -> GroupCoordinators.nodeOf(metadata.image(), group).ifPresent(missing::add));
+    return answer
+        .put("missing", TopicListing.missing(new NodeReports(all.byNode(), List.copyOf(missing))))
+        .put("notExamined", omitted.size());
   }
 
   /** Adds what a node has reported of the group, for the topics that the client may describe. */

@@ -174,21 +174,30 @@ final class GroupReports {
     }
     JsonArray partitions = new JsonArray();
     places.values().forEach(partitions::add);
+    // A partition that does not answer may hold any number of unread records.
+    boolean isUnknown =
+        places.values().stream()
+            .anyMatch(
+                place -> place.getString("position") != null && place.getString("lag") == null);
     return summary(group)
         .put("epoch", group.getInteger("epoch"))
         .put("assignor", group.getString("assignor"))
         .put("rebalanceCause", group.getString("rebalanceCause"))
         .put(
             "lag",
-            JsonReply.number(
-                places.values().stream().mapToLong(place -> number(place, "lag")).sum()))
+            isUnknown
+                ? null
+                : JsonReply.number(
+                    places.values().stream().mapToLong(place -> number(place, "lag")).sum()))
         .put(
             "behindMs",
-            JsonReply.number(
-                places.values().stream()
-                    .mapToLong(place -> number(place, "behindMs"))
-                    .max()
-                    .orElse(0)))
+            isUnknown
+                ? null
+                : JsonReply.number(
+                    places.values().stream()
+                        .mapToLong(place -> number(place, "behindMs"))
+                        .max()
+                        .orElse(0)))
         .put("members", members)
         .put("partitions", partitions);
   }

@@ -8,6 +8,9 @@ import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.session.SessionServices;
+import io.millrace.model.NodeId;
+import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -17,18 +20,20 @@ import java.util.function.Supplier;
 
 /**
  * Routes for monitoring: liveness (the process answers), readiness (recovery has finished and the
- * server is not stopping), and metrics.
+ * server is not stopping), having caught up (the next node may be stopped), and metrics.
  */
 final class HealthRoutes implements HttpRoutes {
   private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private final Vertx vertx;
   private final NodeState state;
+  private final SessionServices services;
   private final Supplier<String> scrape;
 
-  HealthRoutes(Vertx vertx, NodeState state, Supplier<String> scrape) {
+  HealthRoutes(Vertx vertx, NodeState state, SessionServices services, Supplier<String> scrape) {
     this.vertx = vertx;
     this.state = state;
+    this.services = services;
     this.scrape = scrape;
   }
 
@@ -42,6 +47,10 @@ final class HealthRoutes implements HttpRoutes {
         .at("/health/ready")
         .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> ready(context))
         .end();
+    resources
+        .at("/health/caught-up")
+        .on(HttpMethod.GET, Needs.NOTHING, (context, access) -> caughtUp(context))
+        .end();
     resources.at("/metrics").on(HttpMethod.GET, Needs.to(DESCRIBE, CLUSTER), this::metrics).end();
   }
 
@@ -51,7 +60,39 @@ final class HealthRoutes implements HttpRoutes {
 
   private void ready(RoutingContext context) {
     int status = state.isReady() ? 200 : 503;
-    JsonReply.send(context, status, new JsonObject().put("status", state.toString()));
+    JsonObject body = new JsonObject().put("status", state.toString());
+    long lapsedMs = services.lease().lapsedMs();
+    JsonReply.send(
+        context,
+        status,
+        lapsedMs == 0 ? body : body.put("leaseLapsedMs", JsonReply.number(lapsedMs)));
+  }
+
+  private void caughtUp(RoutingContext context) {
+    NodeId self = new NodeId(services.nodeId().getAsInt());
+    if (state.hasCaughtUp(
+        () -> services.lease().isValid() && isInSync(services.metadata().image(), self))) {
+      JsonReply.send(context, 200, new JsonObject().put("status", "caught-up"));
+    } else {
+      JsonReply.send(
+          context,
+          503,
+          new JsonObject().put("status", state.isReady() ? "catching-up" : state.toString()));
+    }
+  }
+
+  /**
+   * Whether the node is in sync wherever it can be. A replica that is being added does not count:
+   * nothing depends on it yet, and a move can take hours.
+   */
+  static boolean isInSync(ClusterImage image, NodeId node) {
+    return image.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(partition -> partition.leader().isPresent() && partition.replicas().contains(node))
+        .allMatch(
+            partition ->
+                partition.inSyncReplicas().contains(node)
+                    || partition.addingReplicas().contains(node));
   }
 
   /** Runs on a worker thread: there are many gauges, and no event loop should wait for them. */

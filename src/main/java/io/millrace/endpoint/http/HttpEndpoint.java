@@ -145,7 +145,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     if (services.kind() != Listener.HTTP) {
       return;
     }
-    routes.add(new HealthRoutes(vertx, services.state(), services.scrape()));
+    routes.add(new HealthRoutes(vertx, services.state(), shared, services.scrape()));
     routes.add(new ClusterRoutes(shared, services.state()));
     RecordDeletions deletions =
         new RecordDeletions(
@@ -155,7 +155,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(
         new GroupRoutes(
             requests,
-            new GroupListing(requests, shared.reports()),
+            new GroupListing(requests, shared.reports(), metadata),
             new UnreadAges(partitions, metadata, listener.time()),
             bodies));
     routes.add(new DiagnosisRoutes(requests, shared.reports(), listener.time()));

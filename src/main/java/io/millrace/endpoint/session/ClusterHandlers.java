@@ -70,7 +70,9 @@ final class ClusterHandlers {
         new ClusterDescribed(
             message.getRequestId(),
             image.clusterId(),
-            image.controller().map(NodeId::value).orElse(-1),
+            session.loop().services().lease().lapsedMs() > 0
+                ? -1
+                : image.controller().map(NodeId::value).orElse(-1),
             image.version(),
             ids(image.voters()),
             ids(image.learners()),

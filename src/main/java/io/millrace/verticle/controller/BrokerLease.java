@@ -17,10 +17,14 @@ final class BrokerLease implements Lease {
   private volatile Grant grant = new Grant(false, 0, 0);
   private volatile long followedVersion;
 
+  /** The end of the last grant whose image the shards have applied. */
+  private volatile long heldUntilNanos;
+
   private record Grant(boolean given, long untilNanos, long imageVersion) {}
 
   BrokerLease(TimeSource time) {
     this.time = time;
+    this.heldUntilNanos = time.monotonicNanos();
   }
 
   @Override
@@ -31,18 +35,34 @@ final class BrokerLease implements Lease {
         && followedVersion >= now.imageVersion();
   }
 
+  @Override
+  public long lapsedMs() {
+    return Math.max(0, (time.monotonicNanos() - heldUntilNanos) / NANOS_PER_MS);
+  }
+
   /** Extends the lease after a heartbeat was answered. */
   void grant(long sentAtNanos, int sessionTimeoutMs, long imageVersion) {
     grant = new Grant(true, sentAtNanos + sessionTimeoutMs * NANOS_PER_MS, imageVersion);
+    updateHeld();
   }
 
   /** Ends the lease because the controller has fenced this node. */
   void end() {
+    if (heldUntilNanos - time.monotonicNanos() > 0) {
+      heldUntilNanos = time.monotonicNanos();
+    }
     grant = new Grant(false, 0, 0);
   }
 
   /** Called when all shards have applied the image of this version. */
   void onImageApplied(long version) {
     followedVersion = version;
+    updateHeld();
+  }
+
+  private void updateHeld() {
+    if (isValid()) {
+      heldUntilNanos = grant.untilNanos();
+    }
   }
 }

@@ -6,7 +6,6 @@ import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
@@ -21,6 +20,7 @@ import io.millrace.model.group.GroupReply.Listed;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.GroupCoordinators;
 import io.millrace.model.image.TopicImage;
 import io.millrace.verticle.diagnosis.Backlog.Position;
 import io.millrace.verticle.diagnosis.BacklogTimes.Arrival;
@@ -80,15 +80,7 @@ final class GroupExaminer {
   /** Examines one group, if this node coordinates it; never fails. */
   Future<Examined> examineOne(String groupId, long deadlineNanos) {
     boolean isHere =
-        node.metadata()
-            .image()
-            .topic(InternalTopics.OFFSETS)
-            .flatMap(
-                topic ->
-                    topic
-                        .partitions()
-                        .get(InternalTopics.partitionOf(groupId, topic.partitions().size()))
-                        .leader())
+        GroupCoordinators.nodeOf(node.metadata().image(), groupId)
             .filter(node.self()::equals)
             .isPresent();
     return isHere

@@ -31,8 +31,10 @@ class HttpEndpointIT {
     // when
     HttpResponse<String> live = server.get("/health/live");
     HttpResponse<String> notYet = server.get("/health/ready");
+    HttpResponse<String> notCaughtUp = server.get("/health/caught-up");
     server.state.toReady();
     HttpResponse<String> ready = server.get("/health/ready");
+    HttpResponse<String> caughtUp = server.get("/health/caught-up");
     server.state.toStopping();
     HttpResponse<String> stopping = server.get("/health/ready");
 
@@ -41,6 +43,8 @@ class HttpEndpointIT {
     assertThat(notYet.statusCode()).isEqualTo(503);
     assertThat(json(notYet).getString("status")).isEqualTo("starting");
     assertThat(ready.statusCode()).isEqualTo(200);
+    assertThat(notCaughtUp.statusCode()).isEqualTo(503);
+    assertThat(caughtUp.statusCode()).isEqualTo(200);
     assertThat(stopping.statusCode()).isEqualTo(503);
   }
 

@@ -6,7 +6,10 @@ import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.WireFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DescribeProblemsTest {
   private static JsonObject report(long sinceMs, String... kinds) {
@@ -56,5 +59,85 @@ class DescribeProblemsTest {
   void shouldHideWhatTheClientMayNotDescribe() {
     // when // then
     assertThat(describe("security.mode", "enforce").getJsonArray("problems")).isEmpty();
+  }
+
+  private static JsonObject ask(String about, Consumer<SessionFixture> situation) {
+    try (SessionFixture fixture = new SessionFixture(WireFormat.JSON)) {
+      fixture.broker.topic("t", 1);
+      situation.accept(fixture);
+      fixture.sendWithoutHello(
+          new JsonObject()
+              .put("type", "describeProblems")
+              .put("requestId", "1")
+              .put("about", about)
+              .encode());
+      return new JsonObject(fixture.transport.takeText().get(0));
+    }
+  }
+
+  private static JsonObject first(JsonObject described) {
+    return described.getJsonArray("problems").getJsonObject(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "topic t", "group that-no-coordinator-knows"})
+  void shouldSayFirstThatItHasNoLease(String about) {
+    // when
+    JsonObject described =
+        ask(
+            about,
+            fixture -> {
+              fixture.leaseLapsedMs = 5_000;
+              fixture.reports.put(new NodeId(5), report(7, "NO_LEADER"));
+            });
+
+    // then
+    assertThat(described.getString("sentence"))
+        .contains("controller since")
+        .endsWith("All else is old or unknown.");
+    assertThat(first(described).getString("id")).isEqualTo("no-controller:node 5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "topic t"})
+  void shouldNotCallAllWellWhileANodeIsSilent(String about) {
+    // when
+    JsonObject described = ask(about, fixture -> fixture.silentNodes.add(new NodeId(2)));
+
+    // then
+    assertThat(described.getString("sentence"))
+        .isEqualTo("Every partition has a leader. A node was not examined.");
+    assertThat(first(described).getString("text")).isEqualTo("The state of node 2 is not known.");
+  }
+
+  @Test
+  void shouldAnswerWithTheProblemAndAddWhatWasNotExamined() {
+    // when
+    JsonObject described =
+        ask(
+            "topic t",
+            fixture -> {
+              fixture.silentNodes.add(new NodeId(2));
+              fixture.reports.put(new NodeId(1), report(7, "GROUP_BEHIND"));
+            });
+
+    // then
+    assertThat(first(described).getString("id")).isEqualTo("GROUP_BEHIND");
+    assertThat(first(described).getJsonArray("evidence").getJsonObject(1).getString("value"))
+        .isEqualTo("The state of node 2 is not known.");
+  }
+
+  @Test
+  void shouldSayThatANodeHasMoreProblemsThanItReports() {
+    // when
+    JsonObject described =
+        ask(
+            "",
+            fixture ->
+                fixture.reports.put(
+                    new NodeId(1), report(7, "GROUP_BEHIND").put("truncated", true)));
+
+    // then
+    assertThat(described.getString("sentence")).endsWith("There are more problems than are shown.");
   }
 }

@@ -8,6 +8,7 @@ import io.millrace.endpoint.AccessJournal;
 import io.millrace.endpoint.AuditTrail;
 import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.Needs;
+import io.millrace.model.Lease;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Identity;
@@ -66,6 +67,8 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
   private final List<ByteBuf> frames = new ArrayList<>();
   boolean hasLease = true;
+  long leaseLapsedMs;
+  final List<NodeId> silentNodes = new ArrayList<>();
 
   /** What the nodes of the cluster report on themselves. */
   final Map<NodeId, JsonObject> reports = new HashMap<>();
@@ -85,7 +88,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 broker,
                 groups,
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
-                (report, about) -> Future.succeededFuture(new NodeReports(reports, List.of())),
+                (report, about) -> Future.succeededFuture(new NodeReports(reports, silentNodes)),
                 null,
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(schemas, new SchemaParser(), this::parseLater),
@@ -93,7 +96,17 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 null,
                 quotas.node(this),
                 new AccessJournal(AuditTrail.NONE),
-                () -> hasLease,
+                new Lease() {
+                  @Override
+                  public boolean isValid() {
+                    return hasLease;
+                  }
+
+                  @Override
+                  public long lapsedMs() {
+                    return leaseLapsedMs;
+                  }
+                },
                 this,
                 () -> 5,
                 "1.0"));

@@ -65,6 +65,28 @@ class BrokerLifecycleTest {
   }
 
   @Test
+  void shouldCountALapseFromTheEndOfTheLastLeaseThatItCouldUse() {
+    // given
+    lease.onImageApplied(5);
+    lease.grant(time.monotonicNanos(), 3_000, 5);
+
+    // when
+    nowMs += 1_000;
+    lease.grant(time.monotonicNanos(), 3_000, 6);
+
+    // then
+    assertThat(lease.lapsedMs()).as("while it applies an image").isZero();
+    nowMs += 2_500;
+    assertThat(lease.lapsedMs()).isEqualTo(500);
+    lease.onImageApplied(6);
+    assertThat(lease.lapsedMs()).isZero();
+    lease.end();
+    nowMs += 100;
+    lease.end();
+    assertThat(lease.lapsedMs()).isEqualTo(100);
+  }
+
+  @Test
   void shouldHaveNoLeaseBeforeItFollowsWhatHappenedToIt() {
     // given
     registered(1);

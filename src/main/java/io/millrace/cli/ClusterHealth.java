@@ -1,0 +1,79 @@
+package io.millrace.cli;
+
+import io.millrace.client.ClusterDetails;
+import io.millrace.client.ClusterDetails.NodeDetails;
+import io.millrace.client.ClusterProblems.ProblemDetails;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The health of a cluster's nodes and partitions. Groups, clients and transactions do not count.
+ */
+record ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
+  private static final String NO_CONTROLLER = "no-controller:";
+
+  /**
+   * Asks a broker.
+   *
+   * @param withProblems whether the nodes examine themselves even if there is a controller
+   */
+  static ClusterHealth ask(ClientOptions client, boolean withProblems) throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      ClusterDetails cluster = AdminSession.await(session.admin().describeCluster());
+      return new ClusterHealth(
+          cluster, withProblems || cluster.controller() < 0 ? problems(session) : List.of());
+    }
+  }
+
+  private static List<ProblemDetails> problems(AdminSession session) throws InterruptedException {
+    try {
+      return AdminSession.await(session.admin().problems("")).problems();
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED_VERSION) {
+        throw e;
+      }
+      return List.of(); // The first release only describes its cluster.
+    }
+  }
+
+  /** The line that comes first if the node that answered has no lease. */
+  Optional<String> warning() {
+    return problems.stream()
+        .filter(problem -> problem.id().startsWith(NO_CONTROLLER))
+        .findFirst()
+        .map(problem -> problem.text() + " All else is old or unknown.");
+  }
+
+  /** The reasons why not all is well, as sentences; empty if it is. */
+  List<String> faults() {
+    List<String> faults = new ArrayList<>();
+    if (cluster.controller() < 0 && warning().isEmpty()) {
+      faults.add("No controller is known.");
+    }
+    for (NodeDetails node : cluster.nodes()) {
+      boolean isDrained =
+          node.draining() && node.replicas() == 0 && !cluster.voters().contains(node.nodeId());
+      if (node.fenced() && !isDrained) {
+        faults.add("Node " + node.nodeId() + " is not heard of.");
+      }
+    }
+    if (!cluster.learners().isEmpty()) {
+      faults.add("These nodes do not vote yet: " + cluster.learners() + ".");
+    }
+    if (cluster.offlinePartitions() > 0) {
+      faults.add("Partitions without a leader: " + cluster.offlinePartitions() + ".");
+    }
+    if (cluster.underReplicatedPartitions() > 0) {
+      faults.add("Under-replicated partitions: " + cluster.underReplicatedPartitions() + ".");
+    }
+    problems.stream()
+        .filter(problem -> problem.level().equals("warn"))
+        .filter(problem -> !problem.subject().matches("(?s)(group|client) .*"))
+        .filter(problem -> !problem.id().startsWith("open-transaction:"))
+        .forEach(problem -> faults.add(problem.text()));
+    return faults;
+  }
+}
