@@ -23,14 +23,15 @@ import picocli.CommandLine.Spec;
 /** The {@code log} command: inspects the files of a log, without a broker. */
 @Command(
     name = "log",
-    description = "Look at the files of a log: log dump, log verify.",
+    description = "Look at the files of a log: log dump, log verify, log export.",
+    subcommands = LogExportCommand.class,
     synopsisSubcommandLabel = "COMMAND")
 final class LogCommand implements Runnable {
   @Spec private CommandSpec spec;
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "log needs a command: dump or verify");
+    throw new ParameterException(spec.commandLine(), "log needs a command: dump, verify or export");
   }
 
   @Command(

@@ -37,6 +37,10 @@ public final class TerminalRun {
     if (consume != null) {
       consume.<ConsumeCommand>getCommand().output = out;
     }
+    CommandLine log = line.getSubcommands().get("log");
+    if (log != null) {
+      log.getSubcommands().get("export").<LogExportCommand>getCommand().output = out;
+    }
     int exitCode = line.execute(words);
     text.flush();
     return new CommandResult(exitCode, out.toByteArray(), err.toString());

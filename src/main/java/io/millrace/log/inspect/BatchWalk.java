@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class BatchWalk {
   private static final String[] COMPRESSIONS = {"none", "gzip", "snappy", "lz4", "zstd"};
-  private static final long MAX_DECOMPRESSED_BYTES = 1L << 30;
+  static final long MAX_DECOMPRESSED_BYTES = 1L << 30;
 
   private final Path file;
   private final Consumer<Entry> sink;

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * <p>Threading: one thread; blocking.
  */
 public final class LogInspector {
-  private static final int MAX_CHECKPOINT_BYTES = 128 * 1024 * 1024;
+  static final int MAX_CHECKPOINT_BYTES = 128 * 1024 * 1024;
 
   private final Disk disk;
   private final boolean withRecords;

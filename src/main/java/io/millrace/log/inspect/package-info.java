@@ -1,6 +1,6 @@
 /**
- * The offline inspection of log files, for {@code log dump} and {@code log verify}. It never
- * writes.
+ * The offline inspection of log files, for {@code log dump}, {@code log verify} and {@code log
+ * export}. It never writes.
  *
  * <p>May import: log, log.segment, log.directory, record, model.
  *

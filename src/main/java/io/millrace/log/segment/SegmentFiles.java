@@ -61,7 +61,7 @@ public final class SegmentFiles {
   }
 
   /** The two offsets in the name of {@link #swapLog}; null for any other name. */
-  static long @Nullable [] swapRange(String name) {
+  public static long @Nullable [] swapRange(String name) {
     if (name.length() <= DIGITS || name.charAt(DIGITS) != '-') {
       return null;
     }

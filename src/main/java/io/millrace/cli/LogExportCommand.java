@@ -1,0 +1,132 @@
+package io.millrace.cli;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.log.NioDisk;
+import io.millrace.log.inspect.LogExport;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.record.RecordReader;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code log export} command: prints the committed records of a partition's folder. */
+@Command(
+    name = "export",
+    description = {
+      "Print the committed records of a partition's folder, as produce --input records reads"
+          + " them; exit code 3 if offsets are damaged or missing.",
+      "Aborted records and markers are left out. Records above the high watermark are printed."
+          + " Standard error names damaged offsets, and the export goes on behind them."
+    },
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace log export data/orders-0 > orders-0.jsonl",
+      "  millrace produce orders --partition 0 --input records orders-0.jsonl"
+    })
+final class LogExportCommand implements Callable<Integer> {
+  private static final Pattern FOLDER_NAME = Pattern.compile("(.+)-(\\d{1,9})");
+  private static final RecordFormat.View VIEW = new RecordFormat.View(true, true, false);
+  private static final int OUTPUT_BUFFER_BYTES = 64 * 1024;
+
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "FOLDER", description = "A partition's folder that no broker writes to.")
+  private Path folder;
+
+  @Option(
+      names = "--undecided",
+      description =
+          "Also the records of transactions that are open, or whose marker may be lost in damage.")
+  private boolean withUndecided;
+
+  /** Standard output, but not as a PrintStream, which keeps errors to itself. */
+  OutputStream output = new FileOutputStream(FileDescriptor.out);
+
+  @Override
+  public Integer call() {
+    Path directory = folder.toAbsolutePath().normalize();
+    String name = String.valueOf(directory.getFileName());
+    Matcher parts = FOLDER_NAME.matcher(name);
+    OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
+    Lines lines =
+        parts.matches()
+            ? new Lines(parts.group(1), Integer.parseInt(parts.group(2)), out)
+            : new Lines(name, 0, out);
+    try {
+      LogExport.Result result =
+          LogExport.run(new NioDisk(), directory, lines.partition, withUndecided, lines);
+      out.flush();
+      summarize(result, lines);
+      return result.damagedRanges() == 0 ? ExitCode.OK : ExitCode.DAMAGED;
+    } catch (NoSuchFileException | NotDirectoryException e) {
+      throw new StreamException(ErrorCode.NOT_FOUND, "there is no folder at " + folder, e);
+    } catch (IOException e) {
+      throw new StreamException(
+          ErrorCode.STORAGE_ERROR, "the export of " + folder + " failed: " + e.getMessage(), e);
+    }
+  }
+
+  private void summarize(LogExport.Result result, Lines lines) {
+    if (result.undecided() > 0) {
+      lines.note(
+          "%,d records of transactions without a marker, the first at offset %d, are %s"
+              .formatted(
+                  result.undecided(),
+                  result.firstUndecidedOffset(),
+                  withUndecided ? "exported" : "left out; --undecided exports them"));
+    }
+    lines.note(
+        "%,d records exported, %,d aborted ones left out, %,d damaged ranges"
+            .formatted(result.exported(), result.aborted(), result.damagedRanges()));
+  }
+
+  /** Records to standard output, all else to standard error. */
+  private final class Lines implements LogExport.Sink {
+    private final String topic;
+    private final int partition;
+    private final OutputStream out;
+
+    Lines(String topic, int partition, OutputStream out) {
+      this.topic = topic;
+      this.partition = partition;
+      this.out = out;
+    }
+
+    @Override
+    public void record(RecordReader at) throws IOException {
+      ConsumerRecord record =
+          new ConsumerRecord(
+              topic, partition, at.offset(), at.timestampMs(), at.key(), at.value(), at.headers());
+      RecordFormat.JSON.write(record, out, VIEW);
+    }
+
+    @Override
+    public void damage(long fromOffset, long endOffset, String cause) {
+      String range =
+          endOffset == LogExport.UNKNOWN_END
+              ? "from " + fromOffset + " on"
+              : fromOffset + " to " + (endOffset - 1);
+      note("offsets " + range + " cannot be read: " + cause);
+    }
+
+    @Override
+    public void note(String text) {
+      spec.commandLine().getErr().println("millrace: " + text);
+    }
+  }
+}

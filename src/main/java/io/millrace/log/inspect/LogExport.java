@@ -1,0 +1,191 @@
+package io.millrace.log.inspect;
+
+import io.millrace.log.AtomicFile;
+import io.millrace.log.Disk;
+import io.millrace.log.directory.CheckpointFile;
+import io.millrace.log.directory.PartitionCheckpoint;
+import io.millrace.log.inspect.TransactionOutcomes.Outcome;
+import io.millrace.log.segment.PartitionMeta;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.RecordReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The export of the committed records of a partition's directory, for {@code log export}. It needs
+ * only the {@code .log} files, reads them twice, and goes on behind damage.
+ *
+ * <p>If the directory is still beside its {@code checkpoints}, records before the log start offset
+ * are left out, and missing first or last segments are noticed. Records above the checkpointed high
+ * watermark are exported: the checkpoint lags, so they may have been acknowledged.
+ *
+ * <p>Threading: one thread; blocking.
+ */
+public final class LogExport {
+  /** The end of damage behind which nothing tells how far the log went. */
+  public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+  static final String MISSING = "no segment has them";
+
+  /** The receiver of an export, in the order of the offsets. */
+  public interface Sink {
+    /** The record at which the reader stands; valid only during the call. */
+    void record(RecordReader record) throws IOException;
+
+    /** Offsets that cannot be read; the end is exclusive, or {@link #UNKNOWN_END}. */
+    void damage(long fromOffset, long endOffset, String cause);
+
+    /** A fact that the operator needs and that is no damage. */
+    void note(String text);
+  }
+
+  /**
+   * The counts of an export.
+   *
+   * @param undecided records of transactions without a marker, whether exported or not
+   * @param firstUndecidedOffset -1 if there are none
+   * @param damagedRanges how often {@link Sink#damage} was called
+   */
+  public record Result(
+      long exported, long aborted, long undecided, long firstUndecidedOffset, long damagedRanges) {}
+
+  private final TransactionOutcomes outcomes = new TransactionOutcomes();
+  private final boolean withUndecided;
+  private final long logStartOffset;
+  private final Sink sink;
+  private long exported;
+  private long aborted;
+  private long undecided;
+  private long firstUndecidedOffset = -1;
+  private long damagedRanges;
+
+  private LogExport(boolean withUndecided, long logStartOffset, Sink sink) {
+    this.withUndecided = withUndecided;
+    this.logStartOffset = logStartOffset;
+    this.sink = sink;
+  }
+
+  /**
+   * Exports a directory.
+   *
+   * @param partition its number, to find its checkpoint
+   * @param withUndecided whether to export the records of transactions without a marker too
+   * @throws IOException if it has no segments, they cannot be opened or change, or the sink throws
+   */
+  public static Result run(
+      Disk disk, Path directory, int partition, boolean withUndecided, Sink sink)
+      throws IOException {
+    LogSalvage log = new LogSalvage(disk, directory);
+    Optional<PartitionCheckpoint> found = checkpoint(disk, directory, partition, sink);
+    PartitionCheckpoint known = found.orElse(PartitionCheckpoint.NONE);
+    LogExport export = new LogExport(withUndecided, known.logStartOffset(), sink);
+    if (found.isPresent() && known.logStartOffset() < log.startOffset()) {
+      export.damage(known.logStartOffset(), log.startOffset(), MISSING);
+    }
+    long end = export.read(log, Math.max(known.recoveryPoint(), known.highWatermark()));
+    if (found.isPresent() && end > known.highWatermark()) {
+      sink.note(
+          "offsets "
+              + known.highWatermark()
+              + " to "
+              + (end - 1)
+              + " are above the last checkpointed high watermark: they are exported, but may"
+              + " not have been acknowledged");
+    }
+    return new Result(
+        export.exported,
+        export.aborted,
+        export.undecided,
+        export.firstUndecidedOffset,
+        export.damagedRanges);
+  }
+
+  private static Optional<PartitionCheckpoint> checkpoint(
+      Disk disk, Path directory, int partition, Sink sink) {
+    Path file = directory.resolveSibling(CheckpointFile.NAME);
+    String reason;
+    try {
+      if (disk.exists(file)) {
+        PartitionId id = new PartitionId(PartitionMeta.read(disk, directory), partition);
+        PartitionCheckpoint found =
+            CheckpointFile.decode(AtomicFile.read(disk, file, LogInspector.MAX_CHECKPOINT_BYTES))
+                .get(id);
+        if (found != null) {
+          return Optional.of(found);
+        }
+      }
+      reason = "there is none beside the folder";
+    } catch (IOException e) {
+      reason = String.valueOf(e.getMessage());
+    }
+    sink.note(
+        "no checkpoint ("
+            + reason
+            + "): the first records may have been deleted, the last ones may not have been"
+            + " acknowledged, and segments that are missing at either end are not noticed");
+    return Optional.empty();
+  }
+
+  private long read(LogSalvage log, long knownEnd) throws IOException {
+    log.scan(knownEnd, outcomes);
+    outcomes.rewind();
+    return log.scan(
+        knownEnd,
+        new LogSalvage.Visitor() {
+          @Override
+          public void batch(ByteBuffer batch, long fromOffset) throws IOException {
+            Outcome outcome = outcomes.next(batch);
+            if (!BatchHeader.isControl(batch, 0)) {
+              records(batch, Math.max(fromOffset, logStartOffset), outcome);
+            }
+          }
+
+          @Override
+          public void gap(long fromOffset, long endOffset, String cause) {
+            outcomes.gap(fromOffset, endOffset, cause);
+            damage(fromOffset, endOffset, cause);
+          }
+        });
+  }
+
+  private void records(ByteBuffer batch, long fromOffset, Outcome outcome) throws IOException {
+    long unread = BatchHeader.baseOffset(batch, 0);
+    try (RecordReader reader = RecordReader.of(batch, 0, BatchWalk.MAX_DECOMPRESSED_BYTES)) {
+      while (reader.advance()) {
+        if (reader.offset() >= fromOffset) {
+          record(reader, outcome);
+        }
+        unread = reader.offset() + 1;
+      }
+    } catch (StreamException e) {
+      // The CRC is right, so a producer has sent them like this.
+      damage(unread, BatchHeader.nextOffset(batch, 0), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void record(RecordReader record, Outcome outcome) throws IOException {
+    if (outcome == Outcome.ABORTED) {
+      aborted++;
+      return;
+    }
+    if (outcome == Outcome.UNDECIDED && undecided++ == 0) {
+      firstUndecidedOffset = record.offset();
+    }
+    if (outcome == Outcome.COMMITTED || withUndecided) {
+      sink.record(record);
+      exported++;
+    }
+  }
+
+  private void damage(long fromOffset, long endOffset, String cause) {
+    long from = Math.max(fromOffset, logStartOffset);
+    if (from < endOffset) {
+      damagedRanges++;
+      sink.damage(from, endOffset, cause);
+    }
+  }
+}
