@@ -48,9 +48,10 @@ public final class ClusterJoiner {
   /**
    * Asks until the decision is Found, Join or Resume, and returns it.
    *
+   * @param rejoins whether the node must not found a cluster
    * @throws io.millrace.model.StreamException CLUSTER_ID_MISMATCH if this node must not start
    */
-  public JoinDecision decide() throws Exception {
+  public JoinDecision decide(boolean rejoins) throws Exception {
     for (int round = 0; ; round++) {
       JoinDecision decision =
           JoinDecision.decide(
@@ -59,6 +60,9 @@ public final class ClusterJoiner {
               node.config().discovery(),
               node.config().seeds(),
               answers());
+      if (rejoins) {
+        decision = decision.toRejoin();
+      }
       if (!(decision instanceof JoinDecision.Wait wait)) {
         return decision;
       }

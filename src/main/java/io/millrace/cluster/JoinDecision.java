@@ -41,6 +41,13 @@ public sealed interface JoinDecision {
    */
   record Wait(String reason) implements JoinDecision {}
 
+  /** This decision for a node that rejoins, which never founds a cluster. */
+  default JoinDecision toRejoin() {
+    return this instanceof Join
+        ? this
+        : new Wait("this node rejoins, and no seed answers that is in a working cluster");
+  }
+
   /**
    * Decides from the replies of the seeds.
    *
@@ -125,7 +132,8 @@ public sealed interface JoinDecision {
             + found
             + "; name the seeds of the right cluster in "
             + ClusterSettings.CLUSTER_SEEDS
-            + own.map(id -> ", or give this node an empty data directory to join it anew")
+            + own.map(
+                    id -> ", or run 'millrace node rejoin' on each node that is to join the other")
                 .orElse(""));
   }
 }

@@ -47,8 +47,8 @@ public record Membership(String clusterId, NodeId nodeId) {
           ErrorCode.STORAGE_ERROR,
           "the data directory belongs to cluster "
               + known
-              + ", but its metadata log is empty, so the log was lost or removed; restore the"
-              + " directory 'metadata' from a copy, or start with an empty data directory");
+              + ", but its metadata log is empty, so the log was lost or removed; put the"
+              + " directory 'metadata' back, or save the records with 'millrace log export'");
     }
     if (!recovered.cluster().clusterId().equals(known)) {
       throw new StreamException(

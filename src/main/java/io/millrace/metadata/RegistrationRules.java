@@ -131,19 +131,12 @@ final class RegistrationRules {
             + " stop that one");
   }
 
-  /**
-   * A running process that gets this answer uses a copy of the directory, or one that lost its
-   * count of starts.
-   */
+  /** A running process that gets this answer uses an older copy of the directory. */
   private static Deny<BrokerImage> superseded(BrokerImage known, BrokerRegistration registration) {
     return new Deny<>(
         ErrorCode.DATA_DIRECTORY_INVALID,
-        String.format(
-            "the data directory of broker %s records %s starts, the cluster knows of %s: it is a"
-                + " copy or was restored from a backup. Start with an empty data directory, which"
-                + " the other brokers fill; or, if only cluster.properties was lost, write"
-                + " starts=%s into it",
-            known.id(), registration.life().start(), known.life().start(), known.life().start()));
+        "broker %s registers as its process number %s, and the cluster knows another of number %s"
+            .formatted(known.id(), registration.life().start(), known.life().start()));
   }
 
   /**

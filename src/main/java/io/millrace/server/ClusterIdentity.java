@@ -1,16 +1,13 @@
 package io.millrace.server;
 
 import io.millrace.cluster.JoinDecision;
-import io.millrace.cluster.NodeStarts;
-import io.millrace.log.directory.DataDirectory;
-import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.Membership;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ServerSettings;
-import java.io.IOException;
+import io.millrace.node.ClusterStart;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,9 +25,10 @@ record ClusterIdentity(Membership membership, MemberId self, MemberId founder) {
     /**
      * Asks until the cluster answers.
      *
+     * @param wanted the id to ask for, -1 for any
      * @throws StreamException if it refuses for good
      */
-    NodeId allocate(JoinDecision.Join join) throws Exception;
+    NodeId allocate(JoinDecision.Join join, int wanted) throws Exception;
   }
 
   /** Whether the metadata log began with this node. */
@@ -47,38 +45,32 @@ record ClusterIdentity(Membership membership, MemberId self, MemberId founder) {
    */
   static ClusterIdentity settle(
       JoinDecision decision,
-      DataDirectory directory,
-      NodeStarts starts,
+      ClusterStart start,
       int configured,
       NodeIds ids,
       RandomGenerator random)
       throws Exception {
-    if (decision instanceof JoinDecision.Resume) {
-      return resumed(directory.identity().orElseThrow(), starts, configured);
-    } else if (decision instanceof JoinDecision.Join join) {
-      NodeId node = ids.allocate(join);
-      MemberId self = new MemberId(node, starts.directoryId());
-      return keep(directory, starts, join.clusterId(), self, founderOf(join));
-    }
-    MemberId self = new MemberId(new NodeId(Math.max(configured, 0)), starts.directoryId());
-    return keep(directory, starts, Membership.newClusterId(random), self, self);
-  }
-
-  private static ClusterIdentity resumed(
-      DirectoryIdentity identity, NodeStarts starts, int configured) {
-    NodeId node = identity.nodeId();
-    if (configured >= 0 && configured != node.value()) {
+    int wanted = start.nodeId().map(NodeId::value).orElse(configured);
+    if (configured >= 0 && configured != wanted) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           String.format(
               "%s is %s, but the data directory was written by node %s; leave it out, or name the"
                   + " right data directory",
-              ServerSettings.NODE_ID, configured, node));
+              ServerSettings.NODE_ID, configured, wanted));
     }
-    MemberId self = new MemberId(node, identity.directoryId());
-    // A node that was standalone until now is the founder of its cluster's log.
-    MemberId founder = starts.founder().flatMap(MemberId::parse).orElse(self);
-    return new ClusterIdentity(new Membership(identity.clusterId(), node), self, founder);
+    if (decision instanceof JoinDecision.Join join) {
+      start.joined(join.clusterId(), ids.allocate(join, wanted), founderOf(join));
+    } else if (decision instanceof JoinDecision.Found) {
+      NodeId first = new NodeId(Math.max(wanted, 0));
+      start.joined(
+          Membership.newClusterId(random), first, new MemberId(first, start.directoryId()));
+    }
+    NodeId node = start.nodeId().orElseThrow();
+    return new ClusterIdentity(
+        new Membership(start.clusterId().orElseThrow(), node),
+        new MemberId(node, start.directoryId()),
+        start.founder());
   }
 
   private static MemberId founderOf(JoinDecision.Join join) {
@@ -91,17 +83,5 @@ record ClusterIdentity(Membership membership, MemberId self, MemberId founder) {
                         "the node that was asked does not say who founded cluster %s ('%s'); run"
                             + " the same release on all nodes",
                         join.clusterId(), join.via().founder())));
-  }
-
-  /**
-   * Writes the founder before the identity: with an identity alone, this node would take itself for
-   * the founder.
-   */
-  private static ClusterIdentity keep(
-      DataDirectory directory, NodeStarts starts, String clusterId, MemberId self, MemberId founder)
-      throws IOException {
-    starts.joined(directory.path(), founder.key());
-    directory.establish(new DirectoryIdentity(clusterId, self.nodeId(), self.directoryId()));
-    return new ClusterIdentity(new Membership(clusterId, self.nodeId()), self, founder);
   }
 }

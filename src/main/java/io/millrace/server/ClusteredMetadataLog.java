@@ -1,28 +1,22 @@
 package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
-import io.millrace.cluster.NodeStarts;
 import io.millrace.cluster.RouteTable;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.file.NioMetadataDirectory;
-import io.millrace.metadata.file.SingleNodeLogFiles;
 import io.millrace.metadata.raft.ClusterMetadataLog;
 import io.millrace.metadata.raft.RaftConfig;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
-import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.node.NodeFiles;
 import io.millrace.verticle.controller.MetadataLinks;
 import io.millrace.verticle.controller.OwnerContext;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -30,15 +24,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The metadata log of a node in a cluster, whatever the node's role in it, with its links to other
  * nodes.
  */
 final class ClusteredMetadataLog implements NodeMetadataLog {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusteredMetadataLog.class);
   private static final long TIMEOUT_MS = 10_000;
 
   private final ClusterIdentity identity;
@@ -60,25 +51,19 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
     this.log = log;
   }
 
-  /**
-   * Opens the log in the directory and the links to other nodes; blocks.
-   *
-   * @throws StreamException STORAGE_ERROR if the directory had a copy of the log that is now
-   *     missing
-   */
+  /** Opens the log in the directory and the links to other nodes; blocks. */
   static ClusteredMetadataLog open(
-      Path directory,
+      NodeFiles files,
       SettingValues settings,
       VertxStep loops,
       BusLimits limits,
       ClusterIdentity identity,
       Supplier<ClusterImage> latest)
       throws Exception {
-    requireLog(directory, loops.starts(), identity);
     RouteTable routes = loops.cluster().orElseThrow().routes();
     RaftConfig config =
         new RaftConfig(
-            directory,
+            files.place().metadataPath(),
             identity.self(),
             new LogMembers(Set.of(identity.founder()), Set.of()),
             settings);
@@ -102,38 +87,9 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
         Executors.newSingleThreadExecutor(task -> new Thread(task, "metadata-log-open"));
     ClusterMetadataLog log =
         ClusterMetadataLog.open(
-            config, links.transport(), links.source(), owner, worker, () -> rememberLog(directory));
+            config, files.metadata(), links.transport(), links.source(), owner, worker);
     links.serve(log.source());
     return new ClusteredMetadataLog(identity, links, owner, worker, log);
-  }
-
-  /**
-   * Refuses to start if this node's copy of the log is lost. A member that has lost its votes and
-   * entries could vote twice, and the founder would found the cluster again, without its topics.
-   */
-  private static void requireLog(Path directory, NodeStarts starts, ClusterIdentity identity)
-      throws IOException {
-    if (starts.hadLog() && !SingleNodeLogFiles.isClustered(NioMetadataDirectory.open(directory))) {
-      throw new StreamException(
-          ErrorCode.STORAGE_ERROR,
-          String.format(
-              "the data directory belongs to cluster %s, but its copy of the metadata log is gone"
-                  + " from %s; bring that directory back, or start with an empty data directory,"
-                  + " which the other nodes fill",
-              identity.membership().clusterId(), directory));
-    }
-  }
-
-  private static void rememberLog(Path directory) {
-    try {
-      NodeStarts.keepsLog(directory.resolveSibling(""));
-    } catch (IOException e) {
-      LOG.warn(
-          "cannot write {}; the loss of {} would not be noticed: {}",
-          NodeStarts.FILE,
-          directory,
-          e.toString());
-    }
   }
 
   /**

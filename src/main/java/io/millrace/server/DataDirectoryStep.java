@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.log.Disk;
-import io.millrace.log.NioDisk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.PreviousStop;
@@ -9,6 +8,8 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.node.NodeDisk;
+import io.millrace.node.NodeFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,14 +26,14 @@ import org.slf4j.LoggerFactory;
 final class DataDirectoryStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryStep.class);
 
-  private final SettingValues settings;
-  private final Disk disk = new NioDisk();
+  private final NodeDisk place;
+  private @Nullable NodeFiles files;
   private @Nullable DataDirectory directory;
   private Set<PartitionId> foundAtStart = Set.of();
   private boolean allClosed;
 
   DataDirectoryStep(SettingValues settings) {
-    this.settings = settings;
+    this.place = NodeDisk.local(Path.of(settings.get(ServerSettings.DATA_DIR)));
   }
 
   @Override
@@ -41,10 +42,14 @@ final class DataDirectoryStep implements StartStep {
   }
 
   @Override
-  public void start() {
-    directory =
-        DataDirectory.open(
-            disk, Path.of(settings.get(ServerSettings.DATA_DIR)), new LocalMachine());
+  public void start() throws IOException {
+    directory = DataDirectory.open(place.disk(), place.path(), new LocalMachine());
+    try {
+      files = NodeFiles.open(place, directory);
+    } catch (RuntimeException e) {
+      directory.close();
+      throw e;
+    }
     foundAtStart = Set.copyOf(directory.partitions().keySet());
     LOG.info("data.dir={} previousStop={}", directory.path(), directory.previousStop());
   }
@@ -55,7 +60,12 @@ final class DataDirectoryStep implements StartStep {
   }
 
   Disk disk() {
-    return disk;
+    return place.disk();
+  }
+
+  /** The manifest and what depends on it; available once this step is started. */
+  NodeFiles files() {
+    return Objects.requireNonNull(files, "the data directory is not open");
   }
 
   /**
@@ -92,6 +102,14 @@ final class DataDirectoryStep implements StartStep {
 
   @Override
   public void stop() throws IOException {
+    try {
+      files().close();
+    } finally {
+      closeDirectory();
+    }
+  }
+
+  private void closeDirectory() throws IOException {
     if (allClosed) {
       directory().closeCleanly(Map.of());
     } else {

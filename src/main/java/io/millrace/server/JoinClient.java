@@ -15,11 +15,15 @@ import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.NodeIdentity;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +67,41 @@ final class JoinClient {
       LOG.debug("node={} does not say who it is: {}", key, e.getMessage());
       return Optional.empty();
     }
+  }
+
+  /** Asks all nodes that have a route for their identity, until their answers are enough. */
+  void awaitPeers(Predicate<List<NodeIdentity>> areEnough) throws Exception {
+    for (int round = 1;
+        !areEnough.test(request(this::askAll, "asking the other nodes who they are"));
+        round++) {
+      if (round % TELL_EVERY == 0) {
+        LOG.info("waiting for the other voters: a majority of them must run");
+      }
+      pause();
+    }
+  }
+
+  /** A node that knows the controller is up to date, so nobody else is waited for then. */
+  private Future<List<NodeIdentity>> askAll(LoopBus loop) {
+    Promise<List<NodeIdentity>> result = Promise.promise();
+    List<NodeIdentity> answers = new ArrayList<>();
+    List<Future<NodeIdentity>> calls = new ArrayList<>();
+    for (String key : node.routes().directories()) {
+      calls.add(
+          new BusHelloClient(loop)
+              .ask(key, deadline())
+              .andThen(
+                  (answer, silence) -> {
+                    if (silence == null) {
+                      answers.add(answer);
+                      answer
+                          .controller()
+                          .ifPresent(known -> result.tryComplete(List.copyOf(answers)));
+                    }
+                  }));
+    }
+    Future.join(calls).onComplete(all -> result.tryComplete(List.copyOf(answers)));
+    return result.future();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.millrace.cluster.ClusterJoiner;
 import io.millrace.cluster.ClusterNode;
 import io.millrace.cluster.JoinDecision;
 import io.millrace.cluster.MemberAttributes;
+import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
@@ -13,9 +14,12 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.node.ClusterStart;
 import io.millrace.verticle.HelloVerticle;
 import java.security.SecureRandom;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -38,6 +42,7 @@ final class JoinStep implements StartStep {
   private final BusLimits limits;
   private final Supplier<ClusterImage> latest;
   private volatile @Nullable ClusterIdentity identity;
+  private @Nullable RegistrationRecord registration;
   private @Nullable String deployment;
 
   /**
@@ -79,21 +84,26 @@ final class JoinStep implements StartStep {
             new HelloVerticle(loops.bus(), "d-" + self.directoryId(), () -> identity(self)),
             "answering who this node is");
     JoinClient client = new JoinClient(loops, node, limits);
+    ClusterStart start = loops.clusterStart();
     JoinDecision decided =
         new ClusterJoiner(
                 node, settings.get(ClusterSettings.CLUSTER_BOOTSTRAP), client::hello, client::pause)
-            .decide();
+            .decide(start.rejoins());
     LOG.info("joining: {}", decided);
-    int configured = settings.get(ServerSettings.NODE_ID);
+    SecureRandom random = new SecureRandom();
     identity =
         ClusterIdentity.settle(
-            decided,
-            data.directory(),
-            loops.starts(),
-            configured,
-            join -> client.allocate(join, configured),
-            new SecureRandom());
+            decided, start, settings.get(ServerSettings.NODE_ID), client::allocate, random);
+    if (decided instanceof JoinDecision.Resume) {
+      client.awaitPeers(start::mayOpenLog);
+    }
+    registration = start.registration(random);
     data.inUseBeforeRecovery();
+  }
+
+  /** The record of this node's registrations; only in a cluster. */
+  RegistrationRecord registration() {
+    return Objects.requireNonNull(registration, "this node has joined no cluster");
   }
 
   private NodeIdentity identity(MemberAttributes self) {
@@ -106,11 +116,11 @@ final class JoinStep implements StartStep {
         image.controller(),
         Set.copyOf(image.voters()),
         known.map(mine -> mine.founder().key()).orElse(""),
-        brokers(image));
+        told(image.brokers().isEmpty() ? loops.clusterStart().brokers() : image.brokers()));
   }
 
-  private static List<NodeIdentity.Broker> brokers(ClusterImage image) {
-    return image.brokers().stream()
+  private static List<NodeIdentity.Broker> told(Collection<BrokerImage> brokers) {
+    return brokers.stream()
         .flatMap(broker -> broker.endpoint(BrokerListener.BUS).stream().map(at -> told(broker, at)))
         .toList();
   }

@@ -6,20 +6,24 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.node.NodeFiles;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The start step of the metadata log, which determines or confirms this node's cluster id and node
  * id.
  */
 final class MetadataLogStep implements StartStep {
-  static final String DIRECTORY = "metadata";
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataLogStep.class);
+  private static final long MANIFEST_SYNC_MS = 5_000;
 
   private final SettingValues settings;
   private final DataDirectoryStep data;
@@ -28,6 +32,8 @@ final class MetadataLogStep implements StartStep {
   private final BusLimits limits;
   private final Supplier<ClusterImage> latest;
   private @Nullable NodeMetadataLog opened;
+  private Future<?> sync = Future.succeededFuture();
+  private long syncTimer;
 
   /**
    * @param latest the newest metadata image of this node
@@ -54,13 +60,30 @@ final class MetadataLogStep implements StartStep {
 
   @Override
   public void start() throws Exception {
-    Path directory = data.directory().path().resolve(DIRECTORY);
+    NodeFiles files = data.files();
     Optional<ClusterIdentity> identity = joining.identity();
     opened =
         identity.isEmpty()
-            ? new StandaloneMetadataLog(directory, settings, data.directory())
-            : ClusteredMetadataLog.open(directory, settings, loops, limits, identity.get(), latest);
+            ? new StandaloneMetadataLog(files, settings)
+            : ClusteredMetadataLog.open(files, settings, loops, limits, identity.get(), latest);
     loops.knownAs(self());
+    syncTimer = loops.vertx().setPeriodic(MANIFEST_SYNC_MS, timer -> syncManifest());
+  }
+
+  private void syncManifest() {
+    NodeFiles files = data.files();
+    if (!files.isSynced() && sync.isComplete()) {
+      sync =
+          loops
+              .vertx()
+              .executeBlocking(
+                  () -> {
+                    files.sync();
+                    return files;
+                  },
+                  false)
+              .onFailure(error -> LOG.warn("cannot sync the manifest: {}", error.toString()));
+    }
   }
 
   /** From here on the log's callbacks run on this context. */
@@ -95,6 +118,7 @@ final class MetadataLogStep implements StartStep {
   /** The log itself is closed by the verticle that owns it. */
   @Override
   public void stop() throws Exception {
+    loops.vertx().cancelTimer(syncTimer);
     node().release();
   }
 }

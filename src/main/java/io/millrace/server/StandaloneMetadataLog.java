@@ -1,17 +1,14 @@
 package io.millrace.server;
 
-import io.millrace.log.directory.DataDirectory;
-import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.file.FileMetadataLog;
-import io.millrace.model.TopicId;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.node.NodeFiles;
 import io.millrace.verticle.controller.OwnerContext;
 import io.vertx.core.Context;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class StandaloneMetadataLog implements NodeMetadataLog {
   private static final long STOP_SECONDS = 10;
 
-  private final DataDirectory data;
+  private final NodeFiles files;
   private final SecureRandom random = new SecureRandom();
   private final ExecutorService worker =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "metadata-log"));
@@ -34,11 +31,11 @@ final class StandaloneMetadataLog implements NodeMetadataLog {
   private final Membership membership;
 
   /** Reads the log; blocks. */
-  StandaloneMetadataLog(Path directory, SettingValues settings, DataDirectory data) {
-    this.data = data;
-    this.log = FileMetadataLog.open(directory, settings, worker, owner::execute);
+  StandaloneMetadataLog(NodeFiles files, SettingValues settings) throws IOException {
+    this.files = files;
+    this.log = files.openAlone(settings, worker, owner::execute);
     Optional<Membership> known =
-        data.identity().map(identity -> new Membership(identity.clusterId(), identity.nodeId()));
+        files.identity().map(identity -> new Membership(identity.clusterId(), identity.nodeId()));
     this.membership =
         Membership.decide(known, settings.get(ServerSettings.NODE_ID), log.recovered(), random);
   }
@@ -60,11 +57,7 @@ final class StandaloneMetadataLog implements NodeMetadataLog {
 
   @Override
   public void keepMembership() throws IOException {
-    if (data.identity().isEmpty()) {
-      String directoryId = new TopicId(random.nextLong(), random.nextLong()).toString();
-      data.establish(
-          new DirectoryIdentity(membership.clusterId(), membership.nodeId(), directoryId));
-    }
+    files.keepAlone(membership, random);
   }
 
   @Override

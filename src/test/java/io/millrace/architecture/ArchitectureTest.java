@@ -71,7 +71,6 @@ class ArchitectureTest {
             "NioDisk.syncDirectory",
             "NioDiskFile.sync",
             "NioMetadataDirectory$NioAppendFile.sync",
-            "NioMetadataDirectory.sync",
-            "NodeStarts.sync");
+            "NioMetadataDirectory.sync");
   }
 }

@@ -123,6 +123,9 @@ final class PackagePlan {
           row("metadata.raft", "the metadata log of a cluster: Raft")
               .importing("metadata", "metadata.codec", "metadata.file", "model.*")
               .using(MICRORAFT),
+          row("node", "what a node knows of itself at a start; rejoin and recover")
+              .importing(
+                  "log", "log.directory", "metadata", "metadata.file", "metadata.raft", "model.*"),
           row("cluster", "joining: discovery, node identity, routes")
               .importing("model.*")
               .using(HAZELCAST, VERTX),

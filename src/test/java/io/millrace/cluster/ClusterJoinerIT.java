@@ -100,7 +100,8 @@ class ClusterJoinerIT {
 
     // when
     JoinDecision ofOne =
-        joining(one, () -> BusNode.await(one.vertx().timer(50, TimeUnit.MILLISECONDS))).decide();
+        joining(one, () -> BusNode.await(one.vertx().timer(50, TimeUnit.MILLISECONDS)))
+            .decide(false);
     CompletableFuture<JoinDecision> ofTwo =
         CompletableFuture.supplyAsync(
             () -> {
@@ -111,7 +112,7 @@ class ClusterJoinerIT {
                           waited.complete("once");
                           BusNode.await(two.vertx().timer(50, TimeUnit.MILLISECONDS));
                         })
-                    .decide();
+                    .decide(false);
               } catch (Exception e) {
                 throw new AssertionError(e);
               }

@@ -110,6 +110,14 @@ class JoinDecisionTest {
   }
 
   @Test
+  void shouldNeverFoundAClusterWhenItRejoins() {
+    // when // then
+    assertThat(decide(A, Map.of(B, NO_CLUSTER, C, NO_CLUSTER)).toRejoin())
+        .isInstanceOf(JoinDecision.Wait.class);
+    assertThat(decide(A, Map.of(B, of("x"))).toRejoin()).isInstanceOf(JoinDecision.Join.class);
+  }
+
+  @Test
   void shouldGoOnInItsOwnClusterWithoutAnyAnswer() {
     // when // then
     assertThat(JoinDecision.decide(Optional.of("x"), false, A, SEEDS, Map.of()))

@@ -31,9 +31,8 @@ class LostMetadataLogIT {
     // when // then
     assertThatThrownBy(() -> Server.open(settings()).close())
         .isInstanceOf(StreamException.class)
-        .hasMessageContaining(log.toString())
-        .hasMessageContaining("start with an empty data directory");
-    assertThat(log).isEmptyDirectory();
+        .hasMessageContainingAll(data.toString(), ".raft is missing", "millrace node rejoin");
+    assertThat(log).doesNotExist();
   }
 
   /** A cluster of one node, which founds it. */

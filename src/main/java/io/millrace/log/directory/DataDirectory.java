@@ -1,8 +1,6 @@
 package io.millrace.log.directory;
 
-import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -50,7 +48,7 @@ public final class DataDirectory implements Closeable {
     this.path = path;
     this.machine = machine;
     this.lock = lock;
-    this.identity = readIdentity();
+    this.identity = DirectoryIdentity.read(disk, path);
     this.previousStop =
         RunningMarker.read(disk, path, machine.bootId())
             .orElse(identity.isPresent() ? PreviousStop.CLEAN : PreviousStop.NEVER_STARTED);
@@ -101,15 +99,6 @@ public final class DataDirectory implements Closeable {
     disk.syncDirectory(parent);
   }
 
-  private Optional<DirectoryIdentity> readIdentity() throws IOException {
-    Path file = path.resolve(DirectoryIdentity.FILE);
-    if (!disk.exists(file)) {
-      return Optional.empty();
-    }
-    byte[] bytes = AtomicFile.read(disk, file, KeyValueText.MAX_BYTES);
-    return Optional.of(DirectoryIdentity.decode(bytes));
-  }
-
   /**
    * Whether this is the name of a partition's directory; those being created or deleted have other
    * names.
@@ -127,30 +116,10 @@ public final class DataDirectory implements Closeable {
     return identity;
   }
 
-  /**
-   * Durably writes the identity of a directory that has none; repeating the same one changes
-   * nothing.
-   *
-   * @throws StreamException CLUSTER_ID_MISMATCH if the directory belongs to another cluster or node
-   */
+  /** Durably writes the identity of the directory, which its {@link Manifest} has recorded. */
   public synchronized void establish(DirectoryIdentity wanted) throws IOException {
-    if (identity.isPresent()) {
-      requireSame(identity.get(), wanted);
-      return;
-    }
-    AtomicFile.replace(disk, path.resolve(DirectoryIdentity.FILE), wanted.encode());
+    wanted.write(disk, path);
     identity = Optional.of(wanted);
-  }
-
-  private void requireSame(DirectoryIdentity mine, DirectoryIdentity wanted) {
-    if (!mine.equals(wanted)) {
-      throw new StreamException(
-          ErrorCode.CLUSTER_ID_MISMATCH,
-          String.format(
-              "data directory %s belongs to %s, but this server is %s; configure the right"
-                  + " data.dir, or an empty directory",
-              path, mine, wanted));
-    }
   }
 
   /** The way in which the previous process stopped. */

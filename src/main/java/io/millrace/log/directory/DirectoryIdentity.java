@@ -1,10 +1,14 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.AtomicFile;
+import io.millrace.log.Disk;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The identity of a data directory, kept in {@code meta.properties}.
@@ -20,18 +24,48 @@ public record DirectoryIdentity(String clusterId, NodeId nodeId, String director
 
   static final int VERSION = 1;
 
-  byte[] encode() {
+  private static final String HAS_MANIFEST = "manifest";
+
+  /** Reads the identity of a data directory; empty if it has none. */
+  public static Optional<DirectoryIdentity> read(Disk disk, Path directory) throws IOException {
+    Optional<KeyValueText> text = text(disk, directory);
+    return text.isEmpty() ? Optional.empty() : Optional.of(from(text.get()));
+  }
+
+  /** Whether the file says that the directory has a {@link Manifest}; earlier releases had none. */
+  public static boolean namesManifest(Disk disk, Path directory) throws IOException {
+    return text(disk, directory)
+        .filter(text -> !text.getOrEmpty(HAS_MANIFEST).isEmpty())
+        .isPresent();
+  }
+
+  private static Optional<KeyValueText> text(Disk disk, Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    if (!disk.exists(file)) {
+      return Optional.empty();
+    }
+    KeyValueText text =
+        KeyValueText.parse(FILE, AtomicFile.read(disk, file, KeyValueText.MAX_BYTES));
+    text.requireVersion(VERSION);
+    return Optional.of(text);
+  }
+
+  /** Atomically and durably writes the file of a directory that has a {@link Manifest}. */
+  public void write(Disk disk, Path directory) throws IOException {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("version", Integer.toString(VERSION));
+    putInto(values);
+    values.put(HAS_MANIFEST, "true");
+    AtomicFile.replace(disk, directory.resolve(FILE), KeyValueText.format(values));
+  }
+
+  void putInto(Map<String, String> values) {
     values.put("cluster.id", clusterId);
     values.put("node.id", nodeId.toString());
     values.put("directory.id", directoryId);
-    return KeyValueText.format(values);
   }
 
-  static DirectoryIdentity decode(byte[] bytes) throws IOException {
-    KeyValueText text = KeyValueText.parse(FILE, bytes);
-    text.requireVersion(VERSION);
+  static DirectoryIdentity from(KeyValueText text) throws IOException {
     try {
       return new DirectoryIdentity(
           text.get("cluster.id"), new NodeId(text.getInt("node.id")), text.get("directory.id"));

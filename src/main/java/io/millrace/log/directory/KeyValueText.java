@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The format of small readable files: one {@code key=value} per line, in UTF-8; empty lines and
@@ -54,10 +55,23 @@ final class KeyValueText {
     return value;
   }
 
+  /** The value of a key; empty if there is none. */
+  String getOrEmpty(String key) {
+    return values.getOrDefault(key, "");
+  }
+
   int getInt(String key) throws IOException {
+    return getNumber(key, Integer::valueOf);
+  }
+
+  long getLong(String key) throws IOException {
+    return getNumber(key, Long::valueOf);
+  }
+
+  private <N> N getNumber(String key, Function<String, N> parser) throws IOException {
     String value = get(key);
     try {
-      return Integer.parseInt(value);
+      return parser.apply(value);
     } catch (NumberFormatException e) {
       throw new IOException(
           fileName + " has " + key + "=" + shortened(value) + ", expected a number", e);

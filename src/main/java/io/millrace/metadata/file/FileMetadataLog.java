@@ -1,5 +1,6 @@
 package io.millrace.metadata.file;
 
+import io.millrace.endpoint.Listener;
 import io.millrace.metadata.AppliedState;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
@@ -15,7 +16,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,39 +72,14 @@ public final class FileMetadataLog implements MetadataLog {
   }
 
   /**
-   * Opens the log in a directory, which is created if it is missing. Blocks; may be called on any
-   * thread.
+   * Opens the log in a directory. Blocks; may be called on any thread.
    *
    * @param settings the broker's
    * @param worker runs what blocks
    * @param owner runs listeners and completes stages; all other methods are called there
-   * @throws StreamException STORAGE_ERROR if the log is damaged or cannot be read; it then was not
-   *     changed
+   * @throws DamagedLogException if the log is damaged; it then was not changed
    */
   public static FileMetadataLog open(
-      Path directory, SettingValues settings, Executor worker, Executor owner) {
-    try {
-      MetadataDirectory files = NioMetadataDirectory.open(directory);
-      refuseIfClustered(directory, files);
-      return open(files, settings, worker, owner);
-    } catch (IOException e) {
-      throw NioMetadataDirectory.unusable(directory, e, ": restore its files from a copy");
-    }
-  }
-
-  private static void refuseIfClustered(Path directory, MetadataDirectory files)
-      throws IOException {
-    if (SingleNodeLogFiles.isClustered(files)) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          "the metadata log in "
-              + directory
-              + " is replicated with other nodes of a cluster; set cluster.seeds"
-              + " again, or start with an empty data directory");
-    }
-  }
-
-  static FileMetadataLog open(
       MetadataDirectory directory, SettingValues settings, Executor worker, Executor owner)
       throws IOException {
     MetadataRecordCodec codec = new MetadataRecordCodec();

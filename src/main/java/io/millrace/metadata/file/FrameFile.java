@@ -3,6 +3,7 @@ package io.millrace.metadata.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -110,6 +111,25 @@ public final class FrameFile<T> {
       readFrame(name, file, items);
     }
     return new Content<>(firstIndex, items, bytes.length, false);
+  }
+
+  /**
+   * Reads a file up to the first frame that is not whole, whatever follows.
+   *
+   * @throws DamagedLogException if its header is damaged, or an item cannot be read
+   */
+  public Content<T> readIntact(String name, byte[] bytes) throws DamagedLogException {
+    return read(name, Arrays.copyOf(bytes, intactBytes(bytes)), true);
+  }
+
+  /** The size of a file up to the first frame that is not whole. */
+  public static int intactBytes(byte[] bytes) {
+    ByteBuffer file = ByteBuffer.wrap(bytes);
+    int position = Math.min(HEADER_BYTES, bytes.length);
+    while (isPlausible(file, position) && isIntact(file, position)) {
+      position += FRAME_HEADER_BYTES + file.getInt(position);
+    }
+    return position;
   }
 
   private static DamagedLogException damaged(String name, int position, int size, long index) {

@@ -36,7 +36,7 @@ final class MetadataFiles implements AutoCloseable {
     long nextIndex = recovered.state().index() + 1;
     AtomicFile.deleteUnfinished(directory);
     if (recovered.lastLogIndex() == 0) {
-      this.current = newLog(nextIndex);
+      this.current = newLog(directory, bytes, nextIndex);
     } else {
       this.current =
           FrameAppender.recover(
@@ -89,12 +89,9 @@ final class MetadataFiles implements AutoCloseable {
   void snapshot(MetadataState state) throws IOException {
     List<String> names = directory.names();
     List<Long> older = FileNames.snapshots(names);
-    AtomicFile.write(
-        directory,
-        FileNames.snapshot(state.index()),
-        List.of(ByteBuffer.wrap(new SnapshotFile(bytes).encode(state))));
+    writeSnapshot(directory, bytes, state);
     // The directory sync for the new log also makes the snapshot's name durable.
-    FrameAppender next = newLog(current.nextIndex());
+    FrameAppender next = newLog(directory, bytes, current.nextIndex());
     current.close();
     current = next;
     deleteBefore(older.isEmpty() ? 0 : older.get(older.size() - 1), names);
@@ -115,7 +112,16 @@ final class MetadataFiles implements AutoCloseable {
     }
   }
 
-  private FrameAppender newLog(long firstIndex) throws IOException {
+  static void writeSnapshot(MetadataDirectory directory, ProposalBytes bytes, MetadataState state)
+      throws IOException {
+    AtomicFile.write(
+        directory,
+        FileNames.snapshot(state.index()),
+        List.of(ByteBuffer.wrap(new SnapshotFile(bytes).encode(state))));
+  }
+
+  static FrameAppender newLog(MetadataDirectory directory, ProposalBytes bytes, long firstIndex)
+      throws IOException {
     return new FrameAppender(
         AtomicFile.begin(
             directory,

@@ -5,6 +5,7 @@ import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.Proposal;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ final class Recovery {
   private final SnapshotFile snapshotFile;
   private MetadataState state = MetadataState.empty();
   private long records;
+  private boolean salvages;
 
   private Recovery(MetadataDirectory directory, ProposalBytes bytes) {
     this.directory = directory;
@@ -50,6 +52,18 @@ final class Recovery {
    */
   static Result read(MetadataDirectory directory, ProposalBytes bytes) throws IOException {
     return new Recovery(directory, bytes).read(directory.names());
+  }
+
+  /** Reads up to the first damage. */
+  static StoredMetadata salvage(MetadataDirectory directory, ProposalBytes bytes)
+      throws IOException {
+    Recovery recovery = new Recovery(directory, bytes);
+    recovery.salvages = true;
+    try {
+      return new StoredMetadata(recovery.read(directory.names()).state(), Optional.empty());
+    } catch (DamagedLogException e) {
+      return new StoredMetadata(recovery.state, Optional.of(String.valueOf(e.getMessage())));
+    }
   }
 
   private Result read(List<String> names) throws IOException {
@@ -94,13 +108,18 @@ final class Recovery {
       }
     }
     throw new DamagedLogException(
-        "entries from %s on are missing; the oldest file is %s"
-            .formatted(state.index() + 1, logs.isEmpty() ? "none" : FileNames.log(logs.get(0))));
+        "entries from %s on are missing: the oldest file is %s, expected %s or a later snapshot"
+            .formatted(
+                state.index() + 1,
+                logs.isEmpty() ? "none" : FileNames.log(logs.get(0)),
+                FileNames.log(state.index() + 1)));
   }
 
   private FrameFile.Content<Proposal> replay(long firstIndex, boolean isLast) throws IOException {
     String name = FileNames.log(firstIndex);
-    FrameFile.Content<Proposal> content = logFile.read(name, directory.read(name), isLast);
+    byte[] bytes = directory.read(name);
+    FrameFile.Content<Proposal> content =
+        salvages ? logFile.readIntact(name, bytes) : logFile.read(name, bytes, isLast);
     if (content.firstIndex() != firstIndex || firstIndex > state.index() + 1) {
       throw new DamagedLogException(
           name + " begins with entry " + content.firstIndex() + " after entry " + state.index());

@@ -22,9 +22,13 @@ public final class SingleNodeLogFiles {
     return !namesIn(directory).isEmpty();
   }
 
-  /** Whether the directory has a replicated log. */
-  public static boolean isClustered(MetadataDirectory directory) throws IOException {
-    return directory.names().stream().anyMatch(name -> name.endsWith(CLUSTERED));
+  /**
+   * Whether the directory has the log of a single node, and that log a cluster.
+   *
+   * @throws DamagedLogException if data that was once durable is missing or damaged
+   */
+  public static boolean hasCluster(MetadataDirectory directory) throws IOException {
+    return state(directory, new MetadataRecordCodec()).isInitialized();
   }
 
   /** The name of a file of a replicated log, padded so that names sort by number. */
@@ -40,6 +44,18 @@ public final class SingleNodeLogFiles {
   public static MetadataState state(MetadataDirectory directory, MetadataRecordCodec codec)
       throws IOException {
     return Recovery.read(directory, new ProposalBytes(codec)).state();
+  }
+
+  /** The state up to the first damage. */
+  public static StoredMetadata salvage(MetadataDirectory directory) throws IOException {
+    return Recovery.salvage(directory, new ProposalBytes(new MetadataRecordCodec()));
+  }
+
+  /** Durably begins a log with this state, in a directory that has none. */
+  public static void create(MetadataDirectory directory, MetadataState state) throws IOException {
+    ProposalBytes bytes = new ProposalBytes(new MetadataRecordCodec());
+    MetadataFiles.writeSnapshot(directory, bytes, state);
+    MetadataFiles.newLog(directory, bytes, state.index() + 1).close();
   }
 
   /** Deletes the log's files, after a replicated log has taken over their state. */

@@ -1,9 +1,11 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.endpoint.Listener;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.Proposal;
+import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
@@ -72,17 +74,16 @@ public final class ClusterMetadataLog implements MetadataLog {
    *
    * @param observed fetches committed entries from voters on other nodes
    * @param worker runs what blocks
-   * @param onKept hears, on the worker, that the directory has a copy of the log from now on
    * @throws StreamException STORAGE_ERROR if the directory cannot be read, INVALID_CONFIG if it has
    *     the metadata of another cluster
    */
   public static ClusterMetadataLog open(
       RaftConfig config,
+      MetadataDirectory directory,
       RaftTransport transport,
       MetadataSource observed,
       ObserverMetadataLog.OwnerThread owner,
-      Executor worker,
-      Runnable onKept) {
+      Executor worker) {
     MemberOpener opener =
         memberTransport -> {
           CompletableFuture<RaftMetadataLog> opened = new CompletableFuture<>();
@@ -90,8 +91,7 @@ public final class ClusterMetadataLog implements MetadataLog {
               () -> {
                 try {
                   RaftMetadataLog log =
-                      RaftMetadataLog.open(config, memberTransport, owner::execute);
-                  onKept.run();
+                      RaftMetadataLog.open(config, directory, memberTransport, owner::execute);
                   owner.execute(() -> opened.complete(log));
                 } catch (RuntimeException e) {
                   owner.execute(() -> opened.completeExceptionally(e));
@@ -100,7 +100,7 @@ public final class ClusterMetadataLog implements MetadataLog {
           return opened;
         };
     return new ClusterMetadataLog(
-        config, transport, FileLogMigration.isMember(config), opener, observed, owner);
+        config, transport, FileLogMigration.isMember(directory, config), opener, observed, owner);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.log.SnapshotEntry;
 import io.microraft.persistence.RestoredRaftState;
+import io.millrace.metadata.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -88,6 +89,12 @@ final class DurableRaftState {
     if (record != null) {
       records.add(record);
     }
+  }
+
+  /** The first voter of a member that has {@link #restored} state. */
+  MemberId founder() {
+    return RaftMember.idOf(
+        Objects.requireNonNull(initialMembers).view().getVotingMembers().iterator().next());
   }
 
   /** The state to restore; empty for a new member. */

@@ -4,7 +4,6 @@ import io.microraft.model.log.RaftGroupMembersView;
 import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.codec.MetadataRecordCodec;
 import io.millrace.metadata.file.MetadataDirectory;
-import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.ProposalBytes;
 import io.millrace.metadata.file.SingleNodeLogFiles;
 import io.millrace.model.ErrorCode;
@@ -37,11 +36,10 @@ final class FileLogMigration {
    * @throws StreamException STORAGE_ERROR if the directory cannot be read, INVALID_CONFIG if it has
    *     the log of another cluster
    */
-  static boolean isMember(RaftConfig config) {
+  static boolean isMember(MetadataDirectory directory, RaftConfig config) {
     try {
-      MetadataDirectory directory = NioMetadataDirectory.open(config.directory());
       boolean wasMember = RaftJournal.isIn(directory);
-      if (!wasMember && !isOnlyFounder(config) && SingleNodeLogFiles.areIn(directory)) {
+      if (!wasMember && !isOnlyFounder(config) && SingleNodeLogFiles.hasCluster(directory)) {
         throw cannotJoin(SingleNodeLogFiles.state(directory, new MetadataRecordCodec()));
       }
       return wasMember || config.isFounder();
@@ -81,13 +79,14 @@ final class FileLogMigration {
     if (!RaftJournal.isIn(directory)) {
       MetadataRecordCodec codec = new MetadataRecordCodec();
       MetadataState state = SingleNodeLogFiles.state(directory, codec);
-      if (!isOnlyFounder(config)) {
+      if (isOnlyFounder(config)) {
+        LOGGER.info(
+            "converting the single-node metadata log to a replicated one: last entry={}",
+            state.index());
+        RaftJournal.create(directory, config.self(), records(state, config, codec));
+      } else if (state.isInitialized()) {
         throw cannotJoin(state);
       }
-      LOGGER.info(
-          "converting the single-node metadata log to a replicated one: last entry={}",
-          state.index());
-      RaftJournal.create(directory, config.self(), records(state, config, codec));
     }
     // The name may not be durable yet, if the previous process died after the rename.
     RaftJournal.confirmNames(directory);

@@ -42,7 +42,7 @@ final class RaftJournal implements AutoCloseable {
   private RaftJournal(MetadataDirectory directory, MemberId self, List<byte[]> first)
       throws IOException {
     this.directory = directory;
-    this.frames = new FrameFile<>(MAGIC, "a Raft journal", body -> RaftRecord.read(body, self));
+    this.frames = frames(self);
     AtomicFile.deleteUnfinished(directory);
     List<Long> numbers = numbers(directory);
     if (numbers.isEmpty()) {
@@ -58,6 +58,27 @@ final class RaftJournal implements AutoCloseable {
       confirmNames(directory);
       deleteOlder();
     }
+  }
+
+  private static FrameFile<RaftRecord> frames(MemberId self) {
+    return new FrameFile<>(MAGIC, "a Raft journal", body -> RaftRecord.read(body, self));
+  }
+
+  /**
+   * Reads the records of the journal without changing it; none if there is no journal.
+   *
+   * @param toDamage whether to stop at a damaged frame instead of failing
+   */
+  static List<RaftRecord> read(MetadataDirectory directory, MemberId self, boolean toDamage)
+      throws IOException {
+    List<Long> numbers = numbers(directory);
+    if (numbers.isEmpty()) {
+      return List.of();
+    }
+    String name = name(numbers.get(numbers.size() - 1));
+    byte[] bytes = directory.read(name);
+    return (toDamage ? frames(self).readIntact(name, bytes) : frames(self).read(name, bytes, true))
+        .items();
   }
 
   /** Whether the directory has a journal. */

@@ -3,6 +3,7 @@ package io.millrace.metadata.raft;
 import io.microraft.Ordered;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftNodeStatus;
+import io.millrace.endpoint.Listener;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
@@ -82,22 +83,19 @@ public final class RaftMetadataLog implements MetadataLog {
    * @throws StreamException STORAGE_ERROR if the log is damaged or cannot be read; it then was not
    *     changed
    */
-  public static RaftMetadataLog open(RaftConfig config, RaftTransport transport, Executor owner) {
+  public static RaftMetadataLog open(
+      RaftConfig config, MetadataDirectory directory, RaftTransport transport, Executor owner) {
     RaftReplica.Dependencies dependencies =
         new RaftReplica.Dependencies(
             RaftLoop.thread("metadata-raft"),
             new MonotonicClock(System::nanoTime),
             new SecureRandom());
     try {
-      return open(
-          config, NioMetadataDirectory.open(config.directory()), transport, dependencies, owner);
+      return open(config, directory, transport, dependencies, owner);
     } catch (IOException e) {
       dependencies.scheduler().stop();
       throw NioMetadataDirectory.unusable(
-          config.directory(),
-          e,
-          ". If the other voters are healthy, start this node with an empty data directory, and it"
-              + " rejoins as a new member");
+          config.directory(), e, ". If the other nodes work, run 'millrace node rejoin'");
     }
   }
 

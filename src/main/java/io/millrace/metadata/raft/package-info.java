@@ -7,7 +7,7 @@
  * <pre>{@code
  * RaftConfig config = new RaftConfig(directory, self, initialMembers, settings);
  * ClusterMetadataLog log =
- *     ClusterMetadataLog.open(config, transport, askAnotherVoter, owner, worker, onKept);  // blocks
+ *     ClusterMetadataLog.open(config, files, transport, askAnotherVoter, owner, worker);  // blocks
  * serve(log.source());          // to observers, in the encoding of MetadataFetchWire
  * log.subscribe(driver);        // starts the log
  * log.changeMembers(members);   // as the controller, one member at a time

@@ -26,4 +26,10 @@ public record BrokerRegistration(
   public BrokerRegistration {
     endpoints = List.copyOf(endpoints);
   }
+
+  /** The same registration for another process. */
+  public BrokerRegistration of(ProcessIncarnation process) {
+    return new BrokerRegistration(
+        nodeId, directoryId, rack, endpoints, supportedVersion, unclean, process);
+  }
 }

@@ -7,10 +7,10 @@ package io.millrace.model.image;
  * its registrations.
  *
  * <p>A later process of the same data directory has a larger {@code start}: the directory stores
- * the number of its starts before the process contacts any other node. Two processes with the same
- * number run on copies of one directory, and have different ids.
+ * the number of the last process that was registered. Two processes with the same number run on
+ * copies of one directory, and have different ids.
  *
- * @param start how often the data directory was started, including this time, from 1; 0 if unknown
+ * @param start the number of the process, from 1; 0 if unknown
  * @param id chosen at random by the process; empty if unknown
  */
 public record ProcessIncarnation(long start, String id) {

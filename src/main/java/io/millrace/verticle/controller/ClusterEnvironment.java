@@ -1,5 +1,6 @@
 package io.millrace.verticle.controller;
 
+import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -16,6 +17,7 @@ import java.util.function.Function;
  * The dependencies of {@link ClusterMetadataVerticle}, in addition to {@link MetadataEnvironment}.
  *
  * @param registration this node's registration as a broker
+ * @param record the durable record of its registrations
  * @param founds whether this node creates the cluster: the metadata log is new and has no other
  *     member
  * @param probe tests whether a connection to the address is refused; fails or returns false for any
@@ -27,6 +29,7 @@ import java.util.function.Function;
  */
 public record ClusterEnvironment(
     BrokerRegistration registration,
+    RegistrationRecord record,
     boolean founds,
     Function<BrokerEndpoint, Future<Boolean>> probe,
     Consumer<Consumer<NodeId>> hints,

@@ -145,7 +145,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
         new BrokerLifecycle(
             environment.membership().clusterId(),
             cluster.registration(),
-            controller,
+            new RecordedRegistration(controller, cluster.record(), context::executeBlocking),
             lease,
             cluster.positions(),
             environment.time(),

@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * MetadataLinks links = new MetadataLinks(vertx, bus, limits, time, self, fetchCandidates); // on a context
  * ClusterMetadataLog log =
- *     ClusterMetadataLog.open(config, links.transport(), links.source(), owner, worker, onKept);
+ *     ClusterMetadataLog.open(config, files, links.transport(), links.source(), owner, worker);
  * links.serve(log.source());
  * log.subscribe(driver);
  * ...

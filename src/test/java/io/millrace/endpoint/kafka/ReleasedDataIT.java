@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.millrace.metadata.MemberId;
-import io.millrace.metadata.raft.StoredBrokers;
+import io.millrace.metadata.file.NioMetadataDirectory;
+import io.millrace.metadata.raft.StoredJournal;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
@@ -141,7 +142,13 @@ class ReleasedDataIT {
     }
     MemberId self = new MemberId(new NodeId(node), identity.getProperty("directory.id"));
     Map<Integer, Integer> ports = new HashMap<>();
-    for (BrokerImage broker : StoredBrokers.read(copy, self)) {
+    for (BrokerImage broker :
+        StoredJournal.read(NioMetadataDirectory.open(copy), self)
+            .orElseThrow()
+            .metadata()
+            .state()
+            .cluster()
+            .brokers()) {
       broker
           .endpoint(BrokerListener.KAFKA)
           .ifPresent(endpoint -> ports.put(broker.id().value(), endpoint.port()));

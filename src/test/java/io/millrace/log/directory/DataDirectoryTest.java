@@ -238,21 +238,6 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void shouldRefuseToBecomeAnotherMember() throws IOException {
-    // given
-    directory.establish(IDENTITY);
-    directory.establish(IDENTITY);
-    DirectoryIdentity other =
-        new DirectoryIdentity("BBBBBBBBBBBBBBBBBBBBBB", new NodeId(3), IDENTITY.directoryId());
-    // when / then
-    assertRefused(
-        () -> directory.establish(other),
-        ErrorCode.CLUSTER_ID_MISMATCH,
-        IDENTITY.clusterId(),
-        other.clusterId());
-  }
-
-  @Test
   void shouldRefusePartitionsWithoutAnIdentity() throws IOException {
     // given
     start();

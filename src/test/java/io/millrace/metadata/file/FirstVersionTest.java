@@ -42,7 +42,7 @@ class FirstVersionTest {
   }
 
   @Test
-  void shouldReadItsSnapshotAndTheLogBehindIt() {
+  void shouldReadItsSnapshotAndTheLogBehindIt() throws IOException {
     // when
     MetadataState state = recovered();
 
@@ -78,9 +78,13 @@ class FirstVersionTest {
     assertThat(state.index()).isEqualTo(newest.index());
   }
 
-  private MetadataState recovered() {
+  private MetadataState recovered() throws IOException {
     FileMetadataLog log =
-        FileMetadataLog.open(directory, BrokerSettings.of(Map.of()), Runnable::run, Runnable::run);
+        FileMetadataLog.open(
+            NioMetadataDirectory.open(directory),
+            BrokerSettings.of(Map.of()),
+            Runnable::run,
+            Runnable::run);
     MetadataState state = log.recovered();
     log.close();
     return state;

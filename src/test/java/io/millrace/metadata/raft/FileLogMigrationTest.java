@@ -16,11 +16,13 @@ import io.millrace.metadata.file.FileMetadataLog;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.ProposalBytes;
 import io.millrace.metadata.file.SimulatedDirectory;
+import io.millrace.metadata.file.SingleNodeLogFiles;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -103,29 +105,33 @@ class FileLogMigrationTest {
   }
 
   @Test
-  void shouldNotGoBackToBeingAlone() throws IOException {
+  void shouldNotJoinAClusterWithMetadataOfItsOwn() throws IOException {
     // given
-    runAlone(3);
-    FileLogMigration.run(NioMetadataDirectory.open(directory), config(RaftSamples.SELF));
+    SingleNodeLogFiles.create(
+        NioMetadataDirectory.open(directory),
+        new MetadataState(
+            ClusterImage.empty().withClusterId("own").withMetadataVersion(1), 1, 1, 0));
 
     // then
     assertThatThrownBy(
-            () -> FileMetadataLog.open(directory, SETTINGS, Runnable::run, Runnable::run))
-        .isInstanceOfSatisfying(
-            StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIG))
-        .hasMessageContaining("set cluster.seeds again");
-  }
-
-  @Test
-  void shouldNotJoinAClusterWithMetadataOfItsOwn() throws IOException {
-    // given
-    runAlone(3);
-
-    // then
-    assertThatThrownBy(() -> FileLogMigration.isMember(config(RaftSamples.member(7).id())))
+            () ->
+                FileLogMigration.isMember(
+                    NioMetadataDirectory.open(directory), config(RaftSamples.member(7).id())))
         .isInstanceOfSatisfying(
             StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIG))
         .hasMessageContaining("--bootstrap");
+  }
+
+  @Test
+  void shouldJoinAClusterDespiteTheEmptyLogOfAStartWithoutSeeds() throws IOException {
+    // given
+    runAlone(0);
+    RaftConfig config = config(RaftSamples.member(7).id());
+
+    // when // then
+    assertThat(FileLogMigration.isMember(NioMetadataDirectory.open(directory), config)).isFalse();
+    FileLogMigration.run(NioMetadataDirectory.open(directory), config);
+    assertThat(directory).isEmptyDirectory();
   }
 
   private RaftConfig config(MemberId founder) {
@@ -134,15 +140,19 @@ class FileLogMigrationTest {
   }
 
   /** What a node that is alone comes to. */
-  private MetadataState runAlone(int allocations) {
-    FileMetadataLog log = FileMetadataLog.open(directory, SETTINGS, Runnable::run, Runnable::run);
+  private MetadataState runAlone(int allocations) throws IOException {
+    FileMetadataLog log =
+        FileMetadataLog.open(
+            NioMetadataDirectory.open(directory), SETTINGS, Runnable::run, Runnable::run);
     long term = log.recovered().controllerTerm() + 1;
     log.propose(new Proposal(term, 0, List.of(new ControllerElected(NODE))));
     for (int i = 0; i < allocations; i++) {
       log.propose(new Proposal(term, 1 + i, List.of(new ProducerIdsAllocated(NODE, 10L * i, 10))));
     }
     log.close();
-    FileMetadataLog again = FileMetadataLog.open(directory, SETTINGS, Runnable::run, Runnable::run);
+    FileMetadataLog again =
+        FileMetadataLog.open(
+            NioMetadataDirectory.open(directory), SETTINGS, Runnable::run, Runnable::run);
     MetadataState state = again.recovered();
     again.close();
     return state;

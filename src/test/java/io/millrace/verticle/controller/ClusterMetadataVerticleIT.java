@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.BusMetadataClient;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.segment.LogLimits;
+import io.millrace.metadata.MemberId;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataState;
+import io.millrace.metadata.RegistrationRecord;
 import io.millrace.metadata.file.FileMetadataLog;
+import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metrics.MicrometerMetrics;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
@@ -25,13 +30,16 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
-import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.TopicImage;
+import io.millrace.node.ClusterStart;
+import io.millrace.node.NodeDisk;
+import io.millrace.node.NodeFiles;
 import io.millrace.partition.TestBatches;
 import io.millrace.verticle.shard.SegmentedLogs;
 import io.millrace.verticle.shard.TestNode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -59,17 +67,25 @@ class ClusterMetadataVerticleIT {
   private TestNode node;
   private ExecutorService writer;
   private String deployment;
-  private long starts;
   private ClusterMetadataVerticle verticle;
   private BusMetadataClient metadata;
 
   @BeforeEach
-  void start() {
+  void start() throws IOException {
     open();
   }
 
-  private void open() {
-    starts++;
+  private void open() throws IOException {
+    NodeDisk place = NodeDisk.local(root.resolve("node"));
+    RegistrationRecord record;
+    try (DataDirectory directory =
+        DataDirectory.open(place.disk(), place.path(), new LocalMachine())) {
+      ClusterStart start = NodeFiles.open(place, directory).startInCluster(new Random());
+      if (start.clusterId().isEmpty()) {
+        start.joined("cluster", SELF, new MemberId(SELF, start.directoryId()));
+      }
+      record = start.registration(new Random());
+    }
     SettingValues settings = BrokerSettings.of(Map.of("broker.heartbeat.interval.ms", "50"));
     LogLimits limits = new LogLimits(1 << 20, 60_000, 100, 1 << 20);
     node = new TestNode(2, SHARDS, new SegmentedLogs(root.resolve("logs"), limits), Map.of());
@@ -77,7 +93,7 @@ class ClusterMetadataVerticleIT {
     AtomicReference<Context> owner = new AtomicReference<>();
     FileMetadataLog log =
         FileMetadataLog.open(
-            root.resolve("metadata"),
+            NioMetadataDirectory.open(root.resolve("metadata")),
             settings,
             writer,
             task -> owner.get().runOnContext(now -> task.run()));
@@ -103,7 +119,8 @@ class ClusterMetadataVerticleIT {
                     List.of(new BrokerEndpoint(BrokerListener.BUS, "localhost", 7801)),
                     MetadataState.SUPPORTED_VERSION,
                     false,
-                    new ProcessIncarnation(starts, "life" + starts)),
+                    record.own()),
+                record,
                 true,
                 endpoint -> Future.succeededFuture(false),
                 listener -> {},
@@ -155,7 +172,7 @@ class ClusterMetadataVerticleIT {
   }
 
   @Test
-  void shouldShowItsShardsNoImageOfAFormerLife() throws InterruptedException {
+  void shouldShowItsShardsNoImageOfAFormerLife() throws Exception {
     // given
     TestNode.get(
         node.call(() -> metadata.createTopic(new TopicName("flights"), 1, Map.of(), false)));

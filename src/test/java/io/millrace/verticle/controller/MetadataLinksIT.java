@@ -12,6 +12,7 @@ import io.millrace.metadata.MetadataRecord.ControllerElected;
 import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.Proposal;
+import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.raft.ClusterMetadataLog;
 import io.millrace.metadata.raft.RaftConfig;
 import io.millrace.model.NodeId;
@@ -20,6 +21,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.testing.TestLoop;
 import io.millrace.verticle.shard.TestNode;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,7 +80,7 @@ class MetadataLinksIT {
       nodes.add(this);
     }
 
-    void openLog() {
+    void openLog() throws IOException {
       log =
           ClusterMetadataLog.open(
               new RaftConfig(
@@ -86,11 +88,11 @@ class MetadataLinksIT {
                   self,
                   new LogMembers(Set.of(FOUNDER), Set.of()),
                   SETTINGS),
+              NioMetadataDirectory.open(root.resolve(self.directoryId())),
               links.transport(),
               links.source(),
               owner,
-              worker,
-              () -> {});
+              worker);
       links.serve(log.source());
       call(
           () -> {
@@ -169,7 +171,7 @@ class MetadataLinksIT {
   }
 
   @Test
-  void shouldFollowTheLogAndThenKeepIt() {
+  void shouldFollowTheLogAndThenKeepIt() throws Exception {
     // given
     pair();
     Node one = nodes.get(0);

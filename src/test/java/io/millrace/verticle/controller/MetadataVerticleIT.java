@@ -8,6 +8,7 @@ import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.file.FileMetadataLog;
+import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
@@ -27,6 +28,7 @@ import io.millrace.verticle.shard.SegmentedLogs;
 import io.millrace.verticle.shard.TestNode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +58,7 @@ class MetadataVerticleIT {
   private String deployment;
   private BusMetadataClient metadata;
 
-  private void start() {
+  private void start() throws IOException {
     SettingValues settings = BrokerSettings.of(Map.of());
     LogLimits limits = new LogLimits(1 << 20, 60_000, 100, 1 << 20);
     node = new TestNode(2, SHARDS, new SegmentedLogs(root.resolve("logs"), limits), Map.of());
@@ -64,7 +66,7 @@ class MetadataVerticleIT {
     AtomicReference<Context> owner = new AtomicReference<>();
     FileMetadataLog log =
         FileMetadataLog.open(
-            root.resolve("metadata"),
+            NioMetadataDirectory.open(root.resolve("metadata")),
             settings,
             writer,
             task -> owner.get().runOnContext(now -> task.run()));
@@ -127,7 +129,7 @@ class MetadataVerticleIT {
   }
 
   @Test
-  void shouldSayThatThereIsNobodyToMoveAnythingTo() {
+  void shouldSayThatThereIsNobodyToMoveAnythingTo() throws IOException {
     // given
     start();
 
@@ -143,7 +145,7 @@ class MetadataVerticleIT {
   }
 
   @Test
-  void shouldTakeRecordsAsSoonAsATopicIsCreated() {
+  void shouldTakeRecordsAsSoonAsATopicIsCreated() throws IOException {
     // given
     start();
 
@@ -160,7 +162,7 @@ class MetadataVerticleIT {
   }
 
   @Test
-  void shouldAlterAndGrowATopicInUse() {
+  void shouldAlterAndGrowATopicInUse() throws IOException {
     // given
     start();
     TopicImage topic = create(1);
@@ -206,7 +208,7 @@ class MetadataVerticleIT {
   }
 
   @Test
-  void shouldRefuseWhatContradictsWhatIsThereAndChangeNothing() {
+  void shouldRefuseWhatContradictsWhatIsThereAndChangeNothing() throws IOException {
     // given
     start();
     TopicImage topic = create(2);

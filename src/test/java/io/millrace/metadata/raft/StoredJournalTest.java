@@ -3,16 +3,15 @@ package io.millrace.metadata.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.MemberId;
+import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.model.image.BrokerEndpoint;
-import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.testing.Released;
 import java.nio.file.Path;
-import java.util.Collection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class StoredBrokersTest {
+class StoredJournalTest {
   @TempDir private Path folder;
 
   @Test
@@ -22,10 +21,12 @@ class StoredBrokersTest {
     MemberId self = MemberId.parse("1@E6a4Z260R15042LHMIo3Fg").orElseThrow();
 
     // when
-    Collection<BrokerImage> brokers = StoredBrokers.read(folder, self);
+    StoredJournal journal =
+        StoredJournal.read(NioMetadataDirectory.open(folder), self).orElseThrow();
 
     // then
-    assertThat(brokers)
+    assertThat(journal.voters()).isEqualTo(3);
+    assertThat(journal.metadata().state().cluster().brokers())
         .flatExtracting(broker -> broker.endpoint(BrokerListener.BUS).stream().toList())
         .extracting(BrokerEndpoint::address)
         .containsExactlyInAnyOrder("127.0.0.1:22014", "127.0.0.1:22024", "127.0.0.1:22034");
@@ -36,10 +37,7 @@ class StoredBrokersTest {
     // given
     MemberId self = MemberId.parse("1@a").orElseThrow();
 
-    // when
-    Collection<BrokerImage> brokers = StoredBrokers.read(folder, self);
-
-    // then
-    assertThat(brokers).isEmpty();
+    // when // then
+    assertThat(StoredJournal.read(NioMetadataDirectory.open(folder), self)).isEmpty();
   }
 }

@@ -1,0 +1,101 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.AtomicFile;
+import io.millrace.log.Disk;
+import io.millrace.log.DiskFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The file of a {@link Manifest}: two copies of it, each in a block of its own.
+ *
+ * <pre>
+ *   file  := block block
+ *   block := lines key=value | blank lines | crc32c of all before, 8 hex digits | newline
+ * </pre>
+ *
+ * Blocks are overwritten in place, which needs no space on a full disk. The second is never older
+ * than the first, and at most one of them has unsynced bytes, so a power loss leaves one whole.
+ *
+ * <p>Threading: one thread at a time; every method blocks.
+ */
+public final class ManifestFile implements Closeable {
+
+  private static final int BLOCK_BYTES = 4096;
+  private static final int TEXT_BYTES = BLOCK_BYTES - 9;
+
+  private final DiskFile file;
+
+  private ManifestFile(DiskFile file) {
+    this.file = file;
+  }
+
+  /**
+   * Reads the manifest of a data directory; empty if it has none.
+   *
+   * @throws IOException if neither copy is whole
+   */
+  public static Optional<Manifest> read(Disk disk, Path directory) throws IOException {
+    Path path = directory.resolve(Manifest.FILE);
+    if (!disk.exists(path)) {
+      return Optional.empty();
+    }
+    byte[] bytes = AtomicFile.read(disk, path, 2 * BLOCK_BYTES);
+    for (int from = BLOCK_BYTES; from >= 0; from -= BLOCK_BYTES) {
+      if (bytes.length >= from + BLOCK_BYTES) {
+        byte[] text = Arrays.copyOfRange(bytes, from, from + TEXT_BYTES);
+        if (block(text).equals(ByteBuffer.wrap(bytes, from, BLOCK_BYTES))) {
+          return Optional.of(Manifest.decode(text));
+        }
+      }
+    }
+    throw new IOException(Manifest.FILE + " is damaged: no copy in it has the right checksum");
+  }
+
+  /** Atomically and durably creates the file, or replaces it. */
+  public static void create(Disk disk, Path directory, Manifest manifest) throws IOException {
+    ByteBuffer block = block(manifest.encode());
+    ByteBuffer both = ByteBuffer.allocate(2 * BLOCK_BYTES).put(block.duplicate()).put(block);
+    AtomicFile.replace(disk, directory.resolve(Manifest.FILE), both.array());
+  }
+
+  /** Opens an existing file. It stays open, so that a write needs no file descriptor. */
+  public static ManifestFile open(Disk disk, Path directory) throws IOException {
+    return new ManifestFile(disk.open(directory.resolve(Manifest.FILE), true));
+  }
+
+  /** Writes a manifest that survives the end of this process, but maybe not a power loss. */
+  public void note(Manifest manifest) throws IOException {
+    file.write(block(manifest.encode()), BLOCK_BYTES);
+  }
+
+  /** Writes a manifest that survives a power loss, and damage to either copy. */
+  public void store(Manifest manifest) throws IOException {
+    note(manifest);
+    file.sync();
+    file.write(block(manifest.encode()), 0);
+    file.sync();
+  }
+
+  private static ByteBuffer block(byte[] text) {
+    byte[] block = new byte[BLOCK_BYTES];
+    Arrays.fill(block, (byte) '\n');
+    ByteBuffer.wrap(block, 0, TEXT_BYTES).put(text);
+    CRC32C crc = new CRC32C();
+    crc.update(block, 0, TEXT_BYTES);
+    String digits = HexFormat.of().toHexDigits((int) crc.getValue());
+    return ByteBuffer.wrap(block).put(TEXT_BYTES, digits.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

@@ -1,0 +1,193 @@
+package io.millrace.node;
+
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.Manifest.Registrations;
+import io.millrace.log.directory.Manifest.SyncedEnd;
+import io.millrace.metadata.MemberId;
+import io.millrace.metadata.RegistrationRecord;
+import io.millrace.metadata.file.SingleNodeLogFiles;
+import io.millrace.metadata.raft.StoredJournal;
+import io.millrace.model.NodeId;
+import io.millrace.model.control.NodeIdentity;
+import io.millrace.model.image.BrokerImage;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+
+/**
+ * One start of a node in a cluster: what its directory knows, and the comparison with what other
+ * nodes know of it.
+ *
+ * <p>Life cycle: {@link #joined} unless it has a {@link #clusterId}; {@link #mayOpenLog} until that
+ * is true; {@link #registration}; only then the metadata log.
+ *
+ * <p>Threading: the starting thread; blocks.
+ */
+public final class ClusterStart {
+
+  private final NodeFiles files;
+  private final String directoryId;
+  private final long starts;
+  private final List<BrokerImage> brokers;
+  private final int voters;
+
+  private ClusterStart(
+      NodeFiles files, String directoryId, long starts, Optional<StoredJournal> journal) {
+    this.files = files;
+    this.directoryId = directoryId;
+    this.starts = starts;
+    this.brokers =
+        journal
+            .map(found -> List.copyOf(found.metadata().state().cluster().brokers()))
+            .orElse(List.of());
+    this.voters = journal.map(StoredJournal::voters).orElse(0);
+  }
+
+  static ClusterStart begin(NodeFiles files, boolean hasPartitions, RandomGenerator random)
+      throws IOException {
+    NodeDisk place = files.place();
+    Optional<Manifest> known = files.manifest();
+    if (known.isEmpty()) {
+      ClusterProperties before = ClusterProperties.read(place.disk(), place.path());
+      String id =
+          before.directoryId().isEmpty() ? NodeFiles.newDirectoryId(random) : before.directoryId();
+      new ClusterProperties(id, before.starts() + 1, "", false, true)
+          .write(place.disk(), place.path());
+      return new ClusterStart(files, id, before.starts() + 1, Optional.empty());
+    }
+    Manifest manifest = known.get();
+    DirectoryIdentity identity = manifest.identity();
+    Optional<StoredJournal> journal = Optional.empty();
+    try {
+      if (place.newestLog().isPresent()) {
+        journal = StoredJournal.read(place.metadata(), NodeFiles.memberOf(identity));
+      }
+      if (!manifest.rejoins()) {
+        manifest = manifest.joined(identity, founder(manifest, place, journal, hasPartitions));
+      }
+    } catch (IOException e) {
+      throw StartRefusal.damaged(place.path(), e, true);
+    }
+    files.store(manifest.withStarts(manifest.starts() + 1));
+    return new ClusterStart(files, identity.directoryId(), manifest.starts() + 1, journal);
+  }
+
+  /**
+   * The founder of the log. Only a single node with its metadata becomes one here, and a directory
+   * that has been used never begins an empty log: that would be another cluster under the same id.
+   */
+  private static String founder(
+      Manifest manifest, NodeDisk place, Optional<StoredJournal> journal, boolean hasPartitions)
+      throws IOException {
+    String self = NodeFiles.memberOf(manifest.identity()).key();
+    String known = manifest.founder();
+    if (journal.isPresent()) {
+      return known.isEmpty() ? journal.get().founder().key() : known;
+    }
+    boolean mustHaveLog = known.isEmpty() || (known.equals(self) && hasPartitions);
+    if (!mustHaveLog) {
+      return known;
+    }
+    if (place.newestLog().isEmpty() || !SingleNodeLogFiles.hasCluster(place.metadata())) {
+      throw new IOException(
+          StartRefusal.NO_LOG + ", and " + ClusterProperties.FILE + " names no other founder");
+    }
+    return self;
+  }
+
+  public String directoryId() {
+    return directoryId;
+  }
+
+  /** The attempts to start this directory in a cluster, including this one. */
+  public long starts() {
+    return starts;
+  }
+
+  /** The id of the node; empty if it has none yet. */
+  public Optional<NodeId> nodeId() {
+    return files.identity().map(DirectoryIdentity::nodeId);
+  }
+
+  /** The id of the node's cluster; empty if it has to join one. */
+  public Optional<String> clusterId() {
+    return files
+        .manifest()
+        .filter(known -> !known.rejoins())
+        .map(known -> known.identity().clusterId());
+  }
+
+  /** Whether the node needs a working cluster to join, and must not found one. */
+  public boolean rejoins() {
+    return files.manifest().filter(Manifest::rejoins).isPresent();
+  }
+
+  /** The member that began the metadata log; known once the node has a {@link #clusterId}. */
+  public MemberId founder() {
+    String key = manifest().founder();
+    return MemberId.parse(key)
+        .orElseThrow(
+            () ->
+                StartRefusal.damaged(
+                    files.place().path(),
+                    new IOException(ClusterProperties.FILE + " names no valid founder"),
+                    true));
+  }
+
+  /** The brokers in this node's copy of the metadata log, whether committed or not. */
+  public List<BrokerImage> brokers() {
+    return brokers;
+  }
+
+  /** Durably records the cluster that this node has founded or joined. */
+  public void joined(String clusterId, NodeId nodeId, MemberId founder) throws IOException {
+    DirectoryIdentity identity = new DirectoryIdentity(clusterId, nodeId, directoryId);
+    files.store(
+        new Manifest(identity, founder.key(), false, starts, Registrations.NONE, SyncedEnd.NONE));
+  }
+
+  /**
+   * Whether enough nodes have been asked for this one to vote. An older copy of a directory has
+   * forgotten votes and entries, so it could help to elect a leader that lacks committed ones. The
+   * wait costs nothing: an election needs as many nodes.
+   *
+   * @param answers of all other nodes that could be asked, one each
+   * @throws StreamException DATA_DIRECTORY_INVALID if one knows this node in a later broker epoch
+   */
+  public boolean mayOpenLog(Collection<NodeIdentity> answers) {
+    Registrations known = manifest().registrations();
+    if (known.brokerEpoch() == Registrations.UNKNOWN_EPOCH) {
+      return true;
+    }
+    long latest = known.brokerEpoch() + (known.pending().isEmpty() ? 0 : 1);
+    List<NodeIdentity> peers =
+        answers.stream().filter(peer -> peer.clusterId().equals(clusterId())).toList();
+    for (NodeIdentity peer : peers) {
+      for (NodeIdentity.Broker broker : peer.brokers()) {
+        if (broker.directoryId().equals(directoryId) && broker.incarnation() > latest) {
+          throw StartRefusal.olderCopy(
+              files.place().path(),
+              "it was last used in broker epoch %s, and node %s knows of epoch %s"
+                  .formatted(
+                      known.brokerEpoch(), peer.nodeId().orElseThrow(), broker.incarnation()));
+        }
+      }
+    }
+    return peers.size() >= voters / 2
+        || peers.stream().anyMatch(peer -> peer.controller().isPresent());
+  }
+
+  /** Durably records that this process is about to register. */
+  public RegistrationRecord registration(RandomGenerator random) throws IOException {
+    return StoredRegistration.begin(
+        files, new UUID(random.nextLong(), random.nextLong()).toString());
+  }
+
+  private Manifest manifest() {
+    return files.manifest().orElseThrow();
+  }
+}

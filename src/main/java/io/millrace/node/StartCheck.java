@@ -1,0 +1,133 @@
+package io.millrace.node;
+
+import io.millrace.log.AtomicFile;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.Manifest.Registrations;
+import io.millrace.log.directory.Manifest.SyncedEnd;
+import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.PreviousStop;
+import io.millrace.metadata.file.FrameFile;
+import io.millrace.metadata.file.SingleNodeLogFiles;
+import io.millrace.metadata.file.WatchedDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The comparison of a data directory with its manifest, before a start changes anything.
+ *
+ * <p>Threading: one thread; blocks.
+ */
+final class StartCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
+
+  private final NodeDisk place;
+  private final DataDirectory directory;
+  private boolean isInCluster;
+
+  StartCheck(NodeDisk place, DataDirectory directory) {
+    this.place = place;
+    this.directory = directory;
+  }
+
+  /**
+   * The manifest to go on with: the stored one, or one of what an earlier release left. Empty if
+   * the directory has no identity yet.
+   *
+   * @throws StreamException DATA_DIRECTORY_INVALID if something is missing, damaged or outdated
+   */
+  Optional<Manifest> run() {
+    try {
+      isInCluster = place.disk().exists(place.path().resolve(ClusterProperties.FILE));
+      Optional<Manifest> stored = ManifestFile.read(place.disk(), place.path());
+      if (stored.isPresent()) {
+        return Optional.of(checked(stored.get()));
+      }
+      if (DirectoryIdentity.namesManifest(place.disk(), place.path())) {
+        throw new IOException(Manifest.FILE + " is missing");
+      }
+      Optional<DirectoryIdentity> identity = directory.identity();
+      return identity.isEmpty() ? Optional.empty() : Optional.of(first(identity.get()));
+    } catch (IOException e) {
+      throw StartRefusal.damaged(place.path(), e, isInCluster);
+    }
+  }
+
+  private Manifest checked(Manifest stored) throws IOException {
+    isInCluster = !stored.founder().isEmpty() && !stored.metadata().file().endsWith(".log");
+    DirectoryIdentity known = stored.identity();
+    DirectoryIdentity found = directory.identity().orElse(known);
+    // A node that rejoins takes on the id of its cluster in one file after the other.
+    String clusterId = stored.rejoins() ? found.clusterId() : known.clusterId();
+    if (!found.equals(new DirectoryIdentity(clusterId, known.nodeId(), known.directoryId()))) {
+      throw new IOException(
+          "%s names %s, but %s names %s"
+              .formatted(DirectoryIdentity.FILE, describe(found), Manifest.FILE, describe(known)));
+    }
+    requireMetadata(stored.metadata());
+    try {
+      ClusterProperties properties = ClusterProperties.read(place.disk(), place.path());
+      boolean earlierReleaseRan =
+          !properties.followsManifest() && properties.starts() > stored.starts();
+      return earlierReleaseRan ? with(stored, properties) : stored;
+    } catch (IOException e) {
+      LOG.warn("{}; it is written anew from the manifest", e.getMessage());
+      return stored;
+    }
+  }
+
+  private static String describe(DirectoryIdentity identity) {
+    return "node %s of cluster %s with directory id %s"
+        .formatted(identity.nodeId(), identity.clusterId(), identity.directoryId());
+  }
+
+  /** The first manifest of a directory that an earlier release has used. */
+  private Manifest first(DirectoryIdentity identity) throws IOException {
+    SyncedEnd end = SyncedEnd.NONE;
+    Optional<String> newest = place.newestLog();
+    if (newest.isPresent() && directory.previousStop() == PreviousStop.CLEAN) {
+      Path file = place.metadataPath().resolve(newest.get());
+      end = new SyncedEnd(newest.get(), AtomicFile.sizeBytes(place.disk(), file));
+      requireMetadata(end);
+    }
+    ClusterProperties properties = ClusterProperties.read(place.disk(), place.path());
+    if (properties.hadLog() && !newest.orElse("").endsWith(SingleNodeLogFiles.CLUSTERED)) {
+      throw new IOException(StartRefusal.NO_LOG);
+    }
+    return with(Manifest.ofSingleNode(identity, end), properties);
+  }
+
+  /** Earlier releases register with their count of starts, and keep no broker epoch. */
+  private static Manifest with(Manifest manifest, ClusterProperties properties) {
+    String founder = manifest.founder().isEmpty() ? properties.founder() : manifest.founder();
+    return manifest
+        .joined(manifest.identity(), founder)
+        .withStarts(properties.starts())
+        .with(new Registrations(properties.starts(), Registrations.UNKNOWN_EPOCH, ""));
+  }
+
+  /**
+   * Requires the metadata log up to this end. A later file is in order: its process ended before it
+   * could note that, or was of an earlier release.
+   */
+  private void requireMetadata(SyncedEnd synced) throws IOException {
+    String name = NodeDisk.METADATA + "/" + synced.file();
+    int order = WatchedDirectory.LOG_ORDER.compare(place.newestLog().orElse(""), synced.file());
+    if (order < 0) {
+      throw new IOException(name + " is missing");
+    }
+    if (order > 0 || synced.file().isEmpty()) {
+      return;
+    }
+    long intact = FrameFile.intactBytes(place.metadata().read(synced.file()));
+    if (intact < synced.bytes()) {
+      throw new IOException(
+          "%s is cut, damaged or an older copy: %s bytes were synced, and the first %s are intact"
+              .formatted(name, synced.bytes(), intact));
+    }
+  }
+}

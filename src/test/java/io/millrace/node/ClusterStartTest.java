@@ -1,0 +1,229 @@
+package io.millrace.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.metadata.MemberId;
+import io.millrace.metadata.RegistrationRecord;
+import io.millrace.model.NodeId;
+import io.millrace.model.control.NodeIdentity;
+import io.millrace.model.image.ProcessIncarnation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterStartTest {
+  private static final MemberId FOUNDER = new MemberId(new NodeId(0), "founder");
+
+  @TempDir private Path scratch;
+
+  @Test
+  void shouldKeepItsDirectoryIdAndCountItsStartsBeforeItHasJoined() throws IOException {
+    // given
+    StoredNode node = new StoredNode(new SimulatedDisk());
+
+    // when
+    ClusterStart first = node.startInCluster();
+    ClusterStart second = node.startInCluster();
+
+    // then
+    assertThat(second.directoryId()).isEqualTo(first.directoryId()).hasSize(22);
+    assertThat(List.of(first.starts(), second.starts())).containsExactly(1L, 2L);
+    assertThat(second.clusterId()).isEmpty();
+  }
+
+  @Test
+  void shouldRefuseACutJournalBeforeItVotes() throws IOException {
+    // given
+    StoredNode node = voter();
+    node.write(node.newestLog(), Arrays.copyOf(node.read(node.newestLog()), 1024));
+
+    // when // then
+    assertThatThrownBy(node::startInCluster)
+        .hasMessageContainingAll(node.newestLog(), "millrace node rejoin");
+  }
+
+  @Test
+  void shouldRefuseTheJournalOfAnotherVoter(@TempDir Path other) throws IOException {
+    // given
+    StoredNode node = voter();
+    StoredNode second = StoredNode.released("three-nodes/node-2", other);
+    node.write("metadata/00000000000000000099.raft", second.read(second.newestLog()));
+
+    // when // then
+    assertThatThrownBy(node::startInCluster).hasMessageContaining("was written by member 2@");
+  }
+
+  @Test
+  void shouldKnowItsFounderWithoutClusterProperties() throws IOException {
+    // given
+    StoredNode node = observer();
+
+    // when
+    node.delete("cluster.properties");
+
+    // then
+    assertThat(node.startInCluster().founder()).isEqualTo(FOUNDER);
+    assertThat(ClusterProperties.read(node.disk, StoredNode.DATA).founder())
+        .isEqualTo(FOUNDER.key());
+  }
+
+  @Test
+  void shouldNotFoundAnEmptyLogInADirectoryOfAnEarlierRelease() throws IOException {
+    // given
+    StoredNode node = StoredNode.released("three-nodes/node-2", scratch);
+
+    // when
+    node.delete("cluster.properties");
+    node.delete("metadata");
+
+    // then
+    assertThatThrownBy(node::startInCluster)
+        .hasMessageContainingAll("metadata/", "cluster.properties");
+  }
+
+  @Test
+  void shouldLeaveNoLogBehindIfItIsStartedWithoutSeeds() throws IOException {
+    // given
+    StoredNode node = observer();
+
+    // when // then
+    assertThatThrownBy(() -> node.runAlone(0)).hasMessageContaining("set cluster.seeds again");
+    assertThat(node.place().newestLog()).isEmpty();
+  }
+
+  @Test
+  void shouldNotGoBackToBeingAlone() throws IOException {
+    // given
+    StoredNode founder = voter();
+
+    // when // then
+    assertThatThrownBy(() -> founder.runAlone(0)).hasMessageContaining("set cluster.seeds again");
+  }
+
+  @Test
+  void shouldStartAndRegisterOnAFullDisk() throws IOException {
+    // given
+    StoredNode node = voter();
+    node.disk.setCapacityBytes(0);
+
+    // when
+    RegistrationRecord record = node.register();
+    record.granted(record.own(), 9);
+
+    // then
+    assertThat(node.register().own().start()).isEqualTo(record.own().start() + 1);
+  }
+
+  @Test
+  void shouldKeepAnOlderCopyBehindHoweverOftenItIsStarted() throws IOException {
+    // given
+    StoredNode node = voter();
+    StoredNode copy = node.copy();
+    RegistrationRecord original = node.register();
+
+    for (int attempt = 0; attempt < 4; attempt++) {
+      // when
+      RegistrationRecord again = copy.register();
+      if (attempt % 2 == 0) {
+        assertThat(again.superseded("refused")).hasMessageContaining("millrace node rejoin");
+      }
+
+      // then
+      assertThat(again.next().isSupersededBy(original.own())).isTrue();
+    }
+  }
+
+  @Test
+  void shouldRepeatTheRegistrationOfAProcessThatEndedBeforeItsAnswer() throws IOException {
+    // given
+    StoredNode node = voter();
+    ProcessIncarnation ended = node.register().own();
+
+    // when
+    RegistrationRecord record = node.register();
+
+    // then
+    assertThat(record.next()).isEqualTo(ended);
+    record.granted(ended, 8);
+    assertThat(record.next()).isEqualTo(record.own());
+    assertThat(record.own().isSupersededBy(ended)).isFalse();
+  }
+
+  @Test
+  void shouldNotVoteIfAPeerKnowsItInALaterEpoch() throws IOException {
+    // given
+    ClusterStart start = voter().startInCluster();
+
+    // when // then
+    assertThat(start.mayOpenLog(List.of())).as("one of the two other voters must answer").isFalse();
+    assertThat(start.mayOpenLog(List.of(peer(start, 7)))).isTrue();
+    assertThatThrownBy(() -> start.mayOpenLog(List.of(peer(start, 7), peer(start, 8))))
+        .hasMessageContainingAll("older copy", "broker epoch 7", "knows of epoch 8");
+  }
+
+  @Test
+  void shouldAllowForTheOneEpochThatItHasAskedFor() throws IOException {
+    // given
+    StoredNode node = voter();
+    node.register();
+
+    // when
+    ClusterStart start = node.startInCluster();
+
+    // then
+    assertThat(start.mayOpenLog(List.of(peer(start, 8)))).isTrue();
+    assertThatThrownBy(() -> start.mayOpenLog(List.of(peer(start, 9))))
+        .hasMessageContaining("older copy");
+  }
+
+  @Test
+  void shouldGoOnAfterAnEarlierReleaseHasRunInBetween() throws IOException {
+    // given
+    StoredNode node = voter();
+    String properties = new String(node.read("cluster.properties"), StandardCharsets.UTF_8);
+    node.write(
+        "cluster.properties",
+        properties.replace("manifest=true", "starts=40").getBytes(StandardCharsets.UTF_8));
+
+    // when
+    ClusterStart start = node.startInCluster();
+
+    // then
+    assertThat(start.mayOpenLog(List.of(peer(start, 30)))).isTrue();
+    assertThat(start.registration(new Random(1)).next().start()).isEqualTo(41);
+  }
+
+  /** One of three voters, which was last registered in epoch 7. */
+  private StoredNode voter() throws IOException {
+    StoredNode node = StoredNode.released("three-nodes/node-1", scratch);
+    RegistrationRecord record = node.register();
+    record.granted(record.own(), 7);
+    return node;
+  }
+
+  private static StoredNode observer() throws IOException {
+    StoredNode node = new StoredNode(new SimulatedDisk());
+    node.startInCluster().joined("cluster", StoredNode.ID, FOUNDER);
+    return node;
+  }
+
+  private static NodeIdentity peer(ClusterStart start, long epoch) {
+    return new NodeIdentity(
+        start.clusterId(),
+        Optional.of(new NodeId(2)),
+        "other",
+        Optional.empty(),
+        Set.of(),
+        FOUNDER.key(),
+        List.of(new NodeIdentity.Broker(StoredNode.ID, start.directoryId(), epoch, "host", 1)));
+  }
+}
