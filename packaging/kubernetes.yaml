@@ -1,6 +1,6 @@
 # Three brokers with a volume each. Build the image with packaging/Containerfile, push it where the cluster finds it, name it below, and
 #   kubectl apply -f packaging/kubernetes.yaml
-# Clients inside the cluster connect to millrace:9092 (Kafka), millrace:7070 (TCP) or http://millrace:8080.
+# Clients connect to millrace.NAMESPACE:9092 (Kafka), millrace.NAMESPACE:7070 (TCP) or http://millrace.NAMESPACE:8080.
 apiVersion: v1
 kind: Service
 metadata:
@@ -26,6 +26,23 @@ spec:
     - {name: kafka, port: 9092}
     - {name: tcp, port: 7070}
     - {name: http, port: 8080}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: millrace
+spec:
+  podSelector:
+    matchLabels: {app: millrace}
+  policyTypes: [Ingress]
+  ingress:
+    # Discovery and the bus have no passwords. This protects them only if the cluster's network plugin enforces policies.
+    - from:
+        - podSelector:
+            matchLabels: {app: millrace}
+      ports: [{port: 7800}, {port: 7801}]
+    # Any client may do anything: add "from" here, or set MILLRACE_SECURITY_MODE.
+    - ports: [{port: 9092}, {port: 7070}, {port: 8080}]
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -56,7 +73,9 @@ spec:
         prometheus.io/port: "8080"
     spec:
       terminationGracePeriodSeconds: 180
-      securityContext: {fsGroup: 999}
+      # The variables of the service "millrace", such as MILLRACE_PORT, would be taken for settings.
+      enableServiceLinks: false
+      securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, fsGroupChangePolicy: OnRootMismatch}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -71,11 +90,16 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - {name: MILLRACE_CLUSTER_HOST, value: "$(POD_NAME).millrace-nodes"}
-            - {name: MILLRACE_CLUSTER_SEEDS, value: "millrace-0.millrace-nodes:7800,millrace-1.millrace-nodes:7800,millrace-2.millrace-nodes:7800"}
-            # Discovery has no passwords: let a NetworkPolicy keep others away from ports 7800 and 7801.
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # Clients are told the nodes' names, which must resolve in every namespace. Change cluster.local if your cluster has another domain.
+            - {name: DOMAIN, value: "$(POD_NAMESPACE).svc.cluster.local"}
+            - {name: MILLRACE_CLUSTER_HOST, value: "$(POD_NAME).millrace-nodes.$(DOMAIN)"}
+            - name: MILLRACE_CLUSTER_SEEDS
+              value: "millrace-0.millrace-nodes.$(DOMAIN):7800,millrace-1.millrace-nodes.$(DOMAIN):7800,millrace-2.millrace-nodes.$(DOMAIN):7800"
             - {name: MILLRACE_CLUSTER_PRIVATE_NETWORK, value: "true"}
-            - {name: MILLRACE_HTTP_ALLOWED_HOSTS, value: "millrace,millrace-0.millrace-nodes,millrace-1.millrace-nodes,millrace-2.millrace-nodes"}
+            - name: MILLRACE_HTTP_ALLOWED_HOSTS
+              value: "millrace,millrace.$(POD_NAMESPACE),millrace.$(POD_NAMESPACE).svc,millrace.$(DOMAIN),$(POD_NAME).millrace-nodes,$(MILLRACE_CLUSTER_HOST)"
           ports:
             - {name: kafka, containerPort: 9092}
             - {name: tcp, containerPort: 7070}
@@ -85,17 +109,20 @@ spec:
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}
+          # HTTP opens after the recovery of the logs and the wait for other nodes, which may take any time. A start that stalls ends by itself.
           startupProbe:
             httpGet: {path: /health/live, port: http}
             periodSeconds: 2
-            failureThreshold: 150
+            failureThreshold: 2147483647
           livenessProbe:
             httpGet: {path: /health/live, port: http}
             timeoutSeconds: 5
             failureThreshold: 6
+          # A rollout stops the next node when this one is ready, so ready means in sync.
           readinessProbe:
-            httpGet: {path: /health/ready, port: http}
+            httpGet: {path: /health/caught-up, port: http}
             periodSeconds: 2
+            timeoutSeconds: 5
           volumeMounts:
             - {name: data, mountPath: /var/lib/millrace}
   volumeClaimTemplates:

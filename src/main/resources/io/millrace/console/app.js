@@ -209,7 +209,7 @@ function App() {
       <nav aria-label="Sections">${links(sections.slice(0, 5))}${sections.length > 5 && html`<button class="quiet more" aria-expanded=${more} onClick=${() => setMore(!more)}>More</button><span class="rest ${more ? 'open' : ''}">${links(sections.slice(5))}</span>`}</nav>
       <button class="find" onClick=${() => setOpen('find')}>Find <kbd>/</kbd></button>
       <button class="quiet" onClick=${() => setOpen('help')} aria-label="Keys and view">?</button>
-      ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no controller' : reach.ok ? 'connected' : 'no answer'}</span>`}
+      ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no lease' : reach.ok ? 'connected' : 'no answer'}</span>`}
     </header>
     ${!reach.ok && html`<p class="lost-line" role="alert">This node has not answered since ${clock(reach.since, false, false)}. What you see is from then. It is asked again every 2 s; live records go on where they stopped.</p>`}
     ${reach.lapsed && html`<${NoController} />`}

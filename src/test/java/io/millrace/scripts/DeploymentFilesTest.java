@@ -79,11 +79,30 @@ class DeploymentFilesTest {
   }
 
   @Test
+  void shouldRunAsTheImagesUserAndGateRolloutsOnReplicas() throws IOException {
+    // given
+    String user =
+        String.join(
+            "",
+            all(
+                Pattern.compile("(?m)(?<=^USER )\\d+"),
+                Files.readString(FOLDER.resolve("Containerfile"))));
+
+    // when
+    String manifest = Files.readString(FOLDER.resolve("kubernetes.yaml"));
+
+    // then
+    assertThat(manifest)
+        .contains("runAsUser: " + user + ",", "enableServiceLinks: false")
+        .containsPattern("readinessProbe:\\s+httpGet: \\{path: /health/caught-up,");
+  }
+
+  @Test
   void shouldBeWellFormed() throws IOException {
     Load yaml = new Load(LoadSettings.builder().build());
     Path monitoring = FOLDER.resolve("monitoring");
     assertThat(yaml.loadAllFromString(Files.readString(FOLDER.resolve("kubernetes.yaml"))))
-        .hasSize(4);
+        .hasSize(5);
     assertThat(yaml.loadFromString(Files.readString(monitoring.resolve("alerts.yaml"))))
         .isNotNull();
     assertThat(
