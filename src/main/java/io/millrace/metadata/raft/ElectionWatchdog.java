@@ -32,6 +32,9 @@ final class ElectionWatchdog {
   private void check() {
     if (!RaftNodeStatus.isTerminal(node.getStatus())) {
       RaftState state = node.state();
+      if (state.leader() != null) {
+        loop.elections().onLeader();
+      }
       if (state.leaderState() == null
           && state.leader() != null
           && node.isLeaderHeartbeatTimeoutElapsed()) {

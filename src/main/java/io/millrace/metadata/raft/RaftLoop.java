@@ -2,6 +2,7 @@ package io.millrace.metadata.raft;
 
 import io.microraft.exception.RaftException;
 import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -34,6 +35,7 @@ final class RaftLoop implements RaftNodeExecutor {
 
   private final Scheduler scheduler;
   private final Fuse fuse;
+  private final ElectionBackoff elections = new ElectionBackoff();
   private volatile @Nullable Thread inlining;
 
   RaftLoop(Scheduler scheduler, Fuse fuse) {
@@ -103,7 +105,16 @@ final class RaftLoop implements RaftNodeExecutor {
 
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
-    scheduler.schedule(guarded(task), unit.toMillis(delay));
+    if (task instanceof LeaderElectionTimeoutTask) {
+      scheduler.schedule(
+          guarded(elections.onElection(task)), elections.timeoutMs(unit.toMillis(delay)));
+    } else {
+      scheduler.schedule(guarded(task), unit.toMillis(delay));
+    }
+  }
+
+  ElectionBackoff elections() {
+    return elections;
   }
 
   /** Runs an action; tasks that it submits to this loop run at once, before this method returns. */
