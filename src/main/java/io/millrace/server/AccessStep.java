@@ -11,9 +11,10 @@ import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.quota.NodeQuotas;
+import io.millrace.server.StartWait.Activity;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
 import java.util.function.IntSupplier;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AccessStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(AccessStep.class);
+  private static final long RETRY_MS = 500;
 
   private final SettingValues settings;
   private final DataDirectoryStep data;
@@ -146,10 +148,12 @@ final class AccessStep implements StartStep {
     AccessChange change = new AccessChange.StoreUser(administrator.create(), !reset);
     try {
       int unused =
-          Futures.await(
-              loops.call(context -> clients.current().metadata().changeAccess(change)),
-              settings.get(ServerSettings.REQUEST_TIMEOUT_MS),
-              "storing the first user");
+          loops
+              .startWait()
+              .await(
+                  loops.call(context -> store(change)),
+                  () ->
+                      Activity.ofOtherNodes("waiting for the controller to store the first user"));
     } catch (StreamException e) {
       administrator.discard();
       if (reset || e.code() != ErrorCode.POLICY_VIOLATION) {
@@ -163,6 +167,19 @@ final class AccessStep implements StartStep {
         "the user admin may do everything; its password is in {}, for --login of millrace and"
             + " --command-config of Kafka's tools",
         administrator.file());
+  }
+
+  /** Asks until a controller has decided; storing the same user twice is no conflict. */
+  private Future<Integer> store(AccessChange change) {
+    return clients
+        .current()
+        .metadata()
+        .changeAccess(change)
+        .recover(
+            failure ->
+                StreamException.of(failure).retriable()
+                    ? loops.vertx().timer(RETRY_MS).compose(due -> store(change))
+                    : Future.failedFuture(failure));
   }
 
   ClientLogins logins() {
