@@ -73,7 +73,7 @@ spec:
         prometheus.io/port: "8080"
     spec:
       terminationGracePeriodSeconds: 180
-      # The variables of the service "millrace", such as MILLRACE_PORT, would be taken for settings.
+      # The variables of the service "millrace" would be taken for settings.
       enableServiceLinks: false
       securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, fsGroupChangePolicy: OnRootMismatch}
       affinity:

@@ -45,15 +45,16 @@ public record ClusterConfig(
    */
   public static ClusterConfig of(SettingValues settings) {
     String host = settings.get(ClusterSettings.CLUSTER_HOST);
-    InetAddress address = resolve(host);
     boolean isPrivate = settings.get(ClusterSettings.CLUSTER_PRIVATE_NETWORK);
-    if (address.isAnyLocalAddress()) {
+    // In a private network the name may resolve only later; the start waits for that.
+    Optional<InetAddress> address = isPrivate ? lookUp(host) : Optional.of(resolve(host));
+    if (address.filter(InetAddress::isAnyLocalAddress).isPresent()) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "%s is '%s', expected the one address that the other nodes reach this one at"
               .formatted(ClusterSettings.CLUSTER_HOST, host));
     }
-    if (!address.isLoopbackAddress() && !isPrivate) {
+    if (address.filter(InetAddress::isLoopbackAddress).isEmpty() && !isPrivate) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
           String.format(
@@ -66,39 +67,50 @@ public record ClusterConfig(
               ClusterSettings.CLUSTER_BUS_PORT,
               ClusterSettings.CLUSTER_PRIVATE_NETWORK));
     }
-    HostPort discovery = new HostPort(host, port(settings, ClusterSettings.CLUSTER_PORT, address));
+    HostPort discovery = new HostPort(host, port(settings, ClusterSettings.CLUSTER_PORT, host));
     return new ClusterConfig(
         settings.get(ClusterSettings.CLUSTER_SEEDS).stream()
             .map(seed -> HostPort.parse(ClusterSettings.CLUSTER_SEEDS.name(), seed))
-            .map(seed -> seed.isAt(address, discovery.port()) ? discovery : seed)
+            .map(
+                seed ->
+                    address.filter(own -> seed.isAt(own, discovery.port())).isPresent()
+                        ? discovery
+                        : seed)
             .toList(),
         discovery,
-        new HostPort(host, port(settings, ClusterSettings.CLUSTER_BUS_PORT, address)),
+        new HostPort(host, port(settings, ClusterSettings.CLUSTER_BUS_PORT, host)),
         ClusterTls.of(settings),
         settings.get(ClusterSettings.CLUSTER_FRAME_MAX_BYTES));
   }
 
-  private static InetAddress resolve(String host) {
+  private static Optional<InetAddress> lookUp(String host) {
     try {
-      return InetAddress.getByName(host);
+      return Optional.of(InetAddress.getByName(host));
     } catch (UnknownHostException e) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          "%s is '%s', which is neither an address nor a name that resolves"
-              .formatted(ClusterSettings.CLUSTER_HOST, host),
-          e);
+      return Optional.empty();
     }
+  }
+
+  private static InetAddress resolve(String host) {
+    return lookUp(host)
+        .orElseThrow(
+            () ->
+                new StreamException(
+                    ErrorCode.INVALID_CONFIG,
+                    "%s is '%s', which is neither an address nor a name that resolves"
+                        .formatted(ClusterSettings.CLUSTER_HOST, host)));
   }
 
   /**
    * The port of the setting. For 0 a free one is found here, since the other nodes are told the
    * port before anything listens on it.
    */
-  private static int port(SettingValues settings, Setting<Integer> setting, InetAddress address) {
+  private static int port(SettingValues settings, Setting<Integer> setting, String host) {
     int given = settings.get(setting);
     if (given != 0) {
       return given;
     }
+    InetAddress address = resolve(host);
     try (ServerSocket free = new ServerSocket()) {
       free.bind(new InetSocketAddress(address, 0));
       return free.getLocalPort();

@@ -176,4 +176,26 @@ class SettingsCheckTest {
     copy.put(key, value);
     return copy;
   }
+
+  @Test
+  void shouldLetTheNameOfANodeInAPrivateNetworkResolveLater() {
+    // given: text that no name server is asked for
+    String unknown = "[no:address]";
+
+    // when // then
+    assertThat(
+            problems(
+                Map.of(
+                    "cluster.seeds",
+                    "127.0.0.1:7800",
+                    "cluster.host",
+                    unknown,
+                    "cluster.private.network",
+                    "true")))
+        .isEmpty();
+    assertThat(problems(Map.of("cluster.seeds", "127.0.0.1:7800", "cluster.host", unknown)))
+        .singleElement()
+        .asString()
+        .contains("nor a name that resolves");
+  }
 }
