@@ -22,6 +22,7 @@ import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
@@ -51,7 +52,7 @@ final class Endpoints {
   private final FetchSessionSlots fetchSessions;
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
-  private final SchemaParser schemaParser = new SchemaParser();
+  private final SchemaParser schemaParser;
   private final SchemaLookups schemaLookups = new SchemaLookups();
   private final RecordSchemas recordSchemas;
 
@@ -76,6 +77,7 @@ final class Endpoints {
     this.connections = new ConnectionLimits(settings);
     this.memory = ConnectionMemory.of(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
+    this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
     this.recordSchemas = new RecordSchemas(schemas, schemaParser, this::onWorker);
   }
 

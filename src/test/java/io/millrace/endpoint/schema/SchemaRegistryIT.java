@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.http.RawHttp;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.schema.format.SchemaPrefix;
 import io.millrace.server.Server;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -33,9 +35,15 @@ class SchemaRegistryIT {
   @TempDir private Path data;
 
   private Server open() {
+    return open("schema.memory.bytes", "0");
+  }
+
+  private Server open(String setting, String value) {
     return Server.open(
         BrokerSettings.of(
             Map.of(
+                setting,
+                value,
                 "data.dir",
                 data.toString(),
                 "tcp.port",
@@ -241,6 +249,49 @@ class SchemaRegistryIT {
       assertThat(answer(http, alter.formatted("cleanup.policy", "delete"))).startsWith("400");
       assertThat(answer(http, alter.formatted("cleanup.policy", "none"))).startsWith("200");
       assertThat(answer(http, "DELETE /v1/topics/_schemas/records")).contains("POLICY_VIOLATION");
+      assertThat(answer(http, "DELETE /v1/topics/_schemas")).contains("POLICY_VIOLATION");
+      assertThat(answer(http, alter.formatted("schema.registry", "false"))).startsWith("200");
+      assertThat(answer(http, "DELETE /v1/topics/_schemas")).startsWith("200");
     }
+  }
+
+  @Test
+  void shouldRefuseWhatDoesNotFitInTheMemoryForSchemas() {
+    try (Server server = open("schema.memory.bytes", "4000000")) {
+      // given
+      int http = server.port(Listener.HTTP);
+      String name = "n".repeat(1_000);
+      String wide =
+          "{'type':'array','items':{'type':'record','name':'W','fields':[{'name':'%s','type':'boolean'}]}}";
+      answer(http, register("t-value", wide.formatted(name)));
+      answer(http, "POST /v1/topics/t {}");
+      for (int items : new int[] {256, 1_024}) {
+        byte[] value = new byte[2 + items + 1];
+        value[0] = (byte) 0x80;
+        value[1] = (byte) (items / 64);
+        String base64 = Base64.getEncoder().encodeToString(SchemaPrefix.write(1, value));
+        answer(http, "POST /v1/topics/t/records {\"valueBase64\":\"" + base64 + "\"}");
+      }
+
+      // when // then
+      String read = "GET /v1/topics/t/records?decode=schema&partition=0&offset=";
+      assertThat(answer(http, read + 0)).contains("\"valueJson\":[{\"" + name);
+      assertThat(answer(http, read + 1)).containsPattern("schemaError[^}]*schema.memory.bytes");
+      String parts = "{'type':'int','x':[" + "0,".repeat(30_000) + "0]}";
+      assertThat(answer(http, register("parts", parts)))
+          .startsWith("422 {\"error_code\":42209")
+          .contains("schema.memory.bytes");
+      String described = "{'type':'int','x':'" + "d".repeat(400_000) + "'}";
+      for (String subject : List.of("a", "b", "c")) {
+        assertThat(answer(http, register(subject, described))).startsWith("200");
+      }
+      assertThat(answer(http, "GET /registry/schemas")).startsWith("422").contains("limit");
+      assertThat(answer(http, "GET /registry/schemas?limit=2")).startsWith("200");
+    }
+  }
+
+  private static String register(String subject, String schema) {
+    return "POST /registry/subjects/%s/versions %s"
+        .formatted(subject, new JsonObject().put("schema", schema.replace('\'', '"')));
   }
 }
