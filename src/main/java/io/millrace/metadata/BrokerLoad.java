@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.HashMap;
@@ -27,6 +28,29 @@ final class BrokerLoad {
     BrokerLoad load = new BrokerLoad();
     load.add(topic);
     return load;
+  }
+
+  /** The load of a later image, at the cost of the changes alone. */
+  BrokerLoad with(ImageChanges changes) {
+    BrokerLoad load = copy();
+    changes.deleted().forEach(load::remove);
+    changes.created().forEach(load::add);
+    for (ImageChanges.Change change : changes.changed()) {
+      load.remove(change.before());
+      load.add(change.now());
+    }
+    return load;
+  }
+
+  BrokerLoad copy() {
+    BrokerLoad copy = new BrokerLoad();
+    copy.replicas.putAll(replicas);
+    copy.leaders.putAll(leaders);
+    return copy;
+  }
+
+  private void remove(TopicImage topic) {
+    topic.partitions().forEach(partition -> remove(partition.targetReplicas()));
   }
 
   private void add(TopicImage topic) {

@@ -21,6 +21,8 @@ import java.util.random.RandomGenerator;
  */
 final class ReplicaPlacement {
   private final RandomGenerator random;
+  private ClusterImage countedImage = ClusterImage.empty();
+  private BrokerLoad countedLoad = BrokerLoad.of(countedImage);
 
   ReplicaPlacement(RandomGenerator random) {
     this.random = random;
@@ -38,7 +40,9 @@ final class ReplicaPlacement {
    */
   List<PartitionImage> place(
       ClusterImage image, int firstPartition, int count, int replicationFactor) {
-    BrokerLoad load = BrokerLoad.of(image);
+    countedLoad = countedLoad.with(image.changesSince(countedImage));
+    countedImage = image;
+    BrokerLoad load = countedLoad.copy();
     Map<NodeId, Integer> order = shuffled(candidates(image));
     List<PartitionImage> partitions = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
