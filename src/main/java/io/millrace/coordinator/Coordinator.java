@@ -43,4 +43,10 @@ public interface Coordinator<R, T> {
 
   /** The sender of this request no longer waits, so no reply is needed. */
   void forget(long requestId);
+
+  /** Counts the state against the node's budget; called after records were replayed. */
+  default void countMemory() {}
+
+  /** Releases its part of that budget: the coordinator is discarded, loaded or not. */
+  default void close() {}
 }

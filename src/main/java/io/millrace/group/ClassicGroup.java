@@ -1,5 +1,7 @@
 package io.millrace.group;
 
+import static io.millrace.model.StateMemory.bytesOf;
+
 import io.millrace.group.GroupRecord.ClassicGroupStored;
 import io.millrace.group.GroupRecord.ClassicGroupValue;
 import io.millrace.model.ErrorCode;
@@ -360,5 +362,10 @@ final class ClassicGroup implements Group {
   void store(GroupBatch batch) {
     sinceMs = batch.stampMs();
     batch.append(new ClassicGroupStored(groupId, ClassicRecords.valueOf(this)));
+  }
+
+  @Override
+  public long sizeBytes() {
+    return members.sizeBytes() + topics.sizeBytes() + bytesOf(protocolType) + bytesOf(cause);
   }
 }

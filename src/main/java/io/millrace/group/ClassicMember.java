@@ -199,4 +199,10 @@ final class ClassicMember {
   void startSessionAt(long nowNanos) {
     session.startAt(nowNanos + TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs));
   }
+
+  long sizeBytes() {
+    return GroupSizes.ofMember(memberId, instanceId, origin)
+        + GroupSizes.ofProtocols(protocols)
+        + assignment.size();
+  }
 }

@@ -1,5 +1,6 @@
 package io.millrace.group;
 
+import io.millrace.model.StateMemory;
 import io.millrace.model.group.GroupRequest.Protocol;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +24,7 @@ final class ClassicMembers {
   private final Map<String, String> idsByInstance = new HashMap<>();
   private final Map<String, Timers.Timer> pending = new HashMap<>();
   private @Nullable String leaderId;
+  private long pendingBytes;
 
   boolean isEmpty() {
     return byId.isEmpty();
@@ -90,12 +92,14 @@ final class ClassicMembers {
 
   void addPending(String memberId, Timers.Timer expiry) {
     pending.put(memberId, expiry);
+    pendingBytes += pendingBytes(memberId);
   }
 
   void dropPending(String memberId) {
     Timers.Timer expiry = pending.remove(memberId);
     if (expiry != null) {
       expiry.stop();
+      pendingBytes -= pendingBytes(memberId);
     }
   }
 
@@ -190,5 +194,13 @@ final class ClassicMembers {
             () ->
                 new IllegalStateException(
                     "the members of the group have no assignment protocol in common"));
+  }
+
+  private static long pendingBytes(String memberId) {
+    return 2 * GroupSizes.ENTRY_BYTES + StateMemory.bytesOf(memberId);
+  }
+
+  long sizeBytes() {
+    return pendingBytes + byId.values().stream().mapToLong(ClassicMember::sizeBytes).sum();
   }
 }

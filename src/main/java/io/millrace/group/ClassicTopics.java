@@ -46,4 +46,8 @@ final class ClassicTopics {
   boolean contains(TopicName topic) {
     return names == null || names.contains(topic.value());
   }
+
+  long sizeBytes() {
+    return names == null ? 0 : GroupSizes.ENTRY_BYTES * names.size();
+  }
 }

@@ -294,4 +294,9 @@ final class ConsumerGroup implements Group {
     }
     return true;
   }
+
+  @Override
+  public long sizeBytes() {
+    return state.sizeBytes();
+  }
 }

@@ -2,6 +2,7 @@ package io.millrace.group;
 
 import io.millrace.group.GroupRecord.ConsumerMemberValue;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
@@ -43,6 +44,7 @@ final class ConsumerGroupState {
   private final Map<String, String> memberIdsByInstance = new HashMap<>();
 
   private int classicMembers;
+  private long membersBytes;
 
   /**
    * The owner of a partition.
@@ -177,6 +179,7 @@ final class ConsumerGroupState {
     ConsumerMemberValue value = record.value();
     ConsumerMemberValue before =
         value == null ? memberValues.remove(memberId) : memberValues.put(memberId, value);
+    membersBytes += GroupSizes.of(memberId, value) - GroupSizes.of(memberId, before);
     if (before != null) {
       before.instanceId().ifPresent(id -> memberIdsByInstance.remove(id, memberId));
       classicMembers -= before.classic().isPresent() ? 1 : 0;
@@ -189,10 +192,11 @@ final class ConsumerGroupState {
 
   void replay(GroupRecord.TargetAssignmentStored record) {
     List<TopicPartitions> value = record.value();
-    if (value == null) {
-      targets.remove(record.memberId());
-    } else {
-      targets.put(record.memberId(), AssignedPartitions.of(value));
+    membersBytes -= GroupSizes.of(targets.remove(record.memberId()));
+    if (value != null) {
+      AssignedPartitions target = AssignedPartitions.of(value);
+      targets.put(record.memberId(), target);
+      membersBytes += GroupSizes.of(target);
     }
   }
 
@@ -205,9 +209,11 @@ final class ConsumerGroupState {
       MemberProgress now = MemberProgress.of(value);
       progress.put(memberId, now);
       owned = now.owned();
+      membersBytes += GroupSizes.of(owned);
       own(new Owner(memberId, now.memberEpoch()), owned);
     }
     if (before != null) {
+      membersBytes -= GroupSizes.of(before.owned());
       before.owned().minus(owned).forEach((topic, number) -> release(memberId, topic, number));
     }
   }
@@ -235,5 +241,11 @@ final class ConsumerGroupState {
         && memberValues.isEmpty()
         && progress.isEmpty()
         && targets.isEmpty();
+  }
+
+  long sizeBytes() {
+    return membersBytes
+        + GroupSizes.ENTRY_BYTES * owners.size()
+        + StateMemory.bytesOf(rebalanceCause);
   }
 }

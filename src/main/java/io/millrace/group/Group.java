@@ -78,4 +78,7 @@ interface Group {
 
   /** The client that sent this request disconnected, so no reply is needed. */
   void forget(long requestId);
+
+  /** An estimate of the heap that its members and their assignments take. */
+  long sizeBytes();
 }

@@ -5,6 +5,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.TransactionEntry;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StateMemory;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
@@ -37,6 +38,8 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   private final TransactionalCommits transactionalCommits;
   private final OffsetExpiry expiry;
   private final GroupReports reports;
+  private final GroupGrowth growth;
+  private final StateMemory.Account account;
   private final CommitClock clock = new CommitClock();
   private final Map<Long, String> waiting = new HashMap<>();
   private ClusterImage image = ClusterImage.empty();
@@ -50,11 +53,13 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     this.consumerRequests = new ConsumerRequests(groups, context);
     this.streamsRequests = new StreamsRequests(groups, context);
     this.producers = new OffsetProducers(context.config().maxProducers());
-    this.offsetRequests = new OffsetRequests(groups, offsets, context.config());
+    this.growth = new GroupGrowth(groups, offsets, parts.memory());
+    this.offsetRequests = new OffsetRequests(groups, offsets, context.config(), growth);
     this.offsetFetches = new OffsetFetches(groups, offsets);
     this.transactionalCommits = new TransactionalCommits(offsetRequests, producers);
     this.expiry = new OffsetExpiry(groups, offsets, context);
     this.reports = new GroupReports(groups, offsets);
+    this.account = parts.memory().open(StateMemory.Kind.GROUPS);
   }
 
   /**
@@ -103,7 +108,15 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   }
 
   private void membership(GroupBatch batch, long requestId, GroupRequest<?> request) {
-    if (request instanceof GroupRequest.Join join) {
+    if (request instanceof GroupRequest.Join
+        || request instanceof GroupRequest.Sync
+        || request instanceof GroupRequest.Leave) {
+      groups.onChanged(request.groupId()); // A classic group changes before it writes a record.
+    }
+    GroupReply refusal = growth.refuse(request);
+    if (refusal != null) {
+      batch.reply(requestId, refusal);
+    } else if (request instanceof GroupRequest.Join join) {
       consumerRequests.deleteEmptyGroup(batch, join.groupId());
       classicRequests.join(batch, requestId, join);
     } else if (request instanceof GroupRequest.Sync sync) {
@@ -177,7 +190,10 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   public void replay(GroupRecord record) {
     if (record instanceof GroupRecord.OffsetCommitted committed) {
       offsets.replay(committed);
-    } else if (record instanceof GroupRecord.ClassicGroupStored stored) {
+      return;
+    }
+    groups.onChanged(record.groupId());
+    if (record instanceof GroupRecord.ClassicGroupStored stored) {
       replayClassic(stored);
     } else if (!streamsRequests.replay(record)) {
       consumerRequests.replay(record);
@@ -224,6 +240,18 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     lastNanos = nowNanos;
     groups.all().forEach(group -> group.start(nowNanos));
     context.inNextBatch(expiry::start);
+    countMemory();
+    account.loaded();
+  }
+
+  @Override
+  public void countMemory() {
+    account.set(groups.sizeBytes() + offsets.sizeBytes());
+  }
+
+  @Override
+  public void close() {
+    account.close();
   }
 
   @Override

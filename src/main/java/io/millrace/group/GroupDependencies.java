@@ -1,5 +1,7 @@
 package io.millrace.group;
 
+import io.millrace.model.StateMemory;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.function.Supplier;
  * @param ids makes the random part of member ids
  * @param rights of members that ACLs bind
  * @param rebalances is told of them before they are committed
+ * @param memory the node's
  */
 public record GroupDependencies(
     SettingValues settings,
@@ -24,8 +27,29 @@ public record GroupDependencies(
     TaskAssignor taskAssignor,
     Supplier<UUID> ids,
     ReadRights rights,
-    RebalanceListener rebalances) {
+    RebalanceListener rebalances,
+    StateMemory memory) {
   public GroupDependencies {
     assignors = List.copyOf(assignors);
+  }
+
+  /** For coordinators that share their budget with no other state. */
+  public GroupDependencies(
+      SettingValues settings,
+      SubscriptionCodec subscriptions,
+      List<PartitionAssignor> assignors,
+      TaskAssignor taskAssignor,
+      Supplier<UUID> ids,
+      ReadRights rights,
+      RebalanceListener rebalances) {
+    this(
+        settings,
+        subscriptions,
+        assignors,
+        taskAssignor,
+        ids,
+        rights,
+        rebalances,
+        new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)));
   }
 }

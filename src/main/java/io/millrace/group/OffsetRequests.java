@@ -21,8 +21,10 @@ final class OffsetRequests {
   private final Groups groups;
   private final Offsets offsets;
   private final GroupConfig config;
+  private final GroupGrowth growth;
 
-  OffsetRequests(Groups groups, Offsets offsets, GroupConfig config) {
+  OffsetRequests(Groups groups, Offsets offsets, GroupConfig config, GroupGrowth growth) {
+    this.growth = growth;
     this.groups = groups;
     this.offsets = offsets;
     this.config = config;
@@ -30,7 +32,7 @@ final class OffsetRequests {
 
   void commit(GroupBatch batch, long requestId, GroupRequest.CommitOffsets request) {
     GroupError refusal = checkCommit(batch, request);
-    batch.reply(requestId, commitEach(batch, request, refusal, batch::append));
+    batch.reply(requestId, commitEach(batch, request, refusal, false, batch::append));
   }
 
   /**
@@ -44,7 +46,7 @@ final class OffsetRequests {
     GroupError refusal =
         request.identifiesMember() ? inTransaction(checkCommit(batch, request)) : GroupError.NONE;
     List<GroupRecord> records = new ArrayList<>();
-    GroupReply.OffsetsCommitted reply = commitEach(batch, request, refusal, records::add);
+    GroupReply.OffsetsCommitted reply = commitEach(batch, request, refusal, true, records::add);
     List<PartitionResult> results =
         reply.partitions().stream()
             .map(one -> new PartitionResult(one.partition(), inTransaction(one.error())))
@@ -68,10 +70,13 @@ final class OffsetRequests {
       GroupBatch batch,
       GroupRequest.CommitOffsets request,
       GroupError refusal,
+      boolean isTransactional,
       Consumer<GroupRecord> records) {
+    GroupGrowth.Commit memory = growth.commit(request.groupId(), isTransactional);
     List<PartitionResult> results = new ArrayList<>();
     for (OffsetCommit commit : request.offsets()) {
-      GroupError error = refusal.isError() ? refusal : commitOne(batch, request, commit, records);
+      GroupError error =
+          refusal.isError() ? refusal : commitOne(batch, request, commit, memory, records);
       results.add(new PartitionResult(commit.partition(), error));
     }
     return new GroupReply.OffsetsCommitted(refusal, results);
@@ -89,6 +94,7 @@ final class OffsetRequests {
       GroupBatch batch,
       GroupRequest.CommitOffsets request,
       OffsetCommit commit,
+      GroupGrowth.Commit memory,
       Consumer<GroupRecord> records) {
     PartitionId partition = existing(batch.image(), commit.partition());
     if (partition == null) {
@@ -106,18 +112,19 @@ final class OffsetRequests {
           "the offset's metadata has %s characters, offset.metadata.max.bytes allows %s"
               .formatted(metadataLength, config.offsetMetadataMaxBytes()));
     }
-    records.accept(
-        new GroupRecord.OffsetCommitted(
-            request.groupId(),
-            partition,
-            new OffsetCommitValue(
-                commit.partition().topic(),
-                commit.offset(),
-                commit.leaderEpoch(),
-                commit.metadata(),
-                batch.stampMs(),
-                batch.image().version())));
-    return GroupError.NONE;
+    OffsetCommitValue value =
+        new OffsetCommitValue(
+            commit.partition().topic(),
+            commit.offset(),
+            commit.leaderEpoch(),
+            commit.metadata(),
+            batch.stampMs(),
+            batch.image().version());
+    GroupError error = memory.take(partition, value);
+    if (!error.isError()) {
+      records.accept(new GroupRecord.OffsetCommitted(request.groupId(), partition, value));
+    }
+    return error;
   }
 
   void delete(GroupBatch batch, long requestId, GroupRequest.DeleteOffsets request) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Offsets {
   private final Map<String, Map<PartitionId, OffsetCommitValue>> byGroup = new HashMap<>();
   private final PendingOffsets pending = new PendingOffsets();
+  private long committedBytes;
 
   void replay(GroupRecord.OffsetCommitted record) {
     pending.forget(record.groupId(), record.partition());
@@ -27,15 +28,34 @@ final class Offsets {
   private void put(GroupRecord.OffsetCommitted record) {
     OffsetCommitValue value = record.value();
     if (value != null) {
-      byGroup
-          .computeIfAbsent(record.groupId(), id -> new HashMap<>())
-          .put(record.partition(), value);
+      OffsetCommitValue before =
+          byGroup.computeIfAbsent(record.groupId(), this::newTable).put(record.partition(), value);
+      committedBytes += GroupSizes.of(value) - GroupSizes.of(before);
       return;
     }
     Map<PartitionId, OffsetCommitValue> positions = byGroup.get(record.groupId());
-    if (positions != null && positions.remove(record.partition()) != null && positions.isEmpty()) {
-      byGroup.remove(record.groupId());
+    if (positions != null) {
+      committedBytes -= GroupSizes.of(positions.remove(record.partition()));
+      if (positions.isEmpty()) {
+        byGroup.remove(record.groupId());
+        committedBytes -= GroupSizes.ofOffsets(record.groupId());
+      }
     }
+  }
+
+  private Map<PartitionId, OffsetCommitValue> newTable(String groupId) {
+    committedBytes += GroupSizes.ofOffsets(groupId);
+    return new HashMap<>();
+  }
+
+  /** An estimate of the heap that all offsets take. */
+  long sizeBytes() {
+    return committedBytes + pending.sizeBytes();
+  }
+
+  /** The part of that in open transactions. */
+  long pendingBytes() {
+    return pending.sizeBytes();
   }
 
   /** Replays an offset that takes effect if the producer's transaction commits. */

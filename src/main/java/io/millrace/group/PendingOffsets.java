@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -26,13 +27,22 @@ final class PendingOffsets {
   /** May have keys whose offset was forgotten. */
   private final Map<Long, Set<Key>> byProducer = new HashMap<>();
 
+  /** The heap of each open transaction; offsets that were forgotten count until its end. */
+  private final Map<Long, Long> bytesByProducer = new HashMap<>();
+
+  private long sizeBytes;
+
   /** Adds an offset, in place of an earlier one of the same transaction. */
   void add(long producerId, String groupId, PartitionId partition, OffsetCommitValue value) {
     List<Pending> all =
         byGroup
             .computeIfAbsent(groupId, id -> new HashMap<>())
             .computeIfAbsent(partition, id -> new ArrayList<>(1));
-    all.removeIf(one -> one.producerId() == producerId);
+    int earlier = indexOf(all, producerId);
+    long bytes =
+        bytesOf(groupId, value) - (earlier < 0 ? 0 : bytesOf(groupId, all.remove(earlier).value()));
+    bytesByProducer.merge(producerId, bytes, Long::sum);
+    sizeBytes += bytes;
     all.add(new Pending(producerId, value));
     byProducer.computeIfAbsent(producerId, id -> new HashSet<>()).add(new Key(groupId, partition));
   }
@@ -41,6 +51,7 @@ final class PendingOffsets {
   List<OffsetCommitted> end(long producerId, boolean isCommit) {
     List<OffsetCommitted> applied = new ArrayList<>();
     Set<Key> keys = byProducer.remove(producerId);
+    sizeBytes -= Objects.requireNonNullElse(bytesByProducer.remove(producerId), 0L);
     for (Key key : keys == null ? Set.<Key>of() : keys) {
       List<Pending> all = of(key.groupId()).getOrDefault(key.partition(), List.of());
       int at = indexOf(all, producerId);
@@ -88,5 +99,14 @@ final class PendingOffsets {
   /** The groups with pending offsets; read-only. */
   Set<String> groupIds() {
     return Collections.unmodifiableSet(byGroup.keySet());
+  }
+
+  /** An estimate of the heap that one offset takes here. */
+  static long bytesOf(String groupId, OffsetCommitValue value) {
+    return GroupSizes.ofOffsets(groupId) + GroupSizes.of(value);
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
   }
 }

@@ -303,4 +303,9 @@ final class StreamsGroup implements Group {
   public void forget(long requestId) {
     // Every request is answered at once.
   }
+
+  @Override
+  public long sizeBytes() {
+    return state.sizeBytes();
+  }
 }

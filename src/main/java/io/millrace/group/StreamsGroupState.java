@@ -26,6 +26,7 @@ final class StreamsGroupState {
 
   private @Nullable StreamsGroupValue group;
   private @Nullable StreamsTopology topology;
+  private long sizeBytes;
   private final Map<String, StreamsMember> members = new TreeMap<>();
 
   /**
@@ -85,6 +86,7 @@ final class StreamsGroupState {
     if (record instanceof GroupRecord.StreamsGroupStored stored) {
       group = stored.value();
     } else if (record instanceof GroupRecord.StreamsTopologyStored stored) {
+      sizeBytes += GroupSizes.of(stored.value()) - GroupSizes.of(topology);
       topology = stored.value();
     } else if (record instanceof GroupRecord.StreamsMemberStored stored) {
       replayMember(stored);
@@ -94,6 +96,7 @@ final class StreamsGroupState {
   private void replayMember(GroupRecord.StreamsMemberStored record) {
     String memberId = record.memberId();
     StreamsMember member = record.value();
+    sizeBytes += GroupSizes.of(memberId, member) - GroupSizes.of(memberId, members.get(memberId));
     if (member == null) {
       members.remove(memberId);
       activeSince.remove(memberId);
@@ -111,5 +114,9 @@ final class StreamsGroupState {
   /** Whether all of its records were deleted, so that the group no longer exists. */
   boolean isDeleted() {
     return group == null && topology == null && members.isEmpty();
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
   }
 }

@@ -2,7 +2,10 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.MetadataRecord.ControllerElected;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
+import io.millrace.model.StateMemory;
+import io.millrace.model.StateMemory.Kind;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.config.ServerSettings;
@@ -30,9 +33,11 @@ public final class Controller {
   private final GroupSettingRules groups;
   private final AccessRules access;
   private final BrokerDecisions brokers;
+  private final StateMemory memory;
   private MetadataState committed = MetadataState.empty();
   private MetadataState latest = committed;
   private boolean leading;
+  private MetadataSize size = MetadataSize.EMPTY;
 
   /**
    * Creates a controller that is not active yet.
@@ -41,6 +46,16 @@ public final class Controller {
    * @param random generates topic ids and keys; must be secure, since ids must never repeat
    */
   public Controller(SettingValues settings, RandomGenerator random) {
+    this(settings, random, new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)));
+  }
+
+  /**
+   * As above, sharing a budget with other state.
+   *
+   * @param memory the node's, in which it counts the metadata whether it leads or not
+   */
+  public Controller(SettingValues settings, RandomGenerator random, StateMemory memory) {
+    this.memory = memory;
     this.settings = settings;
     this.topics = new TopicRules(settings, random);
     this.groups = new GroupSettingRules(settings);
@@ -54,6 +69,7 @@ public final class Controller {
     if (!leading || latest.lastProposal() <= state.lastProposal()) {
       latest = state;
     }
+    countMemory();
   }
 
   /**
@@ -159,8 +175,12 @@ public final class Controller {
       int replicationFactor,
       Map<String, String> topicSettings,
       boolean validateOnly) {
-    return decide(
-        topics.create(latest, name, partitions, replicationFactor, topicSettings), validateOnly);
+    RuleResult<TopicImage> created =
+        topics.create(latest, name, partitions, replicationFactor, topicSettings);
+    // The topics of coordinators are created at their first use, and these decide for themselves.
+    boolean isOfCoordinators =
+        name.isInternal() || (name.equals(InternalTopics.SCHEMAS) && partitions == 1);
+    return decide(isOfCoordinators ? created : withinBudget(created), validateOnly);
   }
 
   /**
@@ -188,7 +208,7 @@ public final class Controller {
    *     POLICY_VIOLATION
    */
   public Decision<GroupImage> alterGroup(String groupId, Map<String, String> changes) {
-    return decide(groups.alter(latest, groupId, changes));
+    return decide(withinBudget(groups.alter(latest, groupId, changes)));
   }
 
   /**
@@ -198,7 +218,7 @@ public final class Controller {
    *     them, or POLICY_VIOLATION
    */
   public Decision<Integer> changeAccess(AccessChange change) {
-    return decide(access.change(latest.cluster(), change));
+    return decide(withinBudget(access.change(latest.cluster(), change)));
   }
 
   /** Makes the random keys that the cluster does not have yet; returns how many. */
@@ -213,7 +233,7 @@ public final class Controller {
    *     POLICY_VIOLATION
    */
   public Decision<TopicImage> createPartitions(TopicName name, int totalPartitions) {
-    return decide(topics.addPartitions(latest.cluster(), name, totalPartitions));
+    return decide(withinBudget(topics.addPartitions(latest.cluster(), name, totalPartitions)));
   }
 
   private <T> Decision<T> decide(RuleResult<T> ruleResult, boolean validateOnly) {
@@ -228,12 +248,7 @@ public final class Controller {
     if (granted.records().isEmpty()) {
       return new Decision.Unchanged<>(granted.result().apply(latest));
     }
-    Proposal proposal =
-        new Proposal(
-            latest.controllerTerm(),
-            latest.lastProposal(),
-            latest.writtenVersion(),
-            granted.records());
+    Proposal proposal = propose(granted);
     MetadataState next = ImageApplier.apply(latest, latest.index() + 1, proposal);
     T result = granted.result().apply(next);
     if (validateOnly) {
@@ -248,6 +263,38 @@ public final class Controller {
               + " shortly");
     }
     latest = next;
+    countMemory();
     return new Decision.Propose<>(proposal, result);
+  }
+
+  private void countMemory() {
+    size = size.of(latest.cluster());
+    memory.set(Kind.TOPICS, size.topicBytes());
+    memory.set(Kind.SETTINGS, size.settingBytes());
+  }
+
+  /**
+   * Denies what a client asks for if there is no memory for it. Users, ACLs and quotas count as
+   * growth, so that an administrator can still stop the client that has used up the budget.
+   */
+  private <T> RuleResult<T> withinBudget(RuleResult<T> result) {
+    if (!leading
+        || !(result instanceof RuleResult.Grant<T> granted)
+        || granted.records().isEmpty()) {
+      return result;
+    }
+    countMemory();
+    MetadataSize next =
+        size.of(ImageApplier.apply(latest, latest.index() + 1, propose(granted)).cluster());
+    StateMemory.Refusal refusal =
+        next.topicBytes() > size.topicBytes()
+            ? memory.refuseNew(Kind.TOPICS, next.topicBytes() - size.topicBytes())
+            : memory.refuseGrowth(Kind.SETTINGS, next.settingBytes() - size.settingBytes());
+    return refusal == null ? result : new RuleResult.Deny<>(refusal.error(), refusal.reason());
+  }
+
+  private Proposal propose(RuleResult.Grant<?> granted) {
+    return new Proposal(
+        latest.controllerTerm(), latest.lastProposal(), latest.writtenVersion(), granted.records());
   }
 }

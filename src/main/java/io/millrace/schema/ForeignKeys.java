@@ -12,7 +12,18 @@ import java.util.List;
  * @param bySequence the key that came first with each of Redpanda's sequence numbers
  */
 record ForeignKeys(TextMap<List<OpaqueBytes>> byKey, TextMap<OpaqueBytes> bySequence) {
-  static final ForeignKeys NONE = new ForeignKeys(TextMap.empty(), TextMap.empty());
+  static final ForeignKeys NONE =
+      new ForeignKeys(
+          TextMap.empty(forms -> forms.stream().mapToLong(ForeignKeys::sizeOf).sum()),
+          TextMap.empty(ForeignKeys::sizeOf));
+
+  private static long sizeOf(OpaqueBytes key) {
+    return 64L + key.size();
+  }
+
+  long sizeBytes() {
+    return byKey.sizeBytes() + bySequence.sizeBytes();
+  }
 
   List<OpaqueBytes> of(SchemaKey key) {
     return byKey.get(key.toString()).orElse(List.of());

@@ -4,13 +4,17 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.Reply;
 import io.millrace.coordinator.TransactionEntry;
+import io.millrace.model.StateMemory;
+import io.millrace.model.StateMemory.Refusal;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.schema.SchemaError;
 import io.millrace.model.schema.SchemaReply;
 import io.millrace.model.schema.SchemaRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator of {@code _schemas}: gives ids and versions to schemas, and decides about their
@@ -21,7 +25,15 @@ import java.util.Map;
  */
 public final class SchemaCoordinator implements Coordinator<SchemaRecord, SchemaReply> {
   private final Map<Long, List<SchemaRecord>> openTransactions = new HashMap<>();
+  private final StateMemory memory;
   private SchemaImage image = SchemaImage.EMPTY;
+
+  /**
+   * @param memory the node's, in which its follower counts the schemas
+   */
+  public SchemaCoordinator(StateMemory memory) {
+    this.memory = memory;
+  }
 
   /** The state after the last replayed record. */
   public SchemaImage image() {
@@ -31,8 +43,31 @@ public final class SchemaCoordinator implements Coordinator<SchemaRecord, Schema
   public CoordinatorResult<SchemaRecord, SchemaReply> handle(
       long requestId, SchemaRequest request) {
     SchemaDecision decision = new SchemaDecision(image);
-    Reply<SchemaReply> reply = new Reply<>(requestId, decision.decide(request));
-    return new CoordinatorResult<>(decision.records(), List.of(), List.of(reply), List.of());
+    SchemaReply reply = decision.decide(request);
+    List<SchemaRecord> records = decision.records();
+    Refusal refusal = request instanceof SchemaRequest.Delete ? null : refuse(request, records);
+    if (refusal != null) {
+      records = List.of();
+      reply =
+          SchemaReply.refused(SchemaError.NOT_PERMITTED, refusal.error() + ": " + refusal.reason());
+    }
+    return new CoordinatorResult<>(
+        records, List.of(), List.of(new Reply<>(requestId, reply)), List.of());
+  }
+
+  private @Nullable Refusal refuse(SchemaRequest request, List<SchemaRecord> records) {
+    SchemaImage next = image;
+    for (SchemaRecord record : records) {
+      next = next.with(record);
+    }
+    if (next.sizeBytes() <= image.sizeBytes()) {
+      return null;
+    }
+    // With all that the follower has not seen yet.
+    long bytes = next.sizeBytes() - memory.bytes(StateMemory.Kind.SCHEMAS);
+    return request instanceof SchemaRequest.Register
+        ? memory.refuseNew(StateMemory.Kind.SCHEMAS, bytes)
+        : memory.refuseGrowth(StateMemory.Kind.SCHEMAS, bytes);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.millrace.schema;
 
+import static io.millrace.model.StateMemory.bytesOf;
+
 import io.millrace.model.schema.SchemaContent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,10 +22,28 @@ import java.util.UUID;
  * @param highest by context
  */
 record SchemaIds(TextMap<UsedSchema> schemas, TextMap<Integer> ids, Map<String, Integer> highest) {
-  static final SchemaIds NONE = new SchemaIds(TextMap.empty(), TextMap.empty(), Map.of());
+  static final SchemaIds NONE =
+      new SchemaIds(TextMap.empty(UsedSchema::sizeBytes), TextMap.empty(id -> 0), Map.of());
+
+  private static final long OBJECT_BYTES = 100;
 
   /** A schema with the number of versions that use it. */
-  record UsedSchema(SchemaContent content, int versions) {}
+  record UsedSchema(SchemaContent content, int versions) {
+    /** The two images of a node share the texts, so each counts half of them. */
+    long sizeBytes() {
+      long texts =
+          bytesOf(content.text()) + bytesOf(content.metadata()) + bytesOf(content.ruleSet());
+      return OBJECT_BYTES
+          + texts / 2
+          + content.references().stream()
+              .mapToLong(one -> OBJECT_BYTES + bytesOf(one.name()) + bytesOf(one.subject()))
+              .sum();
+    }
+  }
+
+  long sizeBytes() {
+    return schemas.sizeBytes() + ids.sizeBytes() + 4 * OBJECT_BYTES * highest.size();
+  }
 
   Optional<SchemaContent> schema(String context, int id) {
     return schemas.get(idKey(context, id)).map(UsedSchema::content);

@@ -1,5 +1,7 @@
 package io.millrace.schema;
 
+import static io.millrace.model.StateMemory.bytesOf;
+
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.schema.SchemaBasis;
 import io.millrace.model.schema.SchemaContent;
@@ -25,9 +27,15 @@ import org.jspecify.annotations.Nullable;
  * name after it, and the empty one means the whole registry.
  */
 public final class SchemaImage {
+  private static final long OBJECT_BYTES = 100;
+
   public static final SchemaImage EMPTY =
       new SchemaImage(
-          TextMap.empty(), SchemaIds.NONE, TextMap.empty(), TextMap.empty(), ForeignKeys.NONE);
+          TextMap.empty(SchemaImage::sizeOf),
+          SchemaIds.NONE,
+          TextMap.empty(config -> OBJECT_BYTES),
+          TextMap.empty(mode -> 0),
+          ForeignKeys.NONE);
 
   private static final SubjectConfig DEFAULT_CONFIG = new SubjectConfig("BACKWARD", false);
 
@@ -48,6 +56,22 @@ public final class SchemaImage {
     this.configs = configs;
     this.modes = modes;
     this.foreignKeys = foreignKeys;
+  }
+
+  /** An estimate of the heap on the node that leads the registry, which has two images. */
+  public long sizeBytes() {
+    return 2
+        * (subjects.sizeBytes()
+            + ids.sizeBytes()
+            + configs.sizeBytes()
+            + modes.sizeBytes()
+            + foreignKeys.sizeBytes());
+  }
+
+  private static long sizeOf(List<SchemaVersion> versions) {
+    return versions.stream()
+        .mapToLong(one -> OBJECT_BYTES + bytesOf(one.subject()) + one.others().length())
+        .sum();
   }
 
   /** The versions of all subjects, ordered by name; those that are deleted are among them. */

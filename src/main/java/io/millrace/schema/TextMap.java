@@ -1,19 +1,26 @@
 package io.millrace.schema;
 
+import io.millrace.model.StateMemory;
 import io.millrace.model.image.PersistentMap;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable map with texts as keys, in their order. Its changed copies share most of its parts.
+ *
+ * @param sizeOfValue estimates the heap that a value takes
+ * @param sizeBytes the estimate for the whole map
  */
-record TextMap<V>(PersistentMap<String, V> entries) {
-  static <V> TextMap<V> empty() {
-    return new TextMap<>(PersistentMap.empty(Comparator.<String>naturalOrder()));
+record TextMap<V>(PersistentMap<String, V> entries, ToLongFunction<V> sizeOfValue, long sizeBytes) {
+  private static final long ENTRY_BYTES = 80;
+
+  static <V> TextMap<V> empty(ToLongFunction<V> sizeOfValue) {
+    return new TextMap<>(PersistentMap.empty(Comparator.<String>naturalOrder()), sizeOfValue, 0);
   }
 
   Optional<V> get(String key) {
@@ -32,7 +39,15 @@ record TextMap<V>(PersistentMap<String, V> entries) {
    */
   TextMap<V> with(String key, @Nullable V value) {
     return new TextMap<>(
-        value == null ? entries.without(key) : entries.with(key, value, priority(key)));
+        value == null ? entries.without(key) : entries.with(key, value, priority(key)),
+        sizeOfValue,
+        sizeBytes + sizeOf(key, value) - sizeOf(key, entries.get(key)));
+  }
+
+  private long sizeOf(String key, @Nullable V value) {
+    return value == null
+        ? 0
+        : ENTRY_BYTES + StateMemory.bytesOf(key) + sizeOfValue.applyAsLong(value);
   }
 
   /** Part of a digest, so that no client can choose names with which the tree becomes a list. */

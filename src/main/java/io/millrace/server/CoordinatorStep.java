@@ -7,6 +7,7 @@ import io.millrace.group.RebalanceListener;
 import io.millrace.group.assignor.RangeAssignor;
 import io.millrace.group.assignor.StickyTaskAssignor;
 import io.millrace.group.assignor.UniformAssignor;
+import io.millrace.model.StateMemory;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
@@ -40,23 +41,28 @@ final class CoordinatorStep implements StartStep {
   }
 
   static CoordinatorStep ofGroups(
-      VertxStep loops, Supplier<NodeEnvironment> node, RebalanceListener rebalances) {
+      VertxStep loops,
+      Supplier<NodeEnvironment> node,
+      RebalanceListener rebalances,
+      StateMemory memory) {
     return new CoordinatorStep(
-        "group coordinators", loops, () -> groupVerticle(node.get(), rebalances));
+        "group coordinators", loops, () -> groupVerticle(node.get(), rebalances, memory));
   }
 
-  static CoordinatorStep ofTransactions(VertxStep loops, Supplier<NodeEnvironment> node) {
+  static CoordinatorStep ofTransactions(
+      VertxStep loops, Supplier<NodeEnvironment> node, StateMemory memory) {
     return new CoordinatorStep(
-        "transaction coordinators", loops, () -> new TransactionVerticle(node.get()));
+        "transaction coordinators", loops, () -> new TransactionVerticle(node.get(), memory));
   }
 
   static CoordinatorStep ofSchemas(
-      VertxStep loops, Supplier<NodeEnvironment> node, LatestSchemas latest) {
+      VertxStep loops, Supplier<NodeEnvironment> node, LatestSchemas latest, StateMemory memory) {
     return new CoordinatorStep(
-        "schema coordinator", loops, () -> new SchemaVerticle(node.get(), latest));
+        "schema coordinator", loops, () -> new SchemaVerticle(node.get(), latest, memory));
   }
 
-  private static GroupVerticle groupVerticle(NodeEnvironment node, RebalanceListener rebalances) {
+  private static GroupVerticle groupVerticle(
+      NodeEnvironment node, RebalanceListener rebalances, StateMemory memory) {
     CurrentAuthorizer authorizers = new CurrentAuthorizer(node.settings());
     GroupDependencies dependencies =
         new GroupDependencies(
@@ -75,7 +81,8 @@ final class CoordinatorStep implements StartStep {
                         ResourceType.TOPIC,
                         topic)
                     .allowed(),
-            rebalances);
+            rebalances,
+            memory);
     return new GroupVerticle(node, () -> new GroupCoordinator(dependencies));
   }
 

@@ -8,14 +8,17 @@ import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
+import io.millrace.diagnosis.StateNearBudget;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.kafka.KafkaEndpoint;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
@@ -55,6 +58,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
 
   private final SettingValues settings;
   private final NodeState state = new NodeState();
+  private final StateMemory memory;
   private final DataDirectoryStep data;
   private final VertxStep loops;
   private final MetadataLogStep metadataLog;
@@ -78,6 +82,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
 
   private Server(SettingValues settings) {
     this.settings = settings;
+    this.memory = new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES));
     BusLimits limits = BusLimits.of(settings);
     this.data = new DataDirectoryStep(settings);
     this.loops = new VertxStep(settings, data);
@@ -95,7 +100,15 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             new SchemaValidation(schemas)::refuse);
     this.metadata =
         new MetadataStep(
-            settings, data, loops, joining, metadataLog, shards, limits, this::metadataFailed);
+            settings,
+            data,
+            loops,
+            joining,
+            metadataLog,
+            shards,
+            limits,
+            memory,
+            this::metadataFailed);
     Supplier<NodeEnvironment> node = () -> environment(settings, shards, limits);
     GatewayStep gateway = new GatewayStep(loops, metadataLog, shards, metadata, limits);
     this.clients = new EventLoopClients(settings, metadataLog, shards, metadata, limits);
@@ -125,9 +138,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 shards,
                 metadata,
                 gateway,
-                CoordinatorStep.ofGroups(loops, node, this::onRebalance),
-                CoordinatorStep.ofTransactions(loops, node),
-                CoordinatorStep.ofSchemas(loops, node, schemas),
+                CoordinatorStep.ofGroups(loops, node, this::onRebalance, memory),
+                CoordinatorStep.ofTransactions(loops, node, memory),
+                CoordinatorStep.ofSchemas(loops, node, schemas, memory),
                 access,
                 new NodeReportStep(loops, metadataLog, () -> reports(shards)),
                 tcp,
@@ -202,6 +215,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     }
     loops.vertx().runOnContext(now -> clients.current().abandoned().abort());
     endpoints.measure();
+    memory.measure(loops.metrics());
     state.toReady();
     readyMs = (System.nanoTime() - createdNanos) / 1_000_000;
   }
@@ -255,6 +269,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private List<ProblemSource> problemSources() {
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
+    sources.add(new StateNearBudget(memory, metadataLog::self));
     return sources;
   }
 

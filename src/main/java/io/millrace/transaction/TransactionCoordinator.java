@@ -4,6 +4,7 @@ import io.millrace.coordinator.CommitClock;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StateMemory;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.transaction.ListedTransaction;
 import io.millrace.model.transaction.TransactionReply;
@@ -33,6 +34,7 @@ public final class TransactionCoordinator
   private final OpenTransactions open;
   private final TransactionRequests requests;
   private final IdExpiry expiry;
+  private final TransactionMemory memory;
   private final CommitClock clock = new CommitClock();
   private boolean isLoaded;
   private boolean isResumeDue;
@@ -43,11 +45,18 @@ public final class TransactionCoordinator
    *
    * @param producerIds returns a producer id that was never given before, without waiting
    */
-  public TransactionCoordinator(TransactionConfig config, LongSupplier producerIds) {
+  public TransactionCoordinator(
+      TransactionConfig config, LongSupplier producerIds, StateMemory budget) {
+    this.memory = new TransactionMemory(budget);
     this.open = new OpenTransactions(markers, producerIds);
     this.requests =
-        new TransactionRequests(config, producerIds, open, waiting, () -> values.size());
+        new TransactionRequests(config, producerIds, open, waiting, () -> values.size(), memory);
     this.expiry = new IdExpiry(config);
+  }
+
+  /** One that shares the default budget with no other state. */
+  public TransactionCoordinator(TransactionConfig config, LongSupplier producerIds) {
+    this(config, producerIds, new StateMemory(0));
   }
 
   /**
@@ -133,17 +142,20 @@ public final class TransactionCoordinator
   @Override
   public void replay(TransactionRecord record) {
     TransactionValue value = record.value();
-    if (value == null) {
-      values.remove(record.transactionalId());
-    } else {
-      values.put(record.transactionalId(), value);
-    }
+    String id = record.transactionalId();
+    memory.onChanged(id, value == null ? values.remove(id) : values.put(id, value), value);
+  }
+
+  @Override
+  public void close() {
+    memory.account().close();
   }
 
   /** Ends loading: timeouts begin anew, and the markers of decided transactions are sent again. */
   @Override
   public void loaded(long nowNanos) {
     isLoaded = true;
+    memory.account().loaded();
     isResumeDue = true;
     lastNanos = nowNanos;
     expiry.start(nowNanos);

@@ -2,6 +2,7 @@ package io.millrace.transaction;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory.Refusal;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionReply;
@@ -35,6 +36,7 @@ final class TransactionRequests {
   private final OpenTransactions open;
   private final WaitingRequests waiting;
   private final IntSupplier idCount;
+  private final TransactionMemory memory;
 
   /**
    * Creates the rules.
@@ -47,12 +49,14 @@ final class TransactionRequests {
       LongSupplier producerIds,
       OpenTransactions open,
       WaitingRequests waiting,
-      IntSupplier idCount) {
+      IntSupplier idCount,
+      TransactionMemory memory) {
     this.config = config;
     this.producerIds = producerIds;
     this.open = open;
     this.waiting = waiting;
     this.idCount = idCount;
+    this.memory = memory;
   }
 
   void handle(TransactionBatch batch, long requestId, TransactionRequest<?> request) {
@@ -143,7 +147,10 @@ final class TransactionRequests {
   }
 
   private void create(TransactionBatch batch, long requestId, InitProducerId request) {
-    if (idCount.getAsInt() < config.maxIds()) {
+    Refusal refusal = memory.refuseId(request.transactionalId());
+    if (refusal != null) {
+      refuse(batch, requestId, request, refusal.error(), refusal.reason());
+    } else if (idCount.getAsInt() < config.maxIds()) {
       give(batch, requestId, request, newProducer(), "");
     } else {
       refuse(
@@ -216,6 +223,12 @@ final class TransactionRequests {
           "a transaction can have "
               + config.maxPartitions()
               + " partitions at most; write to fewer in each");
+      return;
+    }
+    Refusal refusal = memory.refusePartitions(request.transactionalId(), value, known.size());
+    if (refusal != null) {
+      // Producers abort after this error, which frees memory, and give up after others.
+      refuse(batch, requestId, request, ErrorCode.TRANSACTION_ABORTABLE, refusal.reason());
       return;
     }
     if (!added.isEmpty()) {

@@ -8,11 +8,13 @@ import io.millrace.group.assignor.StickyTaskAssignor;
 import io.millrace.group.assignor.UniformAssignor;
 import io.millrace.group.codec.GroupRecordCodec;
 import io.millrace.model.NodeId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
@@ -41,6 +43,7 @@ final class Coordination {
   private final Map<String, String> settings;
   private final List<GroupRecord> log = new ArrayList<>();
   private final Map<Long, GroupReply> replies = new HashMap<>();
+  private final StateMemory memory;
   private GroupCoordinator coordinator;
   private ClusterImage image = ClusterImage.empty();
   private long nowNanos = 1;
@@ -50,6 +53,8 @@ final class Coordination {
 
   Coordination(Map<String, String> settings) {
     this.settings = settings;
+    this.memory =
+        new StateMemory(BrokerSettings.of(settings).get(ServerSettings.STATE_MEMORY_BYTES));
     this.coordinator = load();
   }
 
@@ -64,7 +69,8 @@ final class Coordination {
                 () -> new UUID(0, ++lastId),
                 (access, reader, topic) ->
                     access.acls().contains(TestAccess.mayRead(reader.user(), topic)),
-                (groupId, epoch, cause, repeatable) -> {}));
+                (groupId, epoch, cause, repeatable) -> {},
+                memory));
     log.forEach(record -> loading.replay(readBack(record)));
     loading.onImage(image, nowNanos, nowMs());
     loading.loaded(nowNanos);
@@ -73,6 +79,7 @@ final class Coordination {
 
   /** The coordinator is gone; another begins with what was appended. */
   void reload() {
+    coordinator.close();
     coordinator = load();
     settle();
   }
@@ -95,6 +102,10 @@ final class Coordination {
     return CODEC
         .decode(ByteBuffer.wrap(CODEC.key(record)), value == null ? null : ByteBuffer.wrap(value))
         .orElseThrow();
+  }
+
+  StateMemory memory() {
+    return memory;
   }
 
   List<GroupRecord> log() {
@@ -149,6 +160,7 @@ final class Coordination {
 
   private void take(CoordinatorResult<GroupRecord, GroupReply> coordinatorResult) {
     coordinatorResult.records().forEach(coordinator::replay);
+    coordinator.countMemory();
     log.addAll(coordinatorResult.records());
     coordinatorResult.replies().forEach(reply -> replies.put(reply.requestId(), reply.response()));
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordinator.TransactionEntry;
+import io.millrace.model.StateMemory;
 import io.millrace.model.schema.SchemaBasis;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaError;
@@ -240,7 +241,7 @@ class SchemaCoordinatorTest {
   @Test
   void shouldApplyTransactionsWhenTheyCommit() {
     // given
-    SchemaCoordinator coordinator = new SchemaCoordinator();
+    SchemaCoordinator coordinator = new SchemaCoordinator(new StateMemory(0));
     SchemaVersion version = new SchemaVersion("s", 1, 1, INT);
     SchemaRecord record = new SchemaRecord(new SchemaKey(SchemaKey.Kind.SCHEMA, "s", 1), version);
     for (long producer = 1; producer <= 2; producer++) {
@@ -269,5 +270,24 @@ class SchemaCoordinatorTest {
     assertThat(log.image().versions("a").get(0).content().text())
         .isSameAs(log.image().versions("b").get(0).content().text())
         .isSameAs(ofCoordinator.versions("a").get(0).content().text());
+  }
+
+  @Test
+  void shouldRefuseVersionsAtTheLimitOfTheStateUntilOthersAreDeleted() {
+    // given
+    log.memory.setCluster(0, 150_000);
+    SchemaContent first = avro("a".repeat(100_000));
+    SchemaContent second = avro("b".repeat(100_000));
+    log.register("a", first);
+
+    // when // then
+    assertThat(log.register("b", second).reason())
+        .contains("POLICY_VIOLATION", "state.memory.bytes");
+    assertThat(log.register("same", first).id()).as("its text counts once").isEqualTo(1);
+    for (String subject : List.of("a", "same")) {
+      log.delete(subject, 0, false);
+      log.delete(subject, 0, true);
+    }
+    assertThat(log.register("b", second).id()).isEqualTo(2);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.schema;
 
 import io.millrace.coordinator.CoordinatorResult;
+import io.millrace.model.StateMemory;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaReply;
 import io.millrace.model.schema.SchemaRequest;
@@ -14,7 +15,8 @@ import java.util.Map;
 final class SchemaLog {
   private final SchemaRecordCodec codec = new SchemaRecordCodec();
   private final Map<ByteBuffer, byte[]> records = new LinkedHashMap<>();
-  private SchemaCoordinator coordinator = new SchemaCoordinator();
+  final StateMemory memory = new StateMemory(0);
+  private SchemaCoordinator coordinator = new SchemaCoordinator(memory);
 
   static SchemaContent avro(String text) {
     return new SchemaContent("AVRO", text, List.of(), "", "");
@@ -54,7 +56,7 @@ final class SchemaLog {
   /** Loads a new coordinator from the log, whose compaction has removed all tombstones. */
   void compactAndReload() {
     records.values().removeIf(value -> value == null);
-    coordinator = new SchemaCoordinator();
+    coordinator = new SchemaCoordinator(memory);
     records.forEach(
         (key, value) -> codec.decode(key, ByteBuffer.wrap(value)).ifPresent(coordinator::replay));
   }

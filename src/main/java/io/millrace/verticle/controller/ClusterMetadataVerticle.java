@@ -90,7 +90,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
         new ControllerDriver(
             self,
             environment.log(),
-            new Controller(environment.settings(), environment.random()),
+            new Controller(environment.settings(), environment.random(), environment.memory()),
             state -> onCommitted(state.cluster(), publications),
             environment.onFailure());
     BrokerSupervisor supervisor = createSupervisor(driver);

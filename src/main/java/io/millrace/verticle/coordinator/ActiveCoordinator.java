@@ -62,6 +62,7 @@ final class ActiveCoordinator<C extends Coordinator<R, T>, R, T> {
   private void take(CoordinatorResult<R, T> result, long nowMs) {
     result.records().forEach(coordinator::replay);
     result.transactions().forEach(coordinator::replayTransaction);
+    coordinator.countMemory();
     commits.add(result, nowMs);
   }
 
@@ -76,5 +77,6 @@ final class ActiveCoordinator<C extends Coordinator<R, T>, R, T> {
   /** Stops appending and answering. */
   void end() {
     commits.end();
+    coordinator.close();
   }
 }

@@ -86,6 +86,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
   /** Cancels the load; the listener is not called any more. */
   void cancel() {
     cancelled = true;
+    coordinator.close();
     releaseSlot();
   }
 
@@ -97,6 +98,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
   }
 
   private void fail(String reason) {
+    coordinator.close();
     releaseSlot();
     listener.onFailed(reason);
   }
@@ -118,6 +120,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
       listener.onLoaded(new Loaded<>(coordinator, end, startOffset, recordCount, unknownCount));
     } else if (chunk instanceof CoordinatorLog.Gone<R> gone) {
       // The log start has moved past the read position: start again with an empty coordinator.
+      coordinator.close();
       coordinator = factory.get();
       recordCount = 0;
       unknownCount = 0;
@@ -142,6 +145,7 @@ final class CoordinatorLoad<C extends Coordinator<R, ?>, R> {
       if (to == records.size()) {
         chunk.pending().forEach(coordinator::replayTransaction);
       }
+      coordinator.countMemory();
     } catch (RuntimeException e) {
       fail("its records are inconsistent: " + e);
       return;

@@ -11,6 +11,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.TopicSettings;
@@ -46,6 +47,7 @@ public final class SchemaVerticle extends VerticleBase {
 
   private final NodeEnvironment node;
   private final LatestSchemas latest;
+  private final StateMemory memory;
   private @Nullable CoordinatorHost<SchemaCoordinator, SchemaRecord, SchemaReply> host;
   private @Nullable CoordinatorFollower<SchemaCoordinator, SchemaRecord> follower;
   private @Nullable WorkerExecutor worker;
@@ -55,9 +57,10 @@ public final class SchemaVerticle extends VerticleBase {
    *
    * @param latest receives the images
    */
-  public SchemaVerticle(NodeEnvironment node, LatestSchemas latest) {
+  public SchemaVerticle(NodeEnvironment node, LatestSchemas latest, StateMemory memory) {
     this.node = node;
     this.latest = latest;
+    this.memory = memory;
   }
 
   @Override
@@ -84,7 +87,10 @@ public final class SchemaVerticle extends VerticleBase {
             partitions,
             node.latest(),
             worker,
-            (coordinator, endOffset) -> latest.set(coordinator.image(), endOffset));
+            (coordinator, endOffset) -> {
+              memory.set(StateMemory.Kind.SCHEMAS, coordinator.image().sizeBytes());
+              latest.set(coordinator.image(), endOffset);
+            });
     return Future.succeededFuture();
   }
 
@@ -135,7 +141,7 @@ public final class SchemaVerticle extends VerticleBase {
     return new CoordinatorType<>(
         "schema",
         InternalTopics.SCHEMAS,
-        SchemaCoordinator::new,
+        () -> new SchemaCoordinator(memory),
         new SchemaRecordCodec(),
         CoordinatorReply.SchemasAnswered::new,
         (effect, origin) -> {

@@ -9,6 +9,7 @@ import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.model.InternalTopics;
+import io.millrace.model.StateMemory;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TransactionSettings;
@@ -34,11 +35,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactionVerticle extends VerticleBase {
   private final NodeEnvironment node;
+  private final StateMemory memory;
   private @Nullable CoordinatorHost<TransactionCoordinator, TransactionRecord, TransactionReply>
       host;
 
-  public TransactionVerticle(NodeEnvironment node) {
+  public TransactionVerticle(NodeEnvironment node, StateMemory memory) {
     this.node = node;
+    this.memory = memory;
   }
 
   @Override
@@ -76,7 +79,7 @@ public final class TransactionVerticle extends VerticleBase {
         InternalTopics.TRANSACTIONS,
         () -> {
           producerIds.fill();
-          return new TransactionCoordinator(TransactionConfig.of(settings), producerIds);
+          return new TransactionCoordinator(TransactionConfig.of(settings), producerIds, memory);
         },
         new TransactionRecordCodec(),
         CoordinatorReply.TransactionAnswered::new,

@@ -15,6 +15,7 @@ import io.millrace.bus.request.MetadataRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
@@ -68,7 +69,8 @@ class TransactionVerticleIT {
     metadata = node.call(() -> node.bus.consume(Addresses.metadata(), this::onMetadataRequest));
     deployment =
         TestNode.get(
-            node.vertx.deployVerticle(new TransactionVerticle(node.coordinators(settings))));
+            node.vertx.deployVerticle(
+                new TransactionVerticle(node.coordinators(settings), new StateMemory(0))));
     admission = new Admission(100, 100_000);
     client =
         node.call(

@@ -1,0 +1,51 @@
+package io.millrace.diagnosis;
+
+import static io.millrace.diagnosis.Quantities.bytes;
+
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.model.NodeId;
+import io.millrace.model.StateMemory;
+import io.millrace.model.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The warning that the cluster's state has nearly used up {@code state.memory.bytes}. */
+public final class StateNearBudget implements ProblemSource {
+  private final StateMemory memory;
+  private final Supplier<NodeId> self;
+
+  public StateNearBudget(StateMemory memory, Supplier<NodeId> self) {
+    this.self = self;
+    this.memory = memory;
+  }
+
+  @Override
+  public List<Problem> problems(ClusterImage image) {
+    if (!memory.isNearLimit()) {
+      return List.of();
+    }
+    List<Evidence> evidence = new ArrayList<>();
+    for (StateMemory.Kind kind : StateMemory.Kind.values()) {
+      evidence.add(new Evidence(kind.toString(), bytes(memory.bytes(kind))));
+    }
+    if (image.brokers().size() > 1) {
+      evidence.add(
+          new Evidence("groups and transactions of other nodes", bytes(memory.otherBytes())));
+    }
+    return List.of(
+        new Problem(
+            Problem.Kind.STATE_NEAR_BUDGET,
+            List.of("node " + self.get()),
+            Problem.SINCE_SEEN,
+            "The cluster's state takes %s of the %s that state.memory.bytes allows."
+                .formatted(bytes(memory.usedBytes()), bytes(memory.limitBytes())),
+            "Topics, groups, offsets, transactional ids and schemas stay in memory, and must fit on"
+                + " the smallest node. At the limit, new ones are refused with POLICY_VIOLATION.",
+            evidence,
+            "Delete topics, groups and schemas that are not needed, or raise the heap of every node:"
+                + " state.memory.bytes is half of it by default.",
+            "millrace group list",
+            List.of()));
+  }
+}
