@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.QuorumImage;
 import java.util.Set;
@@ -47,6 +48,11 @@ record QuorumMembers(Set<MemberId> founders, LogMembers committed, Set<MemberId>
     }
     Set<NodeId> voters =
         committed.voters().stream().map(MemberId::nodeId).collect(Collectors.toSet());
+    if (image.brokers().stream().noneMatch(BrokerImage::isUsable)) {
+      // The metadata's learners are no plan: they include voters that it has yet to name.
+      return new QuorumImage(
+          now.controller(), voters, VoterPlan.nodesOf(image, committed.learners()));
+    }
     return VoterPlan.next(
         image.withQuorum(new QuorumImage(now.controller(), voters, now.learners())), founders);
   }

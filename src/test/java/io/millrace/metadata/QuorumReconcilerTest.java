@@ -96,6 +96,25 @@ class QuorumReconcilerTest {
     assertThat(image.learners()).isEmpty();
   }
 
+  @Test
+  void shouldKeepTheMembersWhileNoBrokerIsUsable() {
+    // given
+    control();
+    commit(members(1, 2, 3));
+    log.membersChanged.complete(null);
+    brokers().forEach(broker -> image = image.withBroker(broker.marked(true, false)));
+
+    // when
+    reconciler.keep(image);
+
+    // then
+    assertThat(image.learners())
+        .as("the metadata has yet to name the new voters")
+        .isEqualTo(nodes(2, 3));
+    assertThat(known.wanted(image).voters()).isEqualTo(nodes(1, 2, 3));
+    assertThat(known.wanted(image).learners()).isEmpty();
+  }
+
   /** A member that it does not name would leave when the leader is gone, though it has a vote. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
