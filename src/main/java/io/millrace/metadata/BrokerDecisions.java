@@ -4,6 +4,8 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.BrokerRegistration;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
@@ -25,11 +27,13 @@ import java.util.Optional;
  */
 public final class BrokerDecisions {
   private final Controller controller;
-  private final RecoveryRules recovery = new RecoveryRules();
+  private final RecoveryRules recovery;
+  private final RetentionRules retention = new RetentionRules();
   private final MaintenanceRules maintenance;
 
   BrokerDecisions(Controller controller, SettingValues settings, AccessRules access) {
     this.controller = controller;
+    this.recovery = new RecoveryRules(settings);
     this.maintenance = new MaintenanceRules(settings, recovery, access);
   }
 
@@ -40,6 +44,7 @@ public final class BrokerDecisions {
 
   void onElected() {
     recovery.forget();
+    retention.forget();
   }
 
   /**
@@ -59,7 +64,12 @@ public final class BrokerDecisions {
    *     DATA_DIRECTORY_INVALID if a later process has registered with the same data directory
    */
   public Decision<BrokerImage> register(BrokerRegistration registration) {
-    return controller.decide(RegistrationRules.register(controller.latest(), registration));
+    Decision<BrokerImage> decision =
+        controller.decide(RegistrationRules.register(controller.latest(), registration));
+    if (decision instanceof Decision.Propose) {
+      recovery.onRunning(registration.nodeId());
+    }
+    return decision;
   }
 
   /** Unfences a broker, which may then lead partitions; refused with STALE_BROKER_EPOCH. */
@@ -72,6 +82,9 @@ public final class BrokerDecisions {
    * partitions.
    */
   public Decision<Integer> fence(Collection<BrokerImage> registrations) {
+    registrations.stream()
+        .filter(broker -> !isEnding(broker))
+        .forEach(broker -> recovery.onGone(broker.id()));
     return controller.decide(BrokerRules.fence(controller.latest(), registrations));
   }
 
@@ -131,13 +144,49 @@ public final class BrokerDecisions {
     return controller.decide(maintenance.rebalance(latest(), true));
   }
 
-  /** The partitions for which a broker must report its log end offset. */
-  List<PartitionId> positionsWanted(BrokerImage broker) {
+  /** Lets partitions continue without the records that they have lost; see {@link LossRules}. */
+  public Decision<List<PartitionResult>> acceptLoss(ControllerCommand.AcceptLoss command) {
+    return controller.decide(LossRules.accept(latest(), command, recovery));
+  }
+
+  /** The partitions for which a broker must report its position. */
+  public List<PartitionId> positionsWanted(BrokerImage broker) {
     return recovery.wanted(latest(), broker);
   }
 
-  void onPositions(BrokerImage broker, Map<PartitionId, ReplicaPosition> positions) {
-    recovery.onPositions(broker, positions);
+  /** Takes the positions that a broker reports. */
+  public void onPositions(BrokerImage broker, Map<PartitionId, ReplicaPosition> positions) {
+    recovery.onPositions(latest(), broker, positions);
+  }
+
+  /** The monotonic time, which limits the waits for reports. */
+  void onTime(long nowNanos) {
+    recovery.onTime(nowNanos);
+  }
+
+  /** Takes what a registered broker says about itself in a heartbeat. */
+  void onHeartbeat(BrokerImage broker, HeartbeatRequest request) {
+    if (request.wantsToStop()) {
+      recovery.onGone(broker.id());
+    } else {
+      recovery.onRunning(broker.id());
+    }
+    onPositions(broker, request.positions());
+  }
+
+  /** The elections that the reports so far allow; empty if there are none. */
+  List<MetadataRecord> elections() {
+    return recovery.elections(latest()).records();
+  }
+
+  /** The news in a heartbeat about its broker's retention and clock; empty if there is none. */
+  List<MetadataRecord> declarations(HeartbeatRequest request, long wallClockMs) {
+    return retention.onHeartbeat(latest(), request, wallClockMs).stream().toList();
+  }
+
+  /** Proposes {@link #elections} or {@link #declarations} that were found just now. */
+  Decision<Integer> propose(List<MetadataRecord> records) {
+    return controller.decide(new RuleResult.Grant<>(records, next -> records.size()));
   }
 
   /**

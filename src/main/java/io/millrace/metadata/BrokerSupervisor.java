@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ public final class BrokerSupervisor {
     leading = true;
     image = committed;
     sessions.onElected(committed, nowNanos);
+    driver.inform(controller -> controller.brokers().onTime(nowNanos));
   }
 
   public void onDeposed() {
@@ -129,9 +131,33 @@ public final class BrokerSupervisor {
     sessions.onHeartbeat(report.nodeId(), report.incarnation(), nowNanos);
     sessions.onApplied(report.nodeId(), report.imageVersion());
     completeApplied(nowNanos);
-    driver.inform(controller -> controller.brokers().onPositions(broker, report.positions()));
-    return decided(report, broker)
+    driver.inform(controller -> controller.brokers().onTime(nowNanos));
+    driver.inform(controller -> controller.brokers().onHeartbeat(broker, report));
+    CompletionStage<Boolean> decided = decided(report, broker);
+    // A broker that starts is answered once it leads; a running one needs its lease regardless.
+    CompletionStage<?> elected = propose(BrokerDecisions::elections);
+    return (broker.fenced() ? decided.thenCombine(elected, (mayStop, done) -> mayStop) : decided)
         .thenCombine(rounds.confirm(nowNanos), (mayStop, confirmed) -> answer(report, mayStop));
+  }
+
+  /**
+   * Handles a heartbeat with all its components, like {@link #onHeartbeat}. The broker's retention
+   * is proposed first, so that it is known when the broker is unfenced.
+   */
+  public CompletionStage<HeartbeatReply> onStatus(
+      HeartbeatRequest report, long nowNanos, long wallClockMs) {
+    propose(brokers -> brokers.declarations(report, wallClockMs));
+    return onHeartbeat(report, nowNanos);
+  }
+
+  /**
+   * Proposes records if there are any; those that are lost are found again at the next heartbeat.
+   */
+  private CompletionStage<Integer> propose(Function<BrokerDecisions, List<MetadataRecord>> rule) {
+    List<MetadataRecord> records = driver.read(controller -> rule.apply(controller.brokers()));
+    return records.isEmpty()
+        ? CompletableFuture.completedFuture(0)
+        : driver.execute(controller -> controller.brokers().propose(records));
   }
 
   private Optional<BrokerImage> known(HeartbeatRequest report) {
@@ -212,6 +238,7 @@ public final class BrokerSupervisor {
       return List.of();
     }
     rounds.tick(nowNanos);
+    driver.inform(controller -> controller.brokers().onTime(nowNanos));
     completeApplied(nowNanos);
     BrokerSessions.Due due = sessions.due(nowNanos);
     if (!due.expired().isEmpty()) {

@@ -3,16 +3,11 @@ package io.millrace.metadata;
 import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.RuleResult.Grant;
-import io.millrace.model.InternalTopics;
-import io.millrace.model.PartitionId;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.QuorumImage;
-import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,14 +17,14 @@ import java.util.stream.Stream;
  */
 final class MaintenanceRules {
   private final SettingValues settings;
-  private final TopicDefaults topicDefaults;
+
   private final RecoveryRules recovery;
   private final AccessRules access;
   private QuorumMembers quorum = QuorumMembers.NONE;
 
   MaintenanceRules(SettingValues settings, RecoveryRules recovery, AccessRules access) {
     this.settings = settings;
-    this.topicDefaults = TopicDefaults.of(settings);
+
     this.recovery = recovery;
     this.access = access;
   }
@@ -51,7 +46,6 @@ final class MaintenanceRules {
             raiseVersion(state),
             access.makeKeys(image),
             of(recovery.elections(image)),
-            uncleanElections(image),
             changeVoters(image),
             preferredLeaders(image, isCalm),
             rebalance(image, settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE)))
@@ -84,31 +78,6 @@ final class MaintenanceRules {
   /** Drained, and stopped since. */
   private static boolean isRemoved(ClusterImage image, BrokerImage broker) {
     return broker.fenced() && broker.draining() && BrokerLoad.of(image).replicas(broker.id()) == 0;
-  }
-
-  /**
-   * Unclean elections for partitions without a leader whose topic has
-   * unclean.leader.election.enable: the available replica with the longest known log leads.
-   */
-  private Grant<Integer> uncleanElections(ClusterImage image) {
-    LeaderElection election = new LeaderElection(image.brokers());
-    return of(
-        PartitionChanges.of(
-            image,
-            partition -> partition.leader().isEmpty(),
-            (topic, draft) -> {
-              if (mayLeadUncleanly(topic)) {
-                PartitionId id = topic.partitionId(draft.partition());
-                election.electLongestLog(draft, recovery.known(image, id), true);
-              }
-            }));
-  }
-
-  private boolean mayLeadUncleanly(TopicImage topic) {
-    return !topic.name().equals(InternalTopics.TRANSACTIONS)
-        && topicDefaults
-            .effective(topic.settings())
-            .get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE);
   }
 
   /** Writes down who votes in the metadata log, and who is to learn. */

@@ -8,6 +8,7 @@ import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.User;
 import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.Quota;
@@ -42,6 +43,8 @@ public sealed interface MetadataRecord {
     R on(TopicDeleted record);
 
     R on(DeletedTopicsListed record);
+
+    R on(RetentionDeclared record);
 
     R on(TopicReplicationChanged record);
 
@@ -157,6 +160,14 @@ public sealed interface MetadataRecord {
 
   /** A topic was deleted. */
   record TopicDeleted(TopicId topicId) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A node of a cluster told how long it would keep things, or its clock was found to be wrong. */
+  record RetentionDeclared(NodeId nodeId, NodeRetention retention) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -16,6 +16,7 @@ import io.millrace.metadata.MetadataRecord.PartitionsAdded;
 import io.millrace.metadata.MetadataRecord.PartitionsChanged;
 import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.MetadataRecord.QuotasChanged;
+import io.millrace.metadata.MetadataRecord.RetentionDeclared;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicDeleted;
@@ -110,6 +111,13 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                             + " has no incarnation "
                             + record.incarnation()));
     cluster = cluster.withBroker(before.marked(record.fenced(), record.draining()));
+    return true;
+  }
+
+  @Override
+  public Boolean on(RetentionDeclared record) {
+    check(cluster.broker(record.nodeId()).isPresent(), "there is no broker " + record.nodeId());
+    cluster = cluster.withRetention(record.nodeId(), record.retention());
     return true;
   }
 
@@ -280,7 +288,8 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
    * The partition as a record of this metadata version can describe it, so that all readers get the
    * same state.
    */
-  private PartitionImage known(PartitionImage change) {
+  private PartitionImage known(PartitionImage decided) {
+    PartitionImage change = cluster.hasSafeOperations() ? decided : decided.withoutLosses();
     return cluster.metadataVersion() >= MetadataState.ELIGIBLE_LEADERS_VERSION
         ? change
         : change.withEligibleLeaderReplicas(List.of());

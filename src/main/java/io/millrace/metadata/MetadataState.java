@@ -7,6 +7,7 @@ import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
 import io.millrace.metadata.MetadataRecord.QuotasChanged;
+import io.millrace.metadata.MetadataRecord.RetentionDeclared;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
@@ -79,6 +80,9 @@ public record MetadataState(
           new VotersChanged(List.copyOf(cluster.voters()), List.copyOf(cluster.learners())));
     }
     cluster.brokers().forEach(broker -> records.add(new BrokerRegistered(broker)));
+    cluster
+        .retention()
+        .forEach((node, declared) -> records.add(new RetentionDeclared(node, declared)));
     cluster.topics().forEach(topic -> addRecords(topic, records));
     if (cluster.hasSafeOperations() && !cluster.deletedTopics().ids().isEmpty()) {
       records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));

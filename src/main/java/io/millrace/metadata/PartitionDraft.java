@@ -29,6 +29,8 @@ final class PartitionDraft {
   private List<NodeId> adding;
   private List<NodeId> removing;
   private List<NodeId> lastKnownInSync;
+  private final Set<NodeId> replaced;
+  private int lossAcceptedEpoch;
   private boolean unclean;
   private boolean newHistory;
   private final Set<NodeId> lost = new HashSet<>();
@@ -47,7 +49,14 @@ final class PartitionDraft {
     this.adding = before.addingReplicas();
     this.removing = before.removingReplicas();
     this.lastKnownInSync = before.lastKnownInSync();
+    this.replaced = new HashSet<>(before.replacedReplicas());
+    this.lossAcceptedEpoch = before.lossAcceptedEpoch();
     this.unclean = before.leaderUnclean();
+  }
+
+  /** The state before this decision. */
+  PartitionImage before() {
+    return before;
   }
 
   int partition() {
@@ -124,6 +133,24 @@ final class PartitionDraft {
   }
 
   /**
+   * Marks a node that may have an empty disk in place of the one that had all committed records.
+   */
+  void markReplaced(NodeId node) {
+    replaced.add(node);
+  }
+
+  /** Marks a node that is known to lack committed records, so that nothing waits for it. */
+  void markLacking(NodeId node) {
+    markIncomplete(node);
+    lastKnownInSync = lastKnownInSync.stream().filter(member -> !member.equals(node)).toList();
+  }
+
+  /** Lets the leader that was just elected continue without the files that it has lost. */
+  void acceptLoss() {
+    lossAcceptedEpoch = before.leaderEpoch() + 1;
+  }
+
+  /**
    * Remembers the replicas that had all committed records, until all of them are back or a leader
    * is elected.
    */
@@ -148,6 +175,8 @@ final class PartitionDraft {
   PartitionImage finished() {
     boolean stillUnclean = unclean && !inSync.containsAll(replicas);
     List<NodeId> newEligible = newEligible();
+    List<NodeId> newReplaced =
+        inReplicaOrder(lastKnownInSync).stream().filter(replaced::contains).toList();
     boolean isSame =
         !newLeaderEpoch
             && !newPartitionEpoch
@@ -157,6 +186,7 @@ final class PartitionDraft {
             && adding.equals(before.addingReplicas())
             && removing.equals(before.removingReplicas())
             && lastKnownInSync.equals(before.lastKnownInSync())
+            && newReplaced.equals(before.replacedReplicas())
             && stillUnclean == before.leaderUnclean()
             && newEligible.equals(before.eligibleLeaderReplicas());
     return isSame
@@ -172,7 +202,9 @@ final class PartitionDraft {
             removing,
             inReplicaOrder(lastKnownInSync),
             stillUnclean,
-            newEligible);
+            newEligible,
+            newReplaced,
+            lossAcceptedEpoch);
   }
 
   /**

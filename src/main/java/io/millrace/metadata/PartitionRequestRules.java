@@ -69,11 +69,20 @@ final class PartitionRequestRules {
   }
 
   /**
-   * Elects the preferred replicas, or, as an unclean election, any available replica of partitions
-   * without a leader.
+   * Elects the preferred replicas, or, as an unclean election, the available replica with the
+   * longest log of partitions without a leader.
    */
   static RuleResult<List<PartitionResult>> elect(
       ClusterImage image, List<PartitionId> partitions, boolean unclean, RecoveryRules recovery) {
+    List<PartitionId> leaderless =
+        partitions.stream()
+            .filter(id -> image.partition(id).filter(one -> one.leader().isEmpty()).isPresent())
+            .toList();
+    Optional<RuleResult<List<PartitionResult>>> early =
+        unclean ? recovery.ask(image, leaderless) : Optional.empty();
+    if (early.isPresent()) {
+      return early.get();
+    }
     LeaderElection election = new LeaderElection(image.brokers());
     return each(
         image,
@@ -120,7 +129,11 @@ final class PartitionRequestRules {
               + " again");
     }
     PartitionDraft draft = new PartitionDraft(topic, partition);
-    election.electLongestLog(draft, positions, true);
+    ReplicaComparison comparison = new ReplicaComparison(draft, election, positions);
+    comparison.elect();
+    if (draft.leader().isEmpty()) {
+      comparison.electUncleanly();
+    }
     return draft.leader().isEmpty()
         ? new PartitionDecision.Refused(
             ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,

@@ -47,6 +47,11 @@ final class PartitionRules {
     require(now.leaderEpoch() >= leastEpoch, now, "does not follow " + before);
     require(now.partitionEpoch() > before.partitionEpoch(), now, "does not follow " + before);
     checkReplicas(now);
+    checkAmong(
+        now.lastKnownInSync(),
+        now.replacedReplicas(),
+        now,
+        "has replaced replicas that are not among the last known in sync");
     return now;
   }
 
@@ -62,7 +67,9 @@ final class PartitionRules {
         before.removingReplicas(),
         change.lastKnownInSync(),
         change.leaderUnclean(),
-        change.eligibleLeaderReplicas());
+        change.eligibleLeaderReplicas(),
+        change.replacedReplicas(),
+        change.lossAcceptedEpoch());
   }
 
   private static void checkReplicas(PartitionImage partition) {

@@ -1,7 +1,14 @@
 package io.millrace.metadata;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.ReplicationSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -9,79 +16,221 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The recovery of partitions whose in-sync replicas have lost records: asks the brokers for their
- * log end offsets, and elects a leader once all have reported. Reports are kept in memory only: a
- * new controller asks again.
+ * The elections for partitions without a leader: asks all their replicas for their positions, and
+ * holds a {@link ReplicaComparison} once the running ones have reported. A silent replica is waited
+ * for during one session after the last report, one that is starting for {@code
+ * replica.lag.time.max.ms}. Reports are kept in memory only: a new controller asks again.
  *
- * <p>Threading: one thread.
+ * <p>Threading: one thread; times are monotonic and given.
  */
 final class RecoveryRules {
-  private final Map<NodeId, Reports> reports = new HashMap<>();
+  private final TopicDefaults topicDefaults;
+  private final long sessionNanos;
+  private final long startNanos;
+  private final Map<PartitionId, Round> rounds = new LinkedHashMap<>();
+  private final Map<NodeId, Long> runsUntilNanos = new HashMap<>();
+  private long nowNanos;
 
-  /** The reports of one broker in one incarnation. */
-  private record Reports(long incarnation, Map<PartitionId, ReplicaPosition> positions) {}
+  /** The reports on one partition in one leader epoch. */
+  private static final class Round {
+    final int leaderEpoch;
+    final Map<NodeId, Report> reports = new HashMap<>();
+    long changedNanos;
 
-  /** The partitions for which this broker must report its log end offset. */
+    Round(int leaderEpoch, long nowNanos) {
+      this.leaderEpoch = leaderEpoch;
+      this.changedNanos = nowNanos;
+    }
+  }
+
+  private record Report(long incarnation, ReplicaPosition position) {}
+
+  RecoveryRules(SettingValues settings) {
+    this.topicDefaults = TopicDefaults.of(settings);
+    this.sessionNanos =
+        TimeUnit.MILLISECONDS.toNanos(settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS));
+    this.startNanos =
+        TimeUnit.MILLISECONDS.toNanos(settings.get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
+  }
+
+  void onTime(long newNowNanos) {
+    nowNanos = newNowNanos;
+  }
+
+  /** A broker has registered or sent a heartbeat, and does not stop. */
+  void onRunning(NodeId node) {
+    runsUntilNanos.put(node, nowNanos + sessionNanos);
+  }
+
+  /** A broker stops, or was fenced for its silence. */
+  void onGone(NodeId node) {
+    runsUntilNanos.remove(node);
+  }
+
+  void forget() {
+    rounds.clear();
+    runsUntilNanos.clear();
+  }
+
+  /** The partitions for which this broker must report its position; offline logs may recover. */
   List<PartitionId> wanted(ClusterImage image, BrokerImage broker) {
-    Map<PartitionId, ReplicaPosition> known = positions(broker);
     List<PartitionId> wanted = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        PartitionId id = topic.partitionId(partition.partition());
-        if (partition.leader().isEmpty()
-            && partition.lastKnownInSync().contains(broker.id())
-            && !known.containsKey(id)) {
-          wanted.add(id);
+        if (isAsked(topic, partition) && partition.replicas().contains(broker.id())) {
+          PartitionId id = topic.partitionId(partition.partition());
+          ReplicaPosition known = known(image, id).get(broker.id());
+          if (known == null || (known.isOffline() && known.loss().isEmpty())) {
+            wanted.add(id);
+          }
         }
       }
     }
     return wanted;
   }
 
-  void onPositions(BrokerImage broker, Map<PartitionId, ReplicaPosition> positions) {
-    if (positions.isEmpty()) {
-      return;
+  private boolean isAsked(TopicImage topic, PartitionImage partition) {
+    return partition.leader().isEmpty()
+        || (!rounds.isEmpty()
+            && round(topic.partitionId(partition.partition()), partition).isPresent());
+  }
+
+  private Optional<Round> round(PartitionId id, PartitionImage partition) {
+    return Optional.ofNullable(rounds.get(id))
+        .filter(round -> round.leaderEpoch == partition.leaderEpoch());
+  }
+
+  /**
+   * Asks for the positions of partitions, until {@link #endRound} even of those with a leader.
+   *
+   * @return a refusal that its sender retries, while reports are waited for
+   */
+  <T> Optional<RuleResult<T>> ask(ClusterImage image, List<PartitionId> partitions) {
+    Set<NodeId> awaited = new LinkedHashSet<>();
+    for (PartitionId id : partitions) {
+      beginRound(id, image.partition(id).orElseThrow());
+      awaited.addAll(awaited(image, id));
     }
-    Map<PartitionId, ReplicaPosition> merged = new HashMap<>(positions(broker));
-    merged.putAll(positions);
-    reports.put(broker.id(), new Reports(broker.incarnation(), merged));
+    return awaited.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new RuleResult.Deny<>(
+                ErrorCode.LEADER_NOT_AVAILABLE,
+                "nodes %s have not reported their logs yet; retry shortly".formatted(awaited)));
   }
 
-  private Map<PartitionId, ReplicaPosition> positions(BrokerImage broker) {
-    Reports known = reports.get(broker.id());
-    return known != null && known.incarnation() == broker.incarnation()
-        ? known.positions()
-        : Map.of();
+  private void beginRound(PartitionId id, PartitionImage partition) {
+    if (round(id, partition).isEmpty()) {
+      rounds.put(id, new Round(partition.leaderEpoch(), nowNanos));
+    }
   }
 
-  void forget() {
-    reports.clear();
+  void endRound(PartitionId id) {
+    rounds.remove(id);
   }
 
-  /** The reported log ends of one partition, from brokers that are not fenced. */
-  Map<NodeId, ReplicaPosition> known(ClusterImage image, PartitionId partition) {
+  /** Takes the reports of the present leader epochs: in an earlier one a log may have grown. */
+  void onPositions(
+      ClusterImage image, BrokerImage broker, Map<PartitionId, ReplicaPosition> positions) {
+    positions.forEach(
+        (id, position) ->
+            image
+                .partition(id)
+                .filter(
+                    partition ->
+                        position.leaderEpoch() == partition.leaderEpoch()
+                            || position.leaderEpoch() == ReplicaPosition.UNKNOWN_EPOCH)
+                .ifPresent(partition -> add(id, partition, broker, position)));
+  }
+
+  private void add(
+      PartitionId id, PartitionImage partition, BrokerImage broker, ReplicaPosition position) {
+    if (partition.leader().isEmpty()) {
+      beginRound(id, partition);
+    }
+    Report report = new Report(broker.incarnation(), position);
+    round(id, partition)
+        .ifPresent(
+            round -> {
+              if (!report.equals(round.reports.put(broker.id(), report))) {
+                round.changedNanos = nowNanos;
+              }
+            });
+  }
+
+  /** The positions of a partition's replicas, as their present processes reported them. */
+  Map<NodeId, ReplicaPosition> known(ClusterImage image, PartitionId id) {
+    PartitionImage partition = image.partition(id).orElseThrow();
+    Map<NodeId, Report> reports = round(id, partition).map(round -> round.reports).orElse(Map.of());
     Map<NodeId, ReplicaPosition> known = new HashMap<>();
-    for (BrokerImage broker : image.brokers()) {
-      ReplicaPosition position = positions(broker).get(partition);
-      if (position != null && !broker.fenced()) {
-        known.put(broker.id(), position);
-      }
-    }
+    reports.forEach(
+        (node, report) -> {
+          if (partition.replicas().contains(node)
+              && image
+                  .broker(node)
+                  .filter(broker -> broker.incarnation() == report.incarnation())
+                  .isPresent()) {
+            known.put(node, report.position());
+          }
+        });
     return known;
+  }
+
+  /** The running replicas that are still waited for: to report, or to be unfenced. */
+  List<NodeId> awaited(ClusterImage image, PartitionId id) {
+    PartitionImage partition = image.partition(id).orElseThrow();
+    long waitedNanos = round(id, partition).map(round -> nowNanos - round.changedNanos).orElse(0L);
+    Set<NodeId> reported = known(image, id).keySet();
+    return partition.replicas().stream()
+        .flatMap(node -> image.broker(node).stream())
+        .filter(broker -> broker.fenced() || !reported.contains(broker.id()))
+        .filter(broker -> isAwaited(broker, waitedNanos))
+        .map(BrokerImage::id)
+        .toList();
+  }
+
+  private boolean isAwaited(BrokerImage broker, long waitedNanos) {
+    if (!broker.fenced()) {
+      return waitedNanos < sessionNanos;
+    }
+    return waitedNanos < startNanos
+        && runsUntilNanos.getOrDefault(broker.id(), nowNanos) - nowNanos > 0;
   }
 
   /** The elections that the reports so far allow. */
   PartitionChanges elections(ClusterImage image) {
+    rounds.keySet().removeIf(id -> image.partition(id).flatMap(now -> round(id, now)).isEmpty());
     LeaderElection election = new LeaderElection(image.brokers());
-    return PartitionChanges.of(
-        image,
-        partition -> partition.leader().isEmpty() && !partition.lastKnownInSync().isEmpty(),
-        (topic, draft) ->
-            election.electLongestLog(
-                draft, known(image, topic.partitionId(draft.partition())), false));
+    PartitionChanges changes = new PartitionChanges();
+    for (PartitionId id : rounds.keySet()) {
+      TopicImage topic = image.topic(id.topicId()).orElseThrow();
+      PartitionImage partition = topic.partitions().get(id.partition());
+      if (partition.leader().isEmpty() && awaited(image, id).isEmpty()) {
+        PartitionDraft draft = new PartitionDraft(topic, partition);
+        ReplicaComparison comparison = new ReplicaComparison(draft, election, known(image, id));
+        comparison.elect();
+        if (draft.leader().isEmpty() && mayLeadUncleanly(topic)) {
+          comparison.electUncleanly();
+        }
+        changes.add(topic, partition, draft.finished());
+      }
+    }
+    return changes;
+  }
+
+  private boolean mayLeadUncleanly(TopicImage topic) {
+    return !topic.name().equals(InternalTopics.TRANSACTIONS)
+        && topicDefaults
+            .effective(topic.settings())
+            .get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE);
   }
 }

@@ -42,13 +42,16 @@ final class RegistrationRules {
     if (denied.isPresent()) {
       return denied.get();
     }
-    boolean lost =
-        registration.unclean()
-            || before.filter(known -> hasOtherDirectory(known, registration)).isPresent();
+    boolean replaced = before.filter(known -> hasOtherDirectory(known, registration)).isPresent();
     BrokerImage broker = begun(before, registration);
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new BrokerRegistered(broker));
-    records.addAll(endFormerLife(state.cluster().withBroker(broker), broker.id(), lost));
+    records.addAll(
+        endFormerLife(
+            state.cluster().withBroker(broker),
+            broker.id(),
+            registration.unclean() || replaced,
+            replaced));
     return new Grant<>(records, next -> next.cluster().broker(broker.id()).orElseThrow());
   }
 
@@ -65,11 +68,13 @@ final class RegistrationRules {
         registration.life());
   }
 
-  private static List<MetadataRecord> endFormerLife(ClusterImage image, NodeId node, boolean lost) {
+  private static List<MetadataRecord> endFormerLife(
+      ClusterImage image, NodeId node, boolean lost, boolean replaced) {
     LeaderElection election = new LeaderElection(image.brokers());
     return PartitionChanges.of(
             image,
-            partition -> partition.mayLead(node),
+            partition ->
+                partition.mayLead(node) || (replaced && partition.lastKnownInSync().contains(node)),
             (topic, draft) -> {
               if (lost) {
                 draft.markIncomplete(node);
@@ -77,6 +82,11 @@ final class RegistrationRules {
               election.ensureLeader(topic, draft);
               if (lost && draft.leader().isEmpty()) {
                 draft.rememberLastKnownInSync();
+              }
+              if (replaced && image.hasSafeOperations()) {
+                draft.markReplaced(node);
+              } else if (replaced) {
+                draft.markLacking(node); // Earlier versions cannot store the doubt.
               }
             })
         .records();

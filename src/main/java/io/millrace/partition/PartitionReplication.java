@@ -1,13 +1,17 @@
 package io.millrace.partition;
 
+import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.RecordLoss;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.IsrProposal;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The replication side of a partition: exchanges fetches with its other replicas, as leader or
@@ -44,6 +48,27 @@ public final class PartitionReplication {
     return image != null
         && partition.hasLease()
         && image.inSyncReplicas().containsAll(image.replicas());
+  }
+
+  /**
+   * The position of this replica, for an election.
+   *
+   * @param loss the records that it has lost with its files and not fetched again
+   */
+  public ReplicaPosition position(Optional<RecordLoss> loss) {
+    PartitionLog log = partition.log();
+    long end = log.endOffset();
+    long highWatermark = partition.highWatermark();
+    OptionalLong damagedFrom = log.damagedFrom();
+    return new ReplicaPosition(
+        log.describe().lastEpoch(),
+        end,
+        highWatermark,
+        partition.leaderEpoch(),
+        truncating || partition.offline().isPresent() || !partition.repair().mayLead(),
+        loss.isEmpty() && damagedFrom.isPresent()
+            ? Optional.of(new RecordLoss(damagedFrom.getAsLong(), end, end, highWatermark, false))
+            : loss);
   }
 
   /** The leader to fetch from now, if there is one. */

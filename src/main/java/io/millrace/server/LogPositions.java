@@ -3,13 +3,10 @@ package io.millrace.server;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.request.LogsReply;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ReplicaPosition;
 import io.vertx.core.Future;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The end positions of this node's logs, for a controller that must elect a leader among replicas
- * none of which is known to be complete.
+ * that may have lost records.
  *
  * <p>Threading: one Vert.x context, the metadata verticle's.
  */
@@ -37,10 +34,10 @@ final class LogPositions {
     this.shards = shards;
   }
 
-  /** The last leader epoch and log end offset of each of these partitions that this node has. */
+  /** The position of each of these partitions that this node has. */
   Future<Map<PartitionId, ReplicaPosition>> of(List<PartitionId> wanted) {
     long deadline = TimeSource.SYSTEM.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(ANSWER_MS);
-    return client().describeLogs(wanted, deadline).map(reply -> positions(wanted, reply));
+    return client().describeLogs(wanted, deadline).map(reply -> reply.positions(wanted));
   }
 
   private PartitionClient client() {
@@ -49,20 +46,6 @@ final class LogPositions {
       // Any version of the image will do: the request is not for a leader.
       known = new BusPartitionClient(bus.get(), shards.admissions(), () -> 0);
       client = known;
-    }
-    return known;
-  }
-
-  private static Map<PartitionId, ReplicaPosition> positions(
-      List<PartitionId> wanted, LogsReply reply) {
-    Map<PartitionId, ReplicaPosition> known = new HashMap<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      LogsReply.Result result = reply.results().get(i);
-      if (result.error() == ErrorCode.NONE) {
-        known.put(
-            wanted.get(i),
-            new ReplicaPosition(result.log().lastEpoch(), result.log().logEndOffset()));
-      }
     }
     return known;
   }

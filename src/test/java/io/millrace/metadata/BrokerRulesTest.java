@@ -67,6 +67,7 @@ class BrokerRulesTest {
     rules.register(ONE, "disk1", false);
     PartitionImage fenced = rules.partition();
     rules.unfence(ONE);
+    rules.compare();
 
     // then
     assertThat(fenced.leader()).isEmpty();
@@ -103,6 +104,7 @@ class BrokerRulesTest {
     assertThat(rules.partition().leader()).isEmpty();
     assertThat(rules.partition().inSyncReplicas()).containsExactly(ONE, TWO);
     rules.unfence(TWO);
+    rules.compare();
     assertThat(rules.partition().leader()).contains(TWO);
     assertThat(rules.partition().inSyncReplicas()).containsExactly(TWO);
   }
@@ -166,6 +168,7 @@ class BrokerRulesTest {
     // when
     rules.register(TWO, "disk2", false);
     rules.unfence(TWO);
+    rules.compare();
 
     // then
     assertThat(rules.partition().leader()).contains(TWO);
@@ -183,6 +186,7 @@ class BrokerRulesTest {
     // when
     rules.register(ONE, "newDisk", false);
     rules.unfence(ONE);
+    rules.tellPosition(ONE, new ReplicaPosition(-1, 0));
     rules.maintain();
 
     // then
@@ -210,6 +214,7 @@ class BrokerRulesTest {
     PartitionImage lost = rules.partition();
     rules.register(ONE, "disk1", false);
     rules.unfence(ONE);
+    rules.compare();
 
     // then
     assertThat(alone.inSyncReplicas()).containsExactly(TWO);
@@ -233,6 +238,7 @@ class BrokerRulesTest {
 
     // when
     rules.fence(THREE);
+    rules.compare();
 
     // then
     assertThat(rules.partition().leader()).contains(ONE);
@@ -329,6 +335,7 @@ class BrokerRulesTest {
     rules.fence(THREE);
     rules.register(THREE, "newDisk", false);
     rules.unfence(THREE);
+    rules.compare();
 
     // when
     rules.decide(brokers -> brokers.elect(List.of(), true));
@@ -415,6 +422,7 @@ class BrokerRulesTest {
     rules.fence(ONE);
     rules.fence(TWO);
     rules.unfence(ONE);
+    rules.tellPosition(ONE, new ReplicaPosition(0, 10));
   }
 
   @Test

@@ -109,6 +109,19 @@ final class RulesFixture {
     return decide(brokers -> brokers.unfence(node, broker(node).incarnation()));
   }
 
+  /** Lets the replicas of unfenced brokers report equal logs, and holds the elections. */
+  void compare() {
+    state.cluster().brokers().stream()
+        .filter(broker -> !broker.fenced())
+        .forEach(broker -> tellPosition(broker.id(), new ReplicaPosition(0, 10)));
+    elect();
+  }
+
+  /** Holds the elections that the reports allow. */
+  void elect() {
+    decide(brokers -> brokers.propose(brokers.elections()));
+  }
+
   /** Registers and unfences these, with disks named by their numbers. */
   void brokers(NodeId... nodes) {
     for (NodeId node : nodes) {

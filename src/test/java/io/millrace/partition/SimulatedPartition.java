@@ -62,10 +62,6 @@ public final class SimulatedPartition {
       highWatermark = Math.min(highWatermark, log.endOffset());
     }
 
-    public ReplicaPosition position() {
-      return new ReplicaPosition(log.latestEpoch(), log.endOffset());
-    }
-
     /** Whether it has this batch, or even on its stable storage. */
     public boolean holds(long baseOffset, int crc, boolean onDisk) {
       return log.holds(baseOffset, crc, onDisk);
@@ -109,6 +105,10 @@ public final class SimulatedPartition {
     default TransactionVerifier transactions() {
       return TransactionVerifier.NOBODY;
     }
+  }
+
+  public ReplicaPosition position() {
+    return partition.replication().position(Optional.empty());
   }
 
   public SimulatedPartition(

@@ -17,6 +17,7 @@ import io.millrace.metadata.record.PartitionsAdded;
 import io.millrace.metadata.record.PartitionsChanged;
 import io.millrace.metadata.record.ProducerIdsAllocated;
 import io.millrace.metadata.record.QuotasChanged;
+import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
 import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
@@ -44,6 +45,7 @@ import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.quota.Quota;
@@ -78,6 +80,7 @@ final class RecordDecoding {
               new Kind<>(MetadataVersionRaised::new, RecordDecoding::metadataVersionRaised),
               new Kind<>(TopicCreated::new, RecordDecoding::topicCreated),
               new Kind<>(TopicDeleted::new, RecordDecoding::topicDeleted),
+              new Kind<>(RetentionDeclared::new, RecordDecoding::retentionDeclared),
               new Kind<>(DeletedTopicsListed::new, RecordDecoding::deletedTopicsListed),
               new Kind<>(TopicReplicationChanged::new, RecordDecoding::topicReplicationChanged),
               new Kind<>(TopicSettingsChanged::new, RecordDecoding::topicSettingsChanged),
@@ -151,6 +154,12 @@ final class RecordDecoding {
                 .toList(),
             record.getSupportedVersion(),
             new ProcessIncarnation(record.getStart(), record.getLifeId())));
+  }
+
+  private static MetadataRecord retentionDeclared(RetentionDeclared record) {
+    return new MetadataRecord.RetentionDeclared(
+        new NodeId(record.getNodeId()),
+        new NodeRetention(record.getSettings(), record.getClockAhead()));
   }
 
   private static MetadataRecord brokerChanged(BrokerChanged record) {
@@ -299,7 +308,9 @@ final class RecordDecoding {
                         nodes(change.getRemovingReplicas()),
                         nodes(change.getLastKnownInSync()),
                         change.getLeaderUnclean(),
-                        nodes(change.getEligibleLeaderReplicas())))
+                        nodes(change.getEligibleLeaderReplicas()),
+                        nodes(change.getReplacedReplicas()),
+                        change.getLossAcceptedEpoch()))
             .toList());
   }
 
@@ -331,7 +342,9 @@ final class RecordDecoding {
               nodes(state.getRemovingReplicas()),
               nodes(state.getLastKnownInSync()),
               state.getLeaderUnclean(),
-              nodes(state.getEligibleLeaderReplicas())));
+              nodes(state.getEligibleLeaderReplicas()),
+              nodes(state.getReplacedReplicas()),
+              state.getLossAcceptedEpoch()));
     }
     return partitions;
   }

@@ -20,6 +20,7 @@ import io.millrace.metadata.record.PartitionsChanged;
 import io.millrace.metadata.record.ProducerIdsAllocated;
 import io.millrace.metadata.record.QuotaState;
 import io.millrace.metadata.record.QuotasChanged;
+import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
 import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
@@ -101,6 +102,12 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.TopicDeleted record) {
     return new TopicDeleted(record.topicId().toString());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.RetentionDeclared record) {
+    return new RetentionDeclared(
+        record.nodeId().value(), record.retention().settings(), record.retention().clockAhead());
   }
 
   @Override
@@ -222,7 +229,9 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                         numbers(change.removingReplicas()),
                         numbers(change.lastKnownInSync()),
                         change.leaderUnclean(),
-                        numbers(change.eligibleLeaderReplicas())))
+                        numbers(change.eligibleLeaderReplicas()),
+                        numbers(change.replacedReplicas()),
+                        change.lossAcceptedEpoch()))
             .toList());
   }
 
@@ -255,7 +264,9 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
                     numbers(partition.removingReplicas()),
                     numbers(partition.lastKnownInSync()),
                     partition.leaderUnclean(),
-                    numbers(partition.eligibleLeaderReplicas())))
+                    numbers(partition.eligibleLeaderReplicas()),
+                    numbers(partition.replacedReplicas()),
+                    partition.lossAcceptedEpoch()))
         .toList();
   }
 

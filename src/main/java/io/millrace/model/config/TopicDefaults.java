@@ -12,7 +12,7 @@ import java.util.Map;
  * calls {@link #effective} for the complete values.
  */
 public final class TopicDefaults {
-  private static final String PREFIX = "topic.defaults.";
+  static final String PREFIX = "topic.defaults.";
 
   static final List<Setting<?>> ALL =
       TopicSettings.CHANGEABLE.stream().<Setting<?>>map(TopicDefaults::brokerWide).toList();

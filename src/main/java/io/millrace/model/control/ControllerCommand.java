@@ -28,6 +28,12 @@ public sealed interface ControllerCommand {
   record BrokerHeartbeat(HeartbeatRequest request) implements ControllerCommand {}
 
   /**
+   * The heartbeat with all its components, once every broker can read it; answered by {@link
+   * ControllerResult.BrokerStatus}.
+   */
+  record BrokerStatus(HeartbeatRequest request) implements ControllerCommand {}
+
+  /**
    * Changes the in-sync replicas of partitions, at the request of their leader; answered by {@link
    * ControllerResult.PartitionsDone}.
    */
@@ -123,6 +129,20 @@ public sealed interface ControllerCommand {
    */
   record ElectLeaders(List<PartitionId> partitions, boolean unclean) implements ControllerCommand {
     public ElectLeaders {
+      partitions = List.copyOf(partitions);
+    }
+  }
+
+  /**
+   * Lets partitions continue without the records that they have lost; answered by {@link
+   * ControllerResult.PartitionsDone}, whose reasons say what is lost.
+   *
+   * @param partitions empty for all that have lost records
+   * @param dryRun whether only to tell
+   */
+  record AcceptLoss(TopicName name, List<Integer> partitions, boolean dryRun)
+      implements ControllerCommand {
+    public AcceptLoss {
       partitions = List.copyOf(partitions);
     }
   }

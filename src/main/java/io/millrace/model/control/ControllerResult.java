@@ -20,6 +20,8 @@ public sealed interface ControllerResult {
 
   record BrokerHeartbeat(HeartbeatReply reply) implements ControllerResult {}
 
+  record BrokerStatus(HeartbeatReply reply) implements ControllerResult {}
+
   /** One result for each partition in the command. */
   record PartitionsDone(List<PartitionResult> results, long imageVersion)
       implements ControllerResult {

@@ -13,6 +13,11 @@ import java.util.Map;
  * @param imageVersion the newest image that all shards have applied; 0 while some broker of the
  *     cluster cannot read it in a heartbeat
  * @param requiresLogin whether clients must log in at this broker; not told without an image
+ * @param wallClockMs the broker's clock. This and the following are told only in a {@link
+ *     ControllerCommand.BrokerStatus}
+ * @param retention see {@link io.millrace.model.config.RetentionSettings}
+ * @param stateBytes the estimated state of the broker's coordinators; 0 if unknown
+ * @param stateLimitBytes the broker's limit for that state; 0 if unknown
  */
 public record HeartbeatRequest(
     NodeId nodeId,
@@ -21,9 +26,37 @@ public record HeartbeatRequest(
     boolean wantsToStop,
     Map<PartitionId, ReplicaPosition> positions,
     long imageVersion,
-    boolean requiresLogin) {
+    boolean requiresLogin,
+    long wallClockMs,
+    Map<String, String> retention,
+    long stateBytes,
+    long stateLimitBytes) {
   public HeartbeatRequest {
     positions = Map.copyOf(positions);
+    retention = Map.copyOf(retention);
+  }
+
+  /** A heartbeat as all controllers with access control can read it. */
+  public HeartbeatRequest(
+      NodeId nodeId,
+      long incarnation,
+      boolean isReady,
+      boolean wantsToStop,
+      Map<PartitionId, ReplicaPosition> positions,
+      long imageVersion,
+      boolean requiresLogin) {
+    this(
+        nodeId,
+        incarnation,
+        isReady,
+        wantsToStop,
+        positions,
+        imageVersion,
+        requiresLogin,
+        0,
+        Map.of(),
+        0,
+        0);
   }
 
   /** A heartbeat that does not say which image the broker has applied. */

@@ -43,6 +43,7 @@ public final class ClusterImage {
   private final int metadataVersion;
   private final String clusterId;
   private final Map<NodeId, BrokerImage> brokers;
+  private final Map<NodeId, NodeRetention> retention;
   private final TopicsImage topics;
   private final DeletedTopics deletedTopics;
   private final QuorumImage quorum;
@@ -56,6 +57,7 @@ public final class ClusterImage {
     int metadataVersion;
     String clusterId = "";
     Map<NodeId, BrokerImage> brokers = Map.of();
+    Map<NodeId, NodeRetention> retention = Map.of();
     TopicsImage topics = TopicsImage.EMPTY;
     DeletedTopics deletedTopics = DeletedTopics.NONE;
     QuorumImage quorum = QuorumImage.EMPTY;
@@ -69,6 +71,7 @@ public final class ClusterImage {
     metadataVersion = parts.metadataVersion;
     clusterId = parts.clusterId;
     brokers = parts.brokers;
+    retention = parts.retention;
     topics = parts.topics;
     deletedTopics = parts.deletedTopics;
     quorum = parts.quorum;
@@ -83,6 +86,7 @@ public final class ClusterImage {
     parts.metadataVersion = metadataVersion;
     parts.clusterId = clusterId;
     parts.brokers = brokers;
+    parts.retention = retention;
     parts.topics = topics;
     parts.deletedTopics = deletedTopics;
     parts.quorum = quorum;
@@ -163,6 +167,11 @@ public final class ClusterImage {
 
   public Optional<BrokerImage> broker(NodeId id) {
     return Optional.ofNullable(brokers.get(id));
+  }
+
+  /** The retention that the brokers of a cluster have declared, ordered by id. */
+  public Map<NodeId, NodeRetention> retention() {
+    return retention;
   }
 
   /** The current controller; empty before the first election. */
@@ -270,6 +279,14 @@ public final class ClusterImage {
     next.putAll(brokers);
     next.put(broker.id(), broker);
     return with(parts -> parts.brokers = Collections.unmodifiableMap(next));
+  }
+
+  /** A copy with the retention that a broker has declared. */
+  public ClusterImage withRetention(NodeId node, NodeRetention declared) {
+    Map<NodeId, NodeRetention> next = new TreeMap<>(Comparator.comparingInt(NodeId::value));
+    next.putAll(retention);
+    next.put(node, declared);
+    return with(parts -> parts.retention = Collections.unmodifiableMap(next));
   }
 
   /**

@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param partition its number within the topic, from 0
  * @param leader the node that leads, or empty while none can
- * @param leaderEpoch grows by one whenever the leader changes or registers again
+ * @param leaderEpoch grows by one whenever the leader changes or registers again, or a replica is
+ *     removed
  * @param partitionEpoch grows with every change of this record
  * @param replicas all assigned nodes, the preferred leader first; during a reassignment also those
  *     being added or removed
@@ -25,6 +26,10 @@ import java.util.Optional;
  * @param eligibleLeaderReplicas replicas that are not in sync but have all committed records: they
  *     left when fewer than {@code min.insync.replicas} remained, and nothing was committed since
  *     (KIP-966). One of them becomes leader if no in-sync replica can
+ * @param replacedReplicas the last known in-sync replicas that came back with another data
+ *     directory. If the log of one is empty, it has lost everything
+ * @param lossAcceptedEpoch the last leader epoch whose leader was elected although it lacks files,
+ *     and is to continue without them; -1 if there was none
  */
 public record PartitionImage(
     int partition,
@@ -37,7 +42,9 @@ public record PartitionImage(
     List<NodeId> removingReplicas,
     List<NodeId> lastKnownInSync,
     boolean leaderUnclean,
-    List<NodeId> eligibleLeaderReplicas) {
+    List<NodeId> eligibleLeaderReplicas,
+    List<NodeId> replacedReplicas,
+    int lossAcceptedEpoch) {
   public PartitionImage {
     replicas = List.copyOf(replicas);
     inSyncReplicas = List.copyOf(inSyncReplicas);
@@ -45,6 +52,36 @@ public record PartitionImage(
     removingReplicas = List.copyOf(removingReplicas);
     lastKnownInSync = List.copyOf(lastKnownInSync);
     eligibleLeaderReplicas = List.copyOf(eligibleLeaderReplicas);
+    replacedReplicas = List.copyOf(replacedReplicas);
+  }
+
+  /** A partition none of whose replicas has lost its files. */
+  public PartitionImage(
+      int partition,
+      Optional<NodeId> leader,
+      int leaderEpoch,
+      int partitionEpoch,
+      List<NodeId> replicas,
+      List<NodeId> inSyncReplicas,
+      List<NodeId> addingReplicas,
+      List<NodeId> removingReplicas,
+      List<NodeId> lastKnownInSync,
+      boolean leaderUnclean,
+      List<NodeId> eligibleLeaderReplicas) {
+    this(
+        partition,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        replicas,
+        inSyncReplicas,
+        addingReplicas,
+        removingReplicas,
+        lastKnownInSync,
+        leaderUnclean,
+        eligibleLeaderReplicas,
+        List.of(),
+        -1);
   }
 
   /** A partition without a reassignment or an unclean leader election. */
@@ -82,7 +119,32 @@ public record PartitionImage(
         removingReplicas,
         lastKnownInSync,
         leaderUnclean,
-        eligible);
+        eligible,
+        replacedReplicas,
+        lossAcceptedEpoch);
+  }
+
+  /** A copy without the facts about lost files, which earlier metadata versions lack. */
+  public PartitionImage withoutLosses() {
+    return new PartitionImage(
+        partition,
+        leader,
+        leaderEpoch,
+        partitionEpoch,
+        replicas,
+        inSyncReplicas,
+        addingReplicas,
+        removingReplicas,
+        lastKnownInSync,
+        leaderUnclean,
+        eligibleLeaderReplicas);
+  }
+
+  /** Whether every replica that had all committed records has lost its log, or a part of it. */
+  public boolean awaitsAcceptedLoss() {
+    return inSyncReplicas.isEmpty()
+        && eligibleLeaderReplicas.isEmpty()
+        && replacedReplicas.containsAll(lastKnownInSync);
   }
 
   /** Whether replicas are being added or removed. */

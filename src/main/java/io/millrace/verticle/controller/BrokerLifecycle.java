@@ -12,8 +12,12 @@ import io.millrace.model.control.HeartbeatReply;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -57,6 +61,7 @@ final class BrokerLifecycle {
   private boolean wantsToStop;
   private long lastAnsweredNanos;
   private Map<PartitionId, ReplicaPosition> positionsToReport = Map.of();
+  private Map<String, String> retention = Map.of();
   private String refusal = "";
 
   /**
@@ -89,6 +94,11 @@ final class BrokerLifecycle {
     return active.future();
   }
 
+  /** Sets the settings that decide what this node deletes, which its heartbeats declare. */
+  void declareRetention(Map<String, String> settings) {
+    retention = settings;
+  }
+
   /** Sets the listener for each successful registration. */
   void onRegistered(Runnable listener) {
     onRegistered = listener;
@@ -114,8 +124,24 @@ final class BrokerLifecycle {
 
   /** Called when the shards have applied this image. */
   void onImageApplied(ClusterImage image) {
+    boolean becomesReady = isRegisteredIn(image) && !isRegisteredIn(appliedImage);
     appliedImage = image;
     lease.onImageApplied(image.version());
+    if (becomesReady) {
+      readPositions(leaderless(image)); // Unasked, so that it leads as soon as it is unfenced.
+    }
+  }
+
+  private List<PartitionId> leaderless(ClusterImage image) {
+    List<PartitionId> leaderless = new ArrayList<>();
+    for (TopicImage topic : image.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.leader().isEmpty() && partition.replicas().contains(registration.nodeId())) {
+          leaderless.add(topic.partitionId(partition.partition()));
+        }
+      }
+    }
+    return leaderless;
   }
 
   /**
@@ -184,24 +210,46 @@ final class BrokerLifecycle {
   private void sendHeartbeat() {
     long sentAt = time.monotonicNanos();
     long life = incarnation;
+    controller
+        .send(heartbeat(life), heartbeatTimeoutMs)
+        .onSuccess(
+            answer -> {
+              if (life == incarnation) {
+                onAnswered(
+                    answer instanceof ControllerResult.BrokerStatus status
+                        ? status.reply()
+                        : ((ControllerResult.BrokerHeartbeat) answer).reply(),
+                    sentAt);
+              }
+            })
+        .onFailure(error -> onHeartbeatFailed(error, life));
+  }
+
+  private ControllerCommand heartbeat(long life) {
+    boolean isKnownToAll = appliedImage.hasSafeOperations();
     HeartbeatRequest report =
         new HeartbeatRequest(
             registration.nodeId(),
             life,
             isRegisteredIn(appliedImage),
             wantsToStop,
-            positionsToReport,
+            isKnownToAll ? positionsToReport : plainPositions(),
             appliedImage.hasAccessControl() ? appliedImage.version() : 0,
-            requiresLogin);
-    controller
-        .send(new ControllerCommand.BrokerHeartbeat(report), heartbeatTimeoutMs)
-        .onSuccess(
-            answer -> {
-              if (life == incarnation) {
-                onAnswered(((ControllerResult.BrokerHeartbeat) answer).reply(), sentAt);
-              }
-            })
-        .onFailure(error -> onHeartbeatFailed(error, life));
+            requiresLogin,
+            time.wallClockMs(),
+            retention,
+            0,
+            0);
+    return isKnownToAll
+        ? new ControllerCommand.BrokerStatus(report)
+        : new ControllerCommand.BrokerHeartbeat(report);
+  }
+
+  /** The positions that the heartbeat of earlier releases can tell: those of whole logs. */
+  private Map<PartitionId, ReplicaPosition> plainPositions() {
+    Map<PartitionId, ReplicaPosition> whole = new HashMap<>(positionsToReport);
+    whole.values().removeIf(position -> !position.isWhole());
+    return whole;
   }
 
   private void onAnswered(HeartbeatReply answer, long sentAtNanos) {
@@ -218,16 +266,28 @@ final class BrokerLifecycle {
     if (answer.mayStop()) {
       stopped.tryComplete();
     }
-    if (answer.positionsWanted().isEmpty()) {
+    readPositions(answer.positionsWanted());
+  }
+
+  /** Reads positions for the controller, and sends new ones at once: an election waits for them. */
+  private void readPositions(List<PartitionId> wanted) {
+    if (wanted.isEmpty()) {
       positionsToReport = Map.of();
-    } else {
-      positions
-          .apply(answer.positionsWanted())
-          .onSuccess(found -> positionsToReport = found)
-          .onFailure(
-              error ->
-                  LOG.warn("cannot read log positions for the controller: {}", error.getMessage()));
+      return;
     }
+    positions
+        .apply(wanted)
+        .onSuccess(
+            found -> {
+              boolean isNews = !positionsToReport.entrySet().containsAll(found.entrySet());
+              positionsToReport = found;
+              if (isNews && incarnation != NOT_REGISTERED) {
+                sendHeartbeat();
+              }
+            })
+        .onFailure(
+            error ->
+                LOG.warn("cannot read log positions for the controller: {}", error.getMessage()));
   }
 
   /** A broker that the controller refuses does not start; a running one stays fenced. */

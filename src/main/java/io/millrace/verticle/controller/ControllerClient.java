@@ -138,6 +138,7 @@ final class ControllerClient implements ControllerChannel {
   private static boolean isRepeatable(ControllerCommand command) {
     return !(command instanceof ControllerCommand.CreateTopic
         || command instanceof ControllerCommand.DeleteTopic
+        || command instanceof ControllerCommand.AcceptLoss
         || command instanceof ControllerCommand.CreatePartitions);
   }
 

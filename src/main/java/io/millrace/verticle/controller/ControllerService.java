@@ -52,6 +52,13 @@ final class ControllerService {
     if (command instanceof ControllerCommand.BrokerHeartbeat beat) {
       return StageFuture.of(supervisor.onHeartbeat(beat.request(), time.monotonicNanos()))
           .map(ControllerResult.BrokerHeartbeat::new);
+    } else if (command instanceof ControllerCommand.BrokerStatus status) {
+      return StageFuture.of(
+              supervisor.onStatus(status.request(), time.monotonicNanos(), time.wallClockMs()))
+          .map(ControllerResult.BrokerStatus::new);
+    } else if (command instanceof ControllerCommand.AcceptLoss accept) {
+      return decide(c -> c.brokers().acceptLoss(accept))
+          .map(results -> new ControllerResult.PartitionsDone(results, version()));
     } else if (command instanceof ControllerCommand.AlterPartition alter) {
       return decide(c -> c.brokers().alterIsr(alter.nodeId(), alter.incarnation(), alter.changes()))
           .map(results -> new ControllerResult.PartitionsDone(results, version()));

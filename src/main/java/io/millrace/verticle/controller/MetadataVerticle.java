@@ -2,19 +2,26 @@ package io.millrace.verticle.controller;
 
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.ImagePublisher;
+import io.millrace.bus.client.PartitionClient;
 import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.BrokerImage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +63,7 @@ public final class MetadataVerticle extends VerticleBase {
             driver, new BrokerSupervisor(driver, sessionMs, sessionMs), environment.time());
     MetadataRequestHandler requests =
         new MetadataRequestHandler(
-            (command, timeoutMs) -> execute(service, command),
+            withPositions(service, driver, opened),
             publications,
             environment.membership().nodeId(),
             settings.get(ServerSettings.METADATA_PENDING_MAX));
@@ -64,6 +71,45 @@ public final class MetadataVerticle extends VerticleBase {
     return Future.fromCompletionStage(driver.join(environment.membership()))
         .compose(joined -> publications.published())
         .onSuccess(published -> registration = requests.listen(environment.bus()));
+  }
+
+  /** A channel that, in place of heartbeats, reports the positions that a command waits for. */
+  private ControllerChannel withPositions(
+      ControllerService service, ControllerDriver driver, LoopBus opened) {
+    PartitionClient shards =
+        new BusPartitionClient(
+            opened,
+            Stream.generate(environment.limits()::newAdmission)
+                .limit(environment.shards())
+                .toList(),
+            () -> 0);
+    return (command, timeoutMs) ->
+        execute(service, command)
+            .recover(
+                refusal -> {
+                  BrokerImage self =
+                      driver.committed().broker(environment.membership().nodeId()).orElseThrow();
+                  List<PartitionId> wanted = driver.read(c -> c.brokers().positionsWanted(self));
+                  if (wanted.isEmpty() || !needsPositions(command)) {
+                    return Future.failedFuture(refusal);
+                  }
+                  return shards
+                      .describeLogs(
+                          wanted,
+                          environment.time().monotonicNanos()
+                              + TimeUnit.MILLISECONDS.toNanos(timeoutMs))
+                      .compose(
+                          reply -> {
+                            driver.inform(
+                                c -> c.brokers().onPositions(self, reply.positions(wanted)));
+                            return execute(service, command);
+                          });
+                });
+  }
+
+  private static boolean needsPositions(ControllerCommand command) {
+    return command instanceof ControllerCommand.AcceptLoss
+        || command instanceof ControllerCommand.ElectLeaders;
   }
 
   private static Future<ControllerResult> execute(

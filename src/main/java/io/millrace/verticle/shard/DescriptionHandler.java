@@ -21,7 +21,9 @@ final class DescriptionHandler {
 
   void handle(ShardRequest.DescribeLogs request) {
     List<LogsReply.Result> results = new ArrayList<>(request.partitions().size());
-    request.partitions().forEach(partition -> results.add(describe(partition)));
+    request
+        .partitions()
+        .forEach(partition -> results.add(describe(partition).at(partitions.position(partition))));
     outbox.reply(request.replyTo(), new ShardReply.LogsDescribed(request.correlationId(), results));
   }
 

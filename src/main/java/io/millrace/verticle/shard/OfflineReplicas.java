@@ -113,6 +113,11 @@ final class OfflineReplicas {
     return true;
   }
 
+  /** The last image of an offline replica's partition; empty if it is not offline. */
+  Optional<PartitionImage> image(PartitionId id) {
+    return Optional.ofNullable(unopened.get(id)).map(offline -> offline.image);
+  }
+
   /** Why each log cannot be opened. */
   Map<PartitionId, String> causes() {
     Map<PartitionId, String> causes = new HashMap<>();

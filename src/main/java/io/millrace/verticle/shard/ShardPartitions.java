@@ -2,10 +2,12 @@ package io.millrace.verticle.shard;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
@@ -107,6 +109,16 @@ final class ShardPartitions {
   /** Why a partition that is assigned to this node is not open, if so. */
   Optional<String> failure(PartitionId id) {
     return offline.reason(id);
+  }
+
+  /** The position of this node's replica; empty if it has none, or is still opening it. */
+  Optional<ReplicaPosition> position(PartitionId id) {
+    Optional<RecordLoss> loss = Optional.empty();
+    return get(id)
+        .map(hosted -> hosted.partition().replication().position(loss))
+        .or(
+            () ->
+                offline.image(id).map(known -> ReplicaPosition.offline(known.leaderEpoch(), loss)));
   }
 
   /** The resignations of elected leaders whose log cannot be opened. */

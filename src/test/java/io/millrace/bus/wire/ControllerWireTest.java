@@ -15,6 +15,7 @@ import io.millrace.bus.request.Scope;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -126,6 +127,23 @@ class ControllerWireTest {
                 Optional.empty())),
         new ControllerCommand.DrainBroker(NODE, true),
         new ControllerCommand.Rebalance(),
+        new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
+        new ControllerCommand.BrokerStatus(
+            new HeartbeatRequest(
+                NODE,
+                5,
+                true,
+                false,
+                Map.of(
+                    PARTITION,
+                    new ReplicaPosition(
+                        3, 40, 30, 4, true, Optional.of(new RecordLoss(1, 2, 3, 4, true)))),
+                77,
+                true,
+                1L << 41,
+                Map.of("offsets.retention.minutes", "5"),
+                8,
+                9)),
         new ControllerCommand.ElectLeaders(List.of(PARTITION), true));
   }
 
@@ -135,6 +153,8 @@ class ControllerWireTest {
     return Stream.of(
         new ControllerResult.NodeIdAllocated(NODE),
         new ControllerResult.Registered(5, 77),
+        new ControllerResult.BrokerStatus(
+            new HeartbeatReply(3_000, true, 77, true, List.of(PARTITION), 8, 9)),
         new ControllerResult.BrokerHeartbeat(
             new HeartbeatReply(3_000, true, 77, true, List.of(PARTITION))),
         new ControllerResult.PartitionsDone(

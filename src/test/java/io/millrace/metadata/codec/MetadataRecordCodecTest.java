@@ -18,6 +18,7 @@ import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.quota.Quota;
@@ -61,7 +62,20 @@ class MetadataRecordCodecTest {
     PartitionImage led =
         new PartitionImage(0, Optional.of(NODE), 4, 9, List.of(NODE, new NodeId(1)), List.of(NODE));
     PartitionImage leaderless =
-        new PartitionImage(1, Optional.empty(), 4, 9, List.of(NODE), List.of());
+        new PartitionImage(
+            1,
+            Optional.empty(),
+            4,
+            9,
+            List.of(NODE),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(NODE),
+            false,
+            List.of(),
+            List.of(NODE),
+            3);
     return Stream.of(
         new MetadataRecord.ClusterFounded("cluster", 1),
         new MetadataRecord.ControllerElected(NODE),
@@ -82,6 +96,8 @@ class MetadataRecordCodecTest {
         new MetadataRecord.BrokerChanged(NODE, 12, false, true),
         new MetadataRecord.VotersChanged(List.of(NODE, new NodeId(1)), List.of(new NodeId(4))),
         new MetadataRecord.MetadataVersionRaised(2),
+        new MetadataRecord.RetentionDeclared(
+            NODE, new NodeRetention(Map.of("offsets.retention.minutes", "5"), true)),
         new MetadataRecord.TopicCreated(
             TOPIC, new TopicName("t"), List.of(led, leaderless), Map.of("retention.ms", "1"), true),
         new MetadataRecord.TopicDeleted(TOPIC),

@@ -454,7 +454,9 @@ final class ClusterNode {
 
     private Future<Map<PartitionId, ReplicaPosition>> positions(List<PartitionId> wanted) {
       Map<PartitionId, ReplicaPosition> found = new HashMap<>();
-      wanted.forEach(id -> found.put(id, disk(id).position()));
+      wanted.stream()
+          .filter(partitions::containsKey)
+          .forEach(id -> found.put(id, partitions.get(id).position()));
       return Future.succeededFuture(found);
     }
 

@@ -1,0 +1,222 @@
+package io.millrace.metadata;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.RecordLoss;
+import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.image.PartitionImage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The election of a leader for a partition without one, by the logs that its replicas report.
+ *
+ * <ol>
+ *   <li>An in-sync replica leads, or else an eligible one (KIP-966), unless it lacks files or ends
+ *       below another's high watermark. While such a replica is away, it is waited for.
+ *   <li>If all of them may have lost their last records, as after a power loss, the longest log of
+ *       all replicas leads once they have all reported.
+ *   <li>If records are known to be lost, or nobody is left who had them all, only {@link
+ *       #electUncleanly} gives the partition a leader.
+ * </ol>
+ */
+final class ReplicaComparison {
+  private final PartitionDraft draft;
+  private final PartitionImage before;
+  private final LeaderElection election;
+  private final Map<NodeId, ReplicaPosition> positions;
+  private final long committedOffset;
+
+  /**
+   * @param positions the reports of the replicas; those of fenced brokers are evidence only
+   */
+  ReplicaComparison(
+      PartitionDraft draft, LeaderElection election, Map<NodeId, ReplicaPosition> positions) {
+    this.draft = draft;
+    this.before = draft.before();
+    this.election = election;
+    this.positions = positions;
+    this.committedOffset =
+        positions.entrySet().stream()
+            .filter(report -> knowsHistory(report.getKey()))
+            .mapToLong(report -> highWatermark(report.getValue()))
+            .max()
+            .orElse(0);
+  }
+
+  /** Whether the replica's high watermark cannot be one from before records were given up. */
+  private boolean knowsHistory(NodeId node) {
+    return before.mayLead(node)
+        || before.lastKnownInSync().contains(node)
+        || (!before.leaderUnclean() && !before.addingReplicas().contains(node));
+  }
+
+  private static long highWatermark(ReplicaPosition position) {
+    return Math.max(
+        position.highWatermark(), position.loss().map(RecordLoss::highWatermark).orElse(0L));
+  }
+
+  /** Elects a leader, if that gives up no record that is known to have been committed. */
+  void elect() {
+    markLosses();
+    Optional<NodeId> inSync =
+        election.first(draft, node -> draft.inSync().contains(node) && isWhole(node));
+    if (inSync.isPresent()) {
+      draft.setLeader(inSync.get(), true);
+      draft.setInSync(
+          draft.inSync().stream()
+              .filter(node -> election.isActive(node) && isWhole(node))
+              .toList());
+      return;
+    }
+    Optional<NodeId> eligible =
+        election.first(draft, node -> draft.isEligible(node) && isWhole(node));
+    if (eligible.isPresent()) {
+      leadAlone(eligible.get(), true);
+    } else if (complete().isEmpty()) {
+      longestWhole().filter(this::hasAllThatSurvived).ifPresent(node -> leadAlone(node, false));
+    }
+  }
+
+  /** A replica that lacks files is remembered, since it may come back with them. */
+  private void markLosses() {
+    List<NodeId> candidates = complete().stream().filter(positions::containsKey).toList();
+    for (NodeId node : candidates) {
+      if (position(node).loss().isPresent()) {
+        draft.markIncomplete(node);
+        draft.rememberLastKnownInSync();
+      }
+    }
+    for (NodeId node : candidates) {
+      if (isWhole(node) && position(node).endOffset() < committedOffset) {
+        draft.markLacking(node);
+      }
+    }
+  }
+
+  /** The replicas that are still taken to have all committed records. */
+  List<NodeId> complete() {
+    return draft.replicas().stream()
+        .filter(node -> draft.inSync().contains(node) || draft.isEligible(node))
+        .toList();
+  }
+
+  /** The last known in-sync replicas whose logs cannot be compared yet. */
+  List<NodeId> awaited() {
+    return draft.lastKnownInSync().stream()
+        .filter(node -> !election.isActive(node) || !(isWhole(node) || loss(node).isPresent()))
+        .toList();
+  }
+
+  private boolean hasAllThatSurvived(NodeId longest) {
+    ReplicaPosition position = position(longest);
+    return awaited().isEmpty()
+        && position.endOffset() >= committedOffset
+        && (position.endOffset() > 0 || positions.keySet().containsAll(draft.replicas()))
+        && draft.lastKnownInSync().stream().anyMatch(node -> covers(position, node));
+  }
+
+  /** Whether the longest log has all that a last known in-sync replica had on stable storage. */
+  private boolean covers(ReplicaPosition longest, NodeId lastKnown) {
+    return loss(lastKnown)
+        .map(loss -> loss.isEndExact() && loss.logEndOffset() <= longest.highWatermark())
+        .orElseGet(() -> !isEmptied(lastKnown));
+  }
+
+  private boolean isEmptied(NodeId node) {
+    return before.replacedReplicas().contains(node)
+        && isWhole(node)
+        && position(node).endOffset() == 0;
+  }
+
+  /** Makes the running replica with the most records the leader, whatever it lacks. */
+  void electUncleanly() {
+    Optional<NodeId> whole = longestWhole();
+    long wholeEnd = whole.map(node -> position(node).endOffset()).orElse(0L);
+    Optional<NodeId> partial =
+        best(node -> loss(node).isPresent(), Comparator.comparingLong(this::offsetsLeft))
+            .filter(node -> wholeEnd == 0 || offsetsLeft(node) > wholeEnd);
+    partial.or(() -> whole).ifPresent(node -> leadAlone(node, false));
+    if (partial.isPresent()) {
+      draft.acceptLoss();
+    }
+  }
+
+  private long offsetsLeft(NodeId node) {
+    RecordLoss loss = loss(node).orElseThrow();
+    return loss.logEndOffset() - (loss.toOffset() - loss.fromOffset());
+  }
+
+  private Optional<NodeId> longestWhole() {
+    return best(this::isWhole, Comparator.comparing(this::position));
+  }
+
+  /** The first of the best active replicas. */
+  private Optional<NodeId> best(Predicate<NodeId> may, Comparator<NodeId> order) {
+    return draft.replicas().stream()
+        .filter(node -> election.isActive(node) && may.test(node))
+        .max(order)
+        .flatMap(
+            top -> election.first(draft, node -> may.test(node) && order.compare(node, top) == 0));
+  }
+
+  private void leadAlone(NodeId replica, boolean cleanly) {
+    draft.setLeader(replica, cleanly);
+    draft.setInSync(List.of(replica));
+  }
+
+  private boolean isWhole(NodeId node) {
+    return positions.containsKey(node) && position(node).isWhole();
+  }
+
+  private Optional<RecordLoss> loss(NodeId node) {
+    return Optional.ofNullable(positions.get(node)).flatMap(ReplicaPosition::loss);
+  }
+
+  private ReplicaPosition position(NodeId node) {
+    return Objects.requireNonNull(positions.get(node));
+  }
+
+  /** The records that are given up if this replica leads, in sentences for an operator. */
+  String describeLoss(NodeId leader) {
+    Optional<RecordLoss> own = loss(leader);
+    long end = own.map(RecordLoss::logEndOffset).orElse(position(leader).endOffset());
+    long reached =
+        positions.keySet().stream()
+            .filter(this::knowsHistory)
+            .mapToLong(node -> loss(node).map(RecordLoss::logEndOffset).orElse(0L))
+            .reduce(committedOffset, Math::max);
+    List<String> sentences = new ArrayList<>();
+    sentences.add("Node %s leads, and continues at offset %s.".formatted(leader, end));
+    own.filter(loss -> loss.toOffset() > loss.fromOffset())
+        .ifPresent(
+            loss ->
+                sentences.add(
+                    "What its files lack from offset %s to %s is lost."
+                        .formatted(loss.fromOffset(), loss.toOffset() - 1)));
+    if (reached > end) {
+      sentences.add(
+          "Offsets %s to %s are lost, and are given to new records.".formatted(end, reached - 1));
+    }
+    if (draft.replicas().stream().noneMatch(this::knowsExactEnd)) {
+      sentences.add(
+          "Whatever was acknowledged from offset %s on is lost; no running node knows how much that is."
+              .formatted(Math.max(end, reached)));
+    }
+    List<NodeId> unasked =
+        draft.replicas().stream().filter(node -> !isWhole(node) && loss(node).isEmpty()).toList();
+    if (!unasked.isEmpty()) {
+      sentences.add("The replicas on nodes %s are offline and may have more.".formatted(unasked));
+    }
+    return String.join(" ", sentences);
+  }
+
+  private boolean knowsExactEnd(NodeId node) {
+    return (before.mayLead(node) || before.lastKnownInSync().contains(node))
+        && loss(node).filter(RecordLoss::isEndExact).isPresent();
+  }
+}
