@@ -16,9 +16,10 @@ import java.util.Optional;
 
 /**
  * The planner of replica moves, some partitions at a time: it moves replicas off brokers that are
- * being drained, adds replicas to topics with the default replication factor while brokers are
- * available, and evens out the number of replicas per broker, also within each topic. For balance
- * it moves only partitions whose replicas are all in sync, so that a move never reduces redundancy.
+ * leaving, adds replicas to partitions that have fewer than their topic's factor, and evens out the
+ * number of replicas per broker, also within each topic. For balance it moves only partitions whose
+ * replicas are all in sync, so that a move never reduces redundancy, and none that were placed by
+ * hand.
  */
 final class Balancer {
   static final int DEFAULT_REPLICAS = 3;
@@ -27,6 +28,7 @@ final class Balancer {
   private final BrokerLoad load;
   private final Map<TopicId, BrokerLoad> byTopic = new HashMap<>();
   private final List<NodeId> candidates;
+  private final List<NodeId> staying;
   private final List<Move> moves = new ArrayList<>();
   private final int limit;
 
@@ -37,23 +39,33 @@ final class Balancer {
     this.image = image;
     this.load = BrokerLoad.of(image);
     this.candidates = ReplicaPlacement.candidates(image);
-    this.limit = limit - moving(image);
+    this.staying =
+        image.brokers().stream().filter(BrokerImage::isStaying).map(BrokerImage::id).toList();
+    this.limit = limit - copying();
   }
 
-  private static int moving(ClusterImage image) {
-    int moving = 0;
+  /** The moves that copy records now; those that wait for a broker must not hold up the others. */
+  private int copying() {
+    int copying = 0;
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        moving += partition.isMoving() ? 1 : 0;
+        copying += isCopying(partition) ? 1 : 0;
       }
     }
-    return moving;
+    return copying;
+  }
+
+  private boolean isCopying(PartitionImage partition) {
+    return partition.leader().isPresent()
+        && partition.addingReplicas().stream()
+            .anyMatch(
+                node -> candidates.contains(node) && !partition.inSyncReplicas().contains(node));
   }
 
   /**
    * The next moves, most urgent first.
    *
-   * @param limit how many partitions may move at a time, including those that are moving now
+   * @param limit how many partitions may move at a time, including those that are being copied now
    * @param evenly whether to move replicas for balance as well, not only the necessary moves
    */
   static List<Move> plan(ClusterImage image, int limit, boolean evenly) {
@@ -72,9 +84,9 @@ final class Balancer {
         if (moves.size() >= limit) {
           return;
         }
-        if (!partition.isMoving()) {
-          List<NodeId> target = grown(topic, drained(partition.replicas()));
-          if (!target.equals(partition.replicas())) {
+        if (partition.leader().isPresent()) {
+          List<NodeId> target = grown(topic, partition, drained(partition));
+          if (!target.equals(partition.targetReplicas())) {
             move(topic, partition, target);
           }
         }
@@ -82,15 +94,19 @@ final class Balancer {
     }
   }
 
-  private List<NodeId> drained(List<NodeId> replicas) {
-    List<NodeId> target = new ArrayList<>(replicas);
-    for (NodeId node : replicas) {
-      if (image.broker(node).map(BrokerImage::draining).orElse(false)) {
-        Optional<NodeId> other = ReplicaPlacement.another(image, load, target);
+  /**
+   * The replicas without those that are leaving, except as many as brokers that are away could
+   * take.
+   */
+  private List<NodeId> drained(PartitionImage partition) {
+    List<NodeId> target = new ArrayList<>(partition.targetReplicas());
+    for (NodeId node : partition.targetReplicas()) {
+      if (image.broker(node).map(BrokerImage::draining).orElse(true)) {
+        Optional<NodeId> other = another(partition, target);
         if (other.isPresent()) {
           target.set(target.indexOf(node), other.get());
-        } else if (target.stream().anyMatch(candidates::contains)) {
-          // Fewer brokers are left than the partition has replicas.
+        } else if (target.size() > staying.size()
+            && target.stream().anyMatch(candidates::contains)) {
           target.remove(node);
         }
       }
@@ -98,16 +114,29 @@ final class Balancer {
     return target;
   }
 
-  private List<NodeId> grown(TopicImage topic, List<NodeId> replicas) {
+  private List<NodeId> grown(TopicImage topic, PartitionImage partition, List<NodeId> replicas) {
+    // Without a stored factor, fewer replicas than other partitions have may be an operator's wish.
+    int wanted =
+        Math.max(
+            image.hasSafeOperations() ? topic.replicationFactor() : 0,
+            topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
     List<NodeId> target = new ArrayList<>(replicas);
-    while (topic.replicationGrows() && target.size() < DEFAULT_REPLICAS) {
-      Optional<NodeId> other = ReplicaPlacement.another(image, load, target);
+    while (target.size() < wanted) {
+      Optional<NodeId> other = another(partition, target);
       if (other.isEmpty()) {
         break;
       }
       target.add(other.get());
     }
     return target;
+  }
+
+  /** The broker for one more replica; preferably one that a move under way would take it from. */
+  private Optional<NodeId> another(PartitionImage partition, List<NodeId> target) {
+    return partition.removingReplicas().stream()
+        .filter(node -> candidates.contains(node) && !target.contains(node))
+        .findFirst()
+        .or(() -> ReplicaPlacement.another(image, load, target));
   }
 
   /**
@@ -215,6 +244,7 @@ final class Balancer {
           int gain = ofTopic.leaders(preferred) - ofTopic.leaders(other);
           if (gain > bestGain
               && load.leaders(preferred) - load.leaders(other) >= 2
+              && candidates.contains(other)
               && isWhole(topic, partition)) {
             bestGain = gain;
             best = new Move(topic, partition, preferring(partition.replicas(), other));
@@ -232,7 +262,8 @@ final class Balancer {
   }
 
   private boolean isWhole(TopicImage topic, PartitionImage partition) {
-    return !partition.isMoving()
+    return !topic.placedByHand()
+        && !partition.isMoving()
         && partition.leader().isPresent()
         && partition.inSyncReplicas().size() == partition.replicas().size()
         && moves.stream()
@@ -242,10 +273,10 @@ final class Balancer {
 
   private void move(TopicImage topic, PartitionImage partition, List<NodeId> target) {
     moves.add(new Move(topic, partition, List.copyOf(target)));
-    load.remove(partition.replicas());
+    load.remove(partition.targetReplicas());
     load.add(target);
     BrokerLoad ofTopic = loadOf(topic);
-    ofTopic.remove(partition.replicas());
+    ofTopic.remove(partition.targetReplicas());
     ofTopic.add(target);
   }
 }

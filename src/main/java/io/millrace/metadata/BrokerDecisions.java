@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
@@ -11,6 +12,7 @@ import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeRemoval;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
@@ -97,6 +99,24 @@ public final class BrokerDecisions {
   }
 
   /**
+   * Removes a stopped broker from the cluster; its replicas and its vote pass to others afterwards,
+   * as in a drain. Refused as {@link NodeRemoval#forgetRefusal} says.
+   */
+  public Decision<NodeId> forget(NodeId node) {
+    return controller.decide(BrokerRules.forget(latest(), node));
+  }
+
+  /**
+   * Changes the number of replicas that the partitions of a topic are to have.
+   *
+   * @return refused with UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICATION_FACTOR or
+   *     UNSUPPORTED_VERSION
+   */
+  public Decision<TopicImage> alterReplicationFactor(TopicName topic, int factor) {
+    return controller.decide(ReplicationFactorRules.alter(latest(), topic, factor));
+  }
+
+  /**
    * Changes in-sync replicas, as their leader asks; refused as a whole with STALE_BROKER_EPOCH,
    * otherwise each change has its own result.
    */
@@ -108,7 +128,7 @@ public final class BrokerDecisions {
   /** Moves partitions to other replicas, or cancels the move if none are given. */
   public Decision<List<PartitionResult>> reassign(
       Map<PartitionId, Optional<List<NodeId>>> targets) {
-    return controller.decide(PartitionRequestRules.reassign(latest(), targets));
+    return controller.decide(MoveRules.reassign(controller.latest(), targets));
   }
 
   /**
@@ -141,7 +161,7 @@ public final class BrokerDecisions {
    * move.
    */
   public Decision<Integer> rebalance() {
-    return controller.decide(maintenance.rebalance(latest(), true));
+    return controller.decide(maintenance.rebalance(latest()));
   }
 
   /** Lets partitions continue without the records that they have lost; see {@link LossRules}. */

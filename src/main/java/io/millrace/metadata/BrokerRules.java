@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.MetadataRecord.BrokerChanged;
+import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
@@ -8,8 +9,10 @@ import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.StreamException;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeRemoval;
 import io.millrace.model.image.ProcessIncarnation;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,7 +63,7 @@ final class BrokerRules {
       return new Grant<>(List.of(), next -> known.get().id());
     }
     NodeId id = new NodeId(wanted == -1 ? lowestFree(image) : wanted);
-    if (image.broker(id).isPresent()) {
+    if (image.lastRegistration(id).isPresent()) {
       // The id exists already; the registration decides whether this node may use it.
       return new Grant<>(List.of(), next -> id);
     }
@@ -80,7 +83,7 @@ final class BrokerRules {
 
   private static int lowestFree(ClusterImage image) {
     int free = 0;
-    while (image.broker(new NodeId(free)).isPresent()) {
+    while (image.lastRegistration(new NodeId(free)).isPresent()) {
       free++;
     }
     return free;
@@ -147,20 +150,15 @@ final class BrokerRules {
    */
   static RuleResult<BrokerImage> drain(MetadataState state, NodeId node, boolean draining) {
     Optional<BrokerImage> broker = state.cluster().broker(node);
-    if (broker.isEmpty()) {
-      return new Deny<>(
-          ErrorCode.BROKER_NOT_FOUND,
-          "there is no broker " + node + "; 'cluster nodes' lists all brokers");
-    }
-    if (broker.get().draining() == draining) {
+    if (broker.isPresent() && broker.get().draining() == draining) {
       return new Grant<>(List.of(), next -> broker.get());
     }
-    if (draining && ReplicaPlacement.candidates(state.cluster()).stream().allMatch(node::equals)) {
-      return new Deny<>(
-          ErrorCode.POLICY_VIOLATION,
-          "no other broker is available for the replicas of broker "
-              + node
-              + "; start one first, or stop draining another broker");
+    Optional<StreamException> refusal =
+        draining || broker.isEmpty()
+            ? new NodeRemoval(state.cluster(), node).drainRefusal()
+            : Optional.empty();
+    if (refusal.isPresent()) {
+      return new Deny<>(refusal.get().code(), String.valueOf(refusal.get().getMessage()));
     }
     ClusterImage image =
         state.cluster().withBroker(broker.get().marked(broker.get().fenced(), draining));
@@ -174,6 +172,26 @@ final class BrokerRules {
                 (topic, draft) -> election.moveLeadership(draft, node))
             .records());
     return new Grant<>(records, next -> next.cluster().broker(node).orElseThrow());
+  }
+
+  /** Forgets a stopped broker; it no longer counts as having the records of any partition. */
+  static RuleResult<NodeId> forget(ClusterImage image, NodeId node) {
+    if (image.broker(node).isEmpty() && image.lastRegistration(node).isPresent()) {
+      return new Grant<>(List.of(), next -> node);
+    }
+    Optional<StreamException> refusal = new NodeRemoval(image, node).forgetRefusal();
+    if (refusal.isPresent()) {
+      return new Deny<>(refusal.get().code(), String.valueOf(refusal.get().getMessage()));
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new BrokerForgotten(node));
+    records.addAll(
+        PartitionChanges.of(
+                image,
+                partition -> partition.mayLead(node),
+                (topic, draft) -> draft.markIncomplete(node))
+            .records());
+    return new Grant<>(records, next -> node);
   }
 
   private static BrokerChanged marks(BrokerImage broker, boolean fenced, boolean draining) {

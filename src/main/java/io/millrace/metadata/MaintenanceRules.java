@@ -48,7 +48,10 @@ final class MaintenanceRules {
             of(recovery.elections(image)),
             changeVoters(image),
             preferredLeaders(image, isCalm),
-            rebalance(image, settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE)))
+            MoveRules.maintain(
+                image,
+                settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX),
+                settings.get(ControllerSettings.CLUSTER_BALANCE_ENABLE)))
         .filter(task -> !task.records().isEmpty())
         .findFirst()
         .orElseGet(MaintenanceRules::none);
@@ -103,21 +106,9 @@ final class MaintenanceRules {
             (topic, draft) -> election.electPreferred(draft)));
   }
 
-  /**
-   * Starts to move replicas to other brokers.
-   *
-   * @param evenly whether to balance the load, not only to drain brokers and add missing replicas
-   */
-  Grant<Integer> rebalance(ClusterImage image, boolean evenly) {
-    LeaderElection election = new LeaderElection(image.brokers());
-    PartitionChanges changes = new PartitionChanges();
-    int limit = settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX);
-    for (Balancer.Move move : Balancer.plan(image, limit, evenly)) {
-      PartitionDraft draft = new PartitionDraft(move.topic(), move.partition());
-      Reassignment.begin(move.topic(), draft, move.target(), election);
-      changes.add(move.topic(), move.partition(), draft.finished());
-    }
-    return of(changes);
+  /** Starts to spread replicas and leaders evenly, as an operator asks. */
+  Grant<Integer> rebalance(ClusterImage image) {
+    return MoveRules.rebalance(image, settings.get(ControllerSettings.CLUSTER_BALANCE_MOVES_MAX));
   }
 
   private static Grant<Integer> of(PartitionChanges changes) {

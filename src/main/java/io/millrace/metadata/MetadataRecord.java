@@ -34,6 +34,8 @@ public sealed interface MetadataRecord {
 
     R on(BrokerChanged record);
 
+    R on(BrokerForgotten record);
+
     R on(VotersChanged record);
 
     R on(MetadataVersionRaised record);
@@ -107,6 +109,14 @@ public sealed interface MetadataRecord {
   /** A broker was fenced, unfenced, or started or stopped being drained, in this incarnation. */
   record BrokerChanged(NodeId nodeId, long incarnation, boolean fenced, boolean draining)
       implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A fenced broker was removed from the cluster; it may register again. */
+  record BrokerForgotten(NodeId nodeId) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -5,6 +5,7 @@ import static io.millrace.metadata.ImageApplier.check;
 import io.millrace.metadata.MetadataRecord.AclsAdded;
 import io.millrace.metadata.MetadataRecord.AclsDeleted;
 import io.millrace.metadata.MetadataRecord.BrokerChanged;
+import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.ControllerElected;
@@ -84,7 +85,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   @Override
   public Boolean on(BrokerRegistered record) {
     BrokerImage broker = record.broker();
-    long before = cluster.broker(broker.id()).map(BrokerImage::incarnation).orElse(0L);
+    long before = cluster.lastRegistration(broker.id()).map(BrokerImage::incarnation).orElse(0L);
     check(
         broker.incarnation() > before,
         "broker "
@@ -118,6 +119,15 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   public Boolean on(RetentionDeclared record) {
     check(cluster.broker(record.nodeId()).isPresent(), "there is no broker " + record.nodeId());
     cluster = cluster.withRetention(record.nodeId(), record.retention());
+    return true;
+  }
+
+  @Override
+  public Boolean on(BrokerForgotten record) {
+    check(
+        cluster.broker(record.nodeId()).filter(BrokerImage::fenced).isPresent(),
+        "broker " + record.nodeId() + " is forgotten, but not fenced");
+    cluster = cluster.withoutBroker(record.nodeId());
     return true;
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.MetadataRecord.AclsAdded;
+import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
@@ -15,6 +16,7 @@ import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.KeyPurpose;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
@@ -83,6 +85,10 @@ public record MetadataState(
     cluster
         .retention()
         .forEach((node, declared) -> records.add(new RetentionDeclared(node, declared)));
+    for (BrokerImage forgotten : cluster.forgottenBrokers()) {
+      records.add(new BrokerRegistered(forgotten));
+      records.add(new BrokerForgotten(forgotten.id()));
+    }
     cluster.topics().forEach(topic -> addRecords(topic, records));
     if (cluster.hasSafeOperations() && !cluster.deletedTopics().ids().isEmpty()) {
       records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));

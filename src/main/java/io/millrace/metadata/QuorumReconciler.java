@@ -96,7 +96,7 @@ final class QuorumReconciler {
   private static Optional<Set<MemberId>> membersOf(ClusterImage image, Collection<NodeId> nodes) {
     Set<MemberId> found = new HashSet<>();
     for (NodeId node : nodes) {
-      String disk = image.broker(node).map(BrokerImage::directoryId).orElse("");
+      String disk = image.lastRegistration(node).map(BrokerImage::directoryId).orElse("");
       if (disk.isEmpty()) {
         return Optional.empty();
       }

@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -44,8 +45,8 @@ final class Reassignment {
   }
 
   /**
-   * Completes the move once every added replica is in sync and an in-sync replica stays. Without a
-   * leader it does not complete, because the former in-sync replicas are still needed.
+   * Completes the move once every added replica is in sync and enough in-sync replicas stay.
+   * Without a leader it does not complete, because the former in-sync replicas are still needed.
    */
   static void completeIfDone(TopicImage topic, PartitionDraft draft, LeaderElection election) {
     boolean isMoving = !draft.adding().isEmpty() || !draft.removing().isEmpty();
@@ -57,11 +58,26 @@ final class Reassignment {
     List<NodeId> inSync = new ArrayList<>(draft.inSync());
     inSync.retainAll(stay);
     boolean someoneCanLead = inSync.stream().anyMatch(election::isActive);
-    if (!someoneCanLead) {
+    if (!someoneCanLead
+        || (inSync.size() < stay.size() && inSync.size() < inSyncNeeded(topic, draft))) {
       return;
     }
     draft.setInSync(inSync);
     draft.setReplicas(stay, List.of(), List.of());
     election.ensureLeader(topic, draft);
+  }
+
+  /**
+   * The in-sync replicas that must stay unless the whole target is in sync: the {@code
+   * min.insync.replicas} of before the move. Where the topic sets none, the brokers may have a
+   * higher default, so a move must not leave fewer than there were either.
+   */
+  private static int inSyncNeeded(TopicImage topic, PartitionDraft draft) {
+    int minimum =
+        TopicSettings.minInSyncReplicas(
+            topic.settings(), draft.replicas().size() - draft.adding().size());
+    return topic.settings().get(TopicSettings.MIN_INSYNC_REPLICAS) > 0
+        ? minimum
+        : Math.max(minimum, draft.inSync().size() - draft.adding().size());
   }
 }

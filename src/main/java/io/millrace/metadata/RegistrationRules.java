@@ -31,7 +31,7 @@ final class RegistrationRules {
    * remembered (KIP-966).
    */
   static RuleResult<BrokerImage> register(MetadataState state, BrokerRegistration registration) {
-    Optional<BrokerImage> before = state.cluster().broker(registration.nodeId());
+    Optional<BrokerImage> before = state.cluster().lastRegistration(registration.nodeId());
     if (before.isPresent() && isRegistered(before.get(), registration)) {
       return new Grant<>(
           List.of(), next -> next.cluster().broker(registration.nodeId()).orElseThrow());

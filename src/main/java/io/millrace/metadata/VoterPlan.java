@@ -44,8 +44,7 @@ final class VoterPlan {
     candidates.removeIf(node -> isDraining(image, node));
     candidates.addAll(healthy);
     int staying = (int) image.brokers().stream().filter(BrokerImage::isStaying).count();
-    int wanted =
-        Math.max(wanted(candidates.size()), wanted(Math.min(now.voters().size(), staying)));
+    int wanted = QuorumImage.votersFor(candidates.size(), now.voters().size(), staying);
     Set<NodeId> voters = new LinkedHashSet<>();
     Set<NodeId> unableToLearn = nodesOf(image, founders);
     if (wanted == 1) {
@@ -80,7 +79,7 @@ final class VoterPlan {
     Set<NodeId> nodes = new LinkedHashSet<>();
     for (MemberId member : members) {
       image
-          .broker(member.nodeId())
+          .lastRegistration(member.nodeId())
           .filter(broker -> broker.directoryId().equals(member.directoryId()))
           .ifPresent(broker -> nodes.add(broker.id()));
     }
@@ -88,19 +87,15 @@ final class VoterPlan {
   }
 
   private static boolean isDraining(ClusterImage image, NodeId node) {
-    return image.broker(node).map(BrokerImage::draining).orElse(false);
+    return image.broker(node).map(BrokerImage::draining).orElse(true);
   }
 
   /** The brokers that are not fenced. */
-  static List<NodeId> running(ClusterImage image) {
+  private static List<NodeId> running(ClusterImage image) {
     return image.brokers().stream()
         .filter(broker -> !broker.fenced())
         .map(BrokerImage::id)
         .toList();
-  }
-
-  private static int wanted(int nodes) {
-    return nodes < 3 ? 1 : nodes < 5 ? 3 : 5;
   }
 
   private static void addFrom(

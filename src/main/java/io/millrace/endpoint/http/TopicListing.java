@@ -138,13 +138,15 @@ final class TopicListing {
     JsonObject json =
         TopicDescriptions.summary(topic)
             .put("internal", InternalTopics.isInternal(topic.name()))
-            .put("replicationFactor", partitions.get(0).settledReplicas())
+            .put("replicationFactor", topic.replicationFactor())
             .put("sizeBytes", JsonReply.number(row.load().sizeBytes()))
             .put("recordsInPerSecond", row.load().recordsInPerSecond())
             .put("bytesInPerSecond", row.load().bytesInPerSecond())
             .put(
                 "underReplicated",
-                partitions.stream().filter(ReplicationSummary::isUnderReplicated).count());
+                partitions.stream()
+                    .filter(each -> ReplicationSummary.isUnderReplicated(topic, each))
+                    .count());
     if (!access.allows(DESCRIBE_CONFIGS, TOPIC, row.name())) {
       return json;
     }

@@ -74,20 +74,16 @@ final class ChosenReplicas {
     int first = topic.partitions().size() - byPartition.size();
     Map<PartitionId, Optional<List<NodeId>>> moves = new HashMap<>();
     for (int i = 0; i < byPartition.size(); i++) {
-      List<NodeId> wanted = byPartition.get(i);
-      if (!topic.partitions().get(first + i).replicas().equals(wanted)) {
-        moves.put(topic.partitionId(first + i), Optional.of(wanted));
-      }
+      // Also where it is there already, so that the balancer leaves it there.
+      moves.put(topic.partitionId(first + i), Optional.of(byPartition.get(i)));
     }
-    return moves.isEmpty()
-        ? Future.succeededFuture(topic)
-        : controller
-            .execute(new ControllerCommand.ReassignPartitions(moves))
-            .map(
-                answer -> {
-                  checkDone((ControllerResult.PartitionsDone) answer, topic);
-                  return topic;
-                });
+    return controller
+        .execute(new ControllerCommand.ReassignPartitions(moves))
+        .map(
+            answer -> {
+              checkDone((ControllerResult.PartitionsDone) answer, topic);
+              return topic;
+            });
   }
 
   private static void checkDone(ControllerResult.PartitionsDone done, TopicImage topic) {

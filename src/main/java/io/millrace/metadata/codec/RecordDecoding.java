@@ -5,6 +5,7 @@ import io.millrace.metadata.record.AclState;
 import io.millrace.metadata.record.AclsAdded;
 import io.millrace.metadata.record.AclsDeleted;
 import io.millrace.metadata.record.BrokerChanged;
+import io.millrace.metadata.record.BrokerForgotten;
 import io.millrace.metadata.record.BrokerRegistered;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
@@ -76,6 +77,7 @@ final class RecordDecoding {
               new Kind<>(ControllerElected::new, RecordDecoding::controllerElected),
               new Kind<>(BrokerRegistered::new, RecordDecoding::brokerRegistered),
               new Kind<>(BrokerChanged::new, RecordDecoding::brokerChanged),
+              new Kind<>(BrokerForgotten::new, RecordDecoding::brokerForgotten),
               new Kind<>(VotersChanged::new, RecordDecoding::votersChanged),
               new Kind<>(MetadataVersionRaised::new, RecordDecoding::metadataVersionRaised),
               new Kind<>(TopicCreated::new, RecordDecoding::topicCreated),
@@ -168,6 +170,10 @@ final class RecordDecoding {
         record.getIncarnation(),
         record.getFenced(),
         record.getDraining());
+  }
+
+  private static MetadataRecord brokerForgotten(BrokerForgotten record) {
+    return new MetadataRecord.BrokerForgotten(new NodeId(record.getNodeId()));
   }
 
   private static MetadataRecord votersChanged(VotersChanged record) {

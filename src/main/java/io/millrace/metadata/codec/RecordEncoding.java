@@ -5,6 +5,7 @@ import io.millrace.metadata.record.AclState;
 import io.millrace.metadata.record.AclsAdded;
 import io.millrace.metadata.record.AclsDeleted;
 import io.millrace.metadata.record.BrokerChanged;
+import io.millrace.metadata.record.BrokerForgotten;
 import io.millrace.metadata.record.BrokerRegistered;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
@@ -77,6 +78,11 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   public SpecificRecordBase on(MetadataRecord.BrokerChanged record) {
     return new BrokerChanged(
         record.nodeId().value(), record.incarnation(), record.fenced(), record.draining());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.BrokerForgotten record) {
+    return new BrokerForgotten(record.nodeId().value());
   }
 
   @Override

@@ -115,6 +115,13 @@ public sealed interface ControllerCommand {
    */
   record DrainBroker(NodeId nodeId, boolean draining) implements ControllerCommand {}
 
+  /** Removes a stopped broker from the cluster; answered by {@link ControllerResult.Done}. */
+  record ForgetBroker(NodeId nodeId) implements ControllerCommand {}
+
+  /** Answered by {@link ControllerResult.Done}; replicas are added and removed afterwards. */
+  record AlterReplicationFactor(TopicName name, int replicationFactor)
+      implements ControllerCommand {}
+
   /**
    * Spreads replicas and leaders evenly over the brokers; answered by {@link
    * ControllerResult.Done}.

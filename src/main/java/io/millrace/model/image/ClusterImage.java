@@ -12,11 +12,14 @@ import io.millrace.model.quota.QuotaImage;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable image of the cluster's metadata at one version. A version is an index in the
@@ -44,6 +47,7 @@ public final class ClusterImage {
   private final String clusterId;
   private final Map<NodeId, BrokerImage> brokers;
   private final Map<NodeId, NodeRetention> retention;
+  private final Map<NodeId, BrokerImage> forgotten;
   private final TopicsImage topics;
   private final DeletedTopics deletedTopics;
   private final QuorumImage quorum;
@@ -58,6 +62,7 @@ public final class ClusterImage {
     String clusterId = "";
     Map<NodeId, BrokerImage> brokers = Map.of();
     Map<NodeId, NodeRetention> retention = Map.of();
+    Map<NodeId, BrokerImage> forgotten = Map.of();
     TopicsImage topics = TopicsImage.EMPTY;
     DeletedTopics deletedTopics = DeletedTopics.NONE;
     QuorumImage quorum = QuorumImage.EMPTY;
@@ -72,6 +77,7 @@ public final class ClusterImage {
     clusterId = parts.clusterId;
     brokers = parts.brokers;
     retention = parts.retention;
+    forgotten = parts.forgotten;
     topics = parts.topics;
     deletedTopics = parts.deletedTopics;
     quorum = parts.quorum;
@@ -87,6 +93,7 @@ public final class ClusterImage {
     parts.clusterId = clusterId;
     parts.brokers = brokers;
     parts.retention = retention;
+    parts.forgotten = forgotten;
     parts.topics = topics;
     parts.deletedTopics = deletedTopics;
     parts.quorum = quorum;
@@ -172,6 +179,16 @@ public final class ClusterImage {
   /** The retention that the brokers of a cluster have declared, ordered by id. */
   public Map<NodeId, NodeRetention> retention() {
     return retention;
+  }
+
+  /** The last registrations of the brokers that were forgotten, ordered by id. */
+  public Collection<BrokerImage> forgottenBrokers() {
+    return forgotten.values();
+  }
+
+  /** The broker, also if it was forgotten: the epochs of a node id never begin anew. */
+  public Optional<BrokerImage> lastRegistration(NodeId id) {
+    return broker(id).or(() -> Optional.ofNullable(forgotten.get(id)));
   }
 
   /** The current controller; empty before the first election. */
@@ -275,10 +292,48 @@ public final class ClusterImage {
 
   /** A copy with this broker, in place of an earlier one of its id. */
   public ClusterImage withBroker(BrokerImage broker) {
+    return withNode(broker.id(), broker, null);
+  }
+
+  /**
+   * A copy in which this broker is forgotten. If its process registers again, that is a new
+   * registration.
+   */
+  public ClusterImage withoutBroker(NodeId id) {
+    BrokerImage last = broker(id).orElseThrow();
+    Map<NodeId, NodeRetention> others = new LinkedHashMap<>(retention);
+    others.remove(id);
+    return withNode(
+            id,
+            null,
+            new BrokerImage(
+                id,
+                last.directoryId(),
+                last.incarnation(),
+                true,
+                false,
+                Optional.empty(),
+                List.of(),
+                last.supportedVersion(),
+                ProcessIncarnation.UNKNOWN))
+        .with(parts -> parts.retention = Collections.unmodifiableMap(others));
+  }
+
+  private ClusterImage withNode(
+      NodeId id, @Nullable BrokerImage known, @Nullable BrokerImage gone) {
+    return with(
+        parts -> {
+          parts.brokers = replaced(brokers, id, known);
+          parts.forgotten = replaced(forgotten, id, gone);
+        });
+  }
+
+  private static Map<NodeId, BrokerImage> replaced(
+      Map<NodeId, BrokerImage> brokers, NodeId id, @Nullable BrokerImage broker) {
     Map<NodeId, BrokerImage> next = new TreeMap<>(Comparator.comparingInt(NodeId::value));
     next.putAll(brokers);
-    next.put(broker.id(), broker);
-    return with(parts -> parts.brokers = Collections.unmodifiableMap(next));
+    next.compute(id, (same, before) -> broker);
+    return Collections.unmodifiableMap(next);
   }
 
   /** A copy with the retention that a broker has declared. */

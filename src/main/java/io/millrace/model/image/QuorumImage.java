@@ -24,6 +24,18 @@ public record QuorumImage(Optional<NodeId> controller, Set<NodeId> voters, Set<N
     learners = ordered(learners);
   }
 
+  /**
+   * The number of voters that a cluster is to have: 1, 3 or 5. Nodes that are away add none, but
+   * keep the present number.
+   *
+   * @param candidates the nodes that stay, and run or vote
+   * @param staying all nodes that stay
+   */
+  public static int votersFor(int candidates, int presentVoters, int staying) {
+    int nodes = Math.max(candidates, Math.min(presentVoters, staying));
+    return nodes < 3 ? 1 : nodes < 5 ? 3 : 5;
+  }
+
   public QuorumImage withController(NodeId node) {
     return new QuorumImage(Optional.of(node), voters, learners);
   }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * under-replicated.
  *
  * @param offline partitions without a leader, or whose leader cannot serve them
- * @param underReplicated partitions with a replica that is not in sync
+ * @param underReplicated partitions with a replica that is missing or not in sync
  * @param byNode the share of each node that is registered or has a replica
  */
 public record ReplicationSummary(int offline, int underReplicated, Map<NodeId, NodeShare> byNode) {
@@ -53,7 +53,7 @@ public record ReplicationSummary(int offline, int underReplicated, Map<NodeId, N
             partition.leader().isPresent()
                 && !unserved.contains(topic.partitionId(partition.partition()));
         offline += isServed ? 0 : 1;
-        underReplicated += isUnderReplicated(partition) ? 1 : 0;
+        underReplicated += isUnderReplicated(topic, partition) ? 1 : 0;
         partition
             .replicas()
             .forEach(node -> byNode.merge(node, share(partition, node), NodeShare::plus));
@@ -62,9 +62,10 @@ public record ReplicationSummary(int offline, int underReplicated, Map<NodeId, N
     return new ReplicationSummary(offline, underReplicated, Map.copyOf(byNode));
   }
 
-  /** Whether a replica is not in sync. */
-  public static boolean isUnderReplicated(PartitionImage partition) {
-    return !partition.inSyncReplicas().containsAll(partition.replicas());
+  /** Whether a replica is missing or not in sync. */
+  public static boolean isUnderReplicated(TopicImage topic, PartitionImage partition) {
+    return topic.missingReplicas(partition) > 0
+        || !partition.inSyncReplicas().containsAll(partition.replicas());
   }
 
   private static NodeShare share(PartitionImage partition, NodeId node) {

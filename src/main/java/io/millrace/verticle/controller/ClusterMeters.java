@@ -9,7 +9,7 @@ import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -51,11 +51,11 @@ final class ClusterMeters implements AutoCloseable {
                 metrics,
                 "millrace.controller.offline.partitions",
                 "Partitions without a leader.",
-                now -> partitions(now, partition -> partition.leader().isEmpty())),
+                now -> partitions(now, (topic, partition) -> partition.leader().isEmpty())),
             controllerGauge(
                 metrics,
                 "millrace.controller.fenced.brokers",
-                "Registered brokers without a heartbeat.",
+                "Registered brokers without a heartbeat, except those that were drained.",
                 now -> brokers(now, true)),
             controllerGauge(
                 metrics,
@@ -64,7 +64,7 @@ final class ClusterMeters implements AutoCloseable {
                 now -> brokers(now, false)),
             metrics.gauge(
                 "millrace.replica.under.replicated.partitions",
-                "Partitions that this node leads with a replica that is not in sync.",
+                "Partitions that this node leads with a replica that is missing or not in sync.",
                 () -> partitions(image, this::isUnderReplicated)));
   }
 
@@ -76,15 +76,15 @@ final class ClusterMeters implements AutoCloseable {
         () -> isController ? value.applyAsInt(image) : 0);
   }
 
-  private boolean isUnderReplicated(PartitionImage partition) {
-    return partition.isLedBy(self) && ReplicationSummary.isUnderReplicated(partition);
+  private boolean isUnderReplicated(TopicImage topic, PartitionImage partition) {
+    return partition.isLedBy(self) && ReplicationSummary.isUnderReplicated(topic, partition);
   }
 
-  private static int partitions(ClusterImage image, Predicate<PartitionImage> some) {
+  private static int partitions(ClusterImage image, BiPredicate<TopicImage, PartitionImage> some) {
     int count = 0;
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        count += some.test(partition) ? 1 : 0;
+        count += some.test(topic, partition) ? 1 : 0;
       }
     }
     return count;
@@ -93,9 +93,15 @@ final class ClusterMeters implements AutoCloseable {
   private static int brokers(ClusterImage image, boolean fenced) {
     int count = 0;
     for (BrokerImage broker : image.brokers()) {
-      count += broker.fenced() == fenced ? 1 : 0;
+      count += broker.fenced() == fenced && !isRemoved(image, broker) ? 1 : 0;
     }
     return count;
+  }
+
+  private static boolean isRemoved(ClusterImage image, BrokerImage broker) {
+    return broker.fenced()
+        && broker.draining()
+        && ReplicationSummary.of(image).of(broker.id()).replicas() == 0;
   }
 
   /** Called for each new image, and when this node starts or stops being the controller. */

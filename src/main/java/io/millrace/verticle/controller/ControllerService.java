@@ -90,6 +90,9 @@ final class ControllerService {
     } else if (command instanceof ControllerCommand.DrainBroker drain) {
       return decide(c -> c.brokers().drain(drain.nodeId(), drain.draining()))
           .map(broker -> new ControllerResult.Done(1, version()));
+    } else if (command instanceof ControllerCommand.ForgetBroker forget) {
+      return decide(c -> c.brokers().forget(forget.nodeId()))
+          .map(node -> new ControllerResult.Done(1, version()));
     } else if (command instanceof ControllerCommand.Rebalance) {
       return decide(c -> c.brokers().rebalance())
           .map(count -> new ControllerResult.Done(count, version()));
@@ -111,6 +114,10 @@ final class ControllerService {
       return topic(c -> c.alterTopic(alter.name(), alter.changes()));
     } else if (command instanceof ControllerCommand.CreatePartitions more) {
       return topic(c -> c.createPartitions(more.name(), more.totalPartitions()));
+    } else if (command instanceof ControllerCommand.AlterReplicationFactor alter) {
+      return decide(
+              c -> c.brokers().alterReplicationFactor(alter.name(), alter.replicationFactor()))
+          .map(topic -> new ControllerResult.Done(1, version()));
     } else if (command instanceof ControllerCommand.DeleteTopic delete) {
       return decide(c -> c.deleteTopic(delete.name()))
           .map(gone -> new ControllerResult.Done(1, version()));

@@ -127,6 +127,8 @@ class ControllerWireTest {
                 Optional.empty())),
         new ControllerCommand.DrainBroker(NODE, true),
         new ControllerCommand.Rebalance(),
+        new ControllerCommand.ForgetBroker(NODE),
+        new ControllerCommand.AlterReplicationFactor(TOPIC, 2),
         new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
         new ControllerCommand.BrokerStatus(
             new HeartbeatRequest(

@@ -101,6 +101,7 @@ class MetadataRecordCodecTest {
         new MetadataRecord.TopicCreated(
             TOPIC, new TopicName("t"), List.of(led, leaderless), Map.of("retention.ms", "1"), true),
         new MetadataRecord.TopicDeleted(TOPIC),
+        new MetadataRecord.BrokerForgotten(NODE),
         new MetadataRecord.DeletedTopicsListed(List.of(TOPIC, new TopicId(1, 2))),
         new MetadataRecord.TopicReplicationChanged(TOPIC, 3, false, true),
         new MetadataRecord.TopicSettingsChanged(TOPIC, Map.of("retention.ms", "")),

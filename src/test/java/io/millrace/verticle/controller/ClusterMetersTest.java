@@ -70,6 +70,28 @@ class ClusterMetersTest {
   }
 
   @Test
+  void shouldCountMissingReplicasButNoBrokerThatWasDrainedAndStopped() {
+    // given
+    ClusterImage both = image(Optional.of(ONE), 0, ONE, TWO);
+    TopicImage topic = both.topics().iterator().next();
+    PartitionImage alone =
+        new PartitionImage(0, Optional.of(ONE), 1, 2, List.of(ONE), List.of(ONE));
+
+    // when
+    meters.onCommitted(
+        both.withBroker(TestImage.broker(TWO, 1, true).marked(true, true))
+            .withTopic(
+                new TopicImage(
+                    topic.id(), topic.name(), List.of(alone), topic.settings(), false, 2, false)),
+        true);
+
+    // then
+    assertThat(metrics.scrape())
+        .contains("millrace_replica_under_replicated_partitions 1.0")
+        .contains("millrace_controller_fenced_brokers 0.0");
+  }
+
+  @Test
   void shouldCountElectionsAndBrokersAsTheControllerAlone() {
     // given
     meters.onCommitted(image(Optional.of(ONE), 0, ONE, TWO), false);

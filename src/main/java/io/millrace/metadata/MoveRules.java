@@ -1,0 +1,114 @@
+package io.millrace.metadata;
+
+import io.millrace.metadata.MetadataRecord.PartitionsChanged;
+import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
+import io.millrace.metadata.RuleResult.Grant;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.control.PartitionResult;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The rules that begin and complete moves of replicas, and the records that they write. */
+final class MoveRules {
+  private MoveRules() {}
+
+  /**
+   * The periodic moves; the result is the number of partitions that change.
+   *
+   * @param evenly whether to balance the load, not only to drain brokers and add missing replicas
+   */
+  static Grant<Integer> maintain(ClusterImage image, int limit, boolean evenly) {
+    LeaderElection election = new LeaderElection(image.brokers());
+    // An election or a setting can complete a move without a change of the in-sync replicas.
+    PartitionChanges completed =
+        PartitionChanges.of(
+            image,
+            PartitionImage::isMoving,
+            (topic, draft) -> Reassignment.completeIfDone(topic, draft, election));
+    return completed.count() > 0
+        ? new Grant<>(completed.records(), done -> completed.count())
+        : begin(image, ReplicationFactorRules.grow(image), limit, evenly);
+  }
+
+  /** The moves that an operator asks for, which include the topics that were placed by hand. */
+  static Grant<Integer> rebalance(ClusterImage image, int limit) {
+    ClusterImage freed = image;
+    List<MetadataRecord> records = new ArrayList<>();
+    for (TopicImage topic : image.topics()) {
+      if (topic.placedByHand()) {
+        records.add(
+            new TopicReplicationChanged(
+                topic.id(), topic.replicationFactor(), topic.replicationGrows(), false));
+        freed =
+            freed.withTopic(
+                new TopicImage(
+                    topic.id(),
+                    topic.name(),
+                    topic.partitions(),
+                    topic.settings(),
+                    topic.replicationGrows(),
+                    topic.replicationFactor(),
+                    false));
+      }
+    }
+    return begin(freed, records, limit, true);
+  }
+
+  private static Grant<Integer> begin(
+      ClusterImage image, List<MetadataRecord> first, int limit, boolean evenly) {
+    LeaderElection election = new LeaderElection(image.brokers());
+    PartitionChanges changes = new PartitionChanges();
+    for (Balancer.Move move : Balancer.plan(image, limit, evenly)) {
+      PartitionDraft draft = new PartitionDraft(move.topic(), move.partition());
+      Reassignment.begin(move.topic(), draft, move.target(), election);
+      changes.add(move.topic(), move.partition(), draft.finished());
+    }
+    List<MetadataRecord> records = new ArrayList<>(first);
+    records.addAll(changes.records());
+    return new Grant<>(records, done -> changes.count());
+  }
+
+  /** An operator's reassignments, of which the topics take note. */
+  static RuleResult<List<PartitionResult>> reassign(
+      MetadataState state, Map<PartitionId, Optional<List<NodeId>>> targets) {
+    ClusterImage image = state.cluster();
+    RuleResult<List<PartitionResult>> result = PartitionRequestRules.reassign(image, targets);
+    if (!image.hasSafeOperations() || !(result instanceof Grant<List<PartitionResult>> moves)) {
+      return result;
+    }
+    Map<PartitionId, List<NodeId>> newTargets = new HashMap<>();
+    for (MetadataRecord record : moves.records()) {
+      if (record instanceof PartitionsChanged changed) {
+        changed
+            .changes()
+            .forEach(
+                now ->
+                    newTargets.put(
+                        new PartitionId(changed.topicId(), now.partition()), now.targetReplicas()));
+      }
+    }
+    Map<TopicId, Boolean> isPlacing = new LinkedHashMap<>();
+    for (PartitionResult each : moves.result().apply(state)) {
+      if (each.error() == ErrorCode.NONE) {
+        boolean hasTarget = targets.getOrDefault(each.partition(), Optional.empty()).isPresent();
+        isPlacing.merge(each.partition().topicId(), hasTarget, Boolean::logicalOr);
+      }
+    }
+    List<MetadataRecord> records = new ArrayList<>(moves.records());
+    isPlacing.forEach(
+        (id, placing) ->
+            ReplicationFactorRules.reassigned(image.topic(id).orElseThrow(), newTargets, placing)
+                .ifPresent(records::add));
+    return new Grant<>(records, moves.result());
+  }
+}
