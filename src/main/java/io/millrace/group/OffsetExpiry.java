@@ -2,6 +2,7 @@ package io.millrace.group;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
+import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
@@ -47,6 +48,9 @@ final class OffsetExpiry {
   /** Deletes the offsets of topics that were deleted. */
   void onImage(GroupBatch batch, ImageChanges changes) {
     for (TopicImage topic : changes.deleted()) {
+      if (!batch.image().deletedTopics().contains(topic.id())) {
+        continue; // The metadata has lost it, and may get it back.
+      }
       for (String groupId : offsets.groupIds()) {
         for (int partition = 0; partition < topic.partitions().size(); partition++) {
           PartitionId id = topic.partitionId(partition);
@@ -59,8 +63,10 @@ final class OffsetExpiry {
   }
 
   private void check(GroupBatch batch) {
+    long retentionMs =
+        new ClusterRetention(batch.image()).offsetsRetentionMs(config.offsetsRetentionMs());
     for (String groupId : allGroupIds()) {
-      checkGroup(batch, groupId);
+      checkGroup(batch, groupId, retentionMs);
     }
     scheduleNext(batch);
   }
@@ -71,15 +77,16 @@ final class OffsetExpiry {
     return groupIds;
   }
 
-  private void checkGroup(GroupBatch batch, String groupId) {
+  private void checkGroup(GroupBatch batch, String groupId, long retentionMs) {
     Group group = groups.find(groupId);
     Map<PartitionId, OffsetCommitValue> positions = offsets.of(groupId);
     Set<PartitionId> unstable = offsets.unstable(groupId);
     List<PartitionId> expired = new ArrayList<>();
     positions.forEach(
         (partition, position) -> {
-          if (Offsets.isOrphan(batch.image(), partition, position)
-              || (!unstable.contains(partition) && isExpired(group, position, batch.judgeMs()))) {
+          if (Offsets.isOrphan(batch.image(), partition)
+              || (!unstable.contains(partition)
+                  && isExpired(group, position, batch.judgeMs(), retentionMs))) {
             expired.add(partition);
           }
         });
@@ -92,7 +99,8 @@ final class OffsetExpiry {
     }
   }
 
-  private boolean isExpired(@Nullable Group group, OffsetCommitValue position, long nowMs) {
+  private static boolean isExpired(
+      @Nullable Group group, OffsetCommitValue position, long nowMs, long retentionMs) {
     TopicName topic = position.topic();
     if (group != null && group.hasMembers() && group.isSubscribedTo(topic)) {
       return false;
@@ -101,8 +109,7 @@ final class OffsetExpiry {
         group == null
             ? OptionalLong.of(position.commitTimestampMs())
             : group.unusedSinceMs(position);
-    return unusedSinceMs.isPresent()
-        && nowMs - unusedSinceMs.getAsLong() >= config.offsetsRetentionMs();
+    return unusedSinceMs.isPresent() && nowMs - unusedSinceMs.getAsLong() >= retentionMs;
   }
 
   private void scheduleNext(GroupBatch batch) {

@@ -120,17 +120,14 @@ final class Offsets {
         (groupId, positions) ->
             positions.forEach(
                 (partition, position) -> {
-                  if (isOrphan(image, partition, position)) {
+                  if (isOrphan(image, partition)) {
                     orphan.accept(groupId, partition);
                   }
                 }));
   }
 
-  /**
-   * Whether the topic was deleted. An image older than that of the commit may just not have the
-   * topic yet.
-   */
-  static boolean isOrphan(ClusterImage image, PartitionId partition, OffsetCommitValue position) {
-    return image.version() >= position.imageVersion() && image.topic(partition.topicId()).isEmpty();
+  /** Whether the topic was deleted. An image that only lacks it may be an old or a restored one. */
+  static boolean isOrphan(ClusterImage image, PartitionId partition) {
+    return image.deletedTopics().contains(partition.topicId());
   }
 }

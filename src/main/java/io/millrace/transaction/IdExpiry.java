@@ -1,5 +1,7 @@
 package io.millrace.transaction;
 
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ClusterRetention;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +12,17 @@ import org.jspecify.annotations.Nullable;
 final class IdExpiry {
   private final long expirationMs;
   private final long intervalNanos;
+  private ClusterImage image = ClusterImage.empty();
   private long nextNanos = Long.MAX_VALUE;
 
   IdExpiry(TransactionConfig config) {
     this.expirationMs = config.idExpirationMs();
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.idCheckIntervalMs());
+  }
+
+  /** Takes the newest image, which has the retention of the other nodes. */
+  void onImage(ClusterImage newImage) {
+    image = newImage;
   }
 
   /** Begins after loading. */
@@ -27,22 +35,23 @@ final class IdExpiry {
     if (nextNanos == Long.MAX_VALUE || nextNanos - batch.nowNanos() > 0) {
       return;
     }
+    long keptMs = new ClusterRetention(image).transactionalIdExpirationMs(expirationMs);
     for (Map.Entry<String, TransactionValue> entry : values.entrySet()) {
       if (batch.isFull()) {
         return; // The next batch looks again.
       }
-      if (isExpired(batch.find(entry.getKey()), batch.judgeMs())) {
+      if (isExpired(batch.find(entry.getKey()), batch.judgeMs(), keptMs)) {
         batch.put(entry.getKey(), null);
       }
     }
     start(batch.nowNanos());
   }
 
-  private boolean isExpired(@Nullable TransactionValue value, long nowMs) {
+  private static boolean isExpired(@Nullable TransactionValue value, long nowMs, long keptMs) {
     return value != null
         && !value.isOngoing()
         && !value.state().isPrepared()
-        && nowMs - value.changedMs() >= expirationMs;
+        && nowMs - value.changedMs() >= keptMs;
   }
 
   /** When {@link #check} is due, monotonic; {@link Long#MAX_VALUE} for never. */

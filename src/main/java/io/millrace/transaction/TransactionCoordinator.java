@@ -102,6 +102,7 @@ public final class TransactionCoordinator
   public CoordinatorResult<TransactionRecord, TransactionReply> onImage(
       ClusterImage image, long nowNanos, long nowMs) {
     markers.onImage(image);
+    expiry.onImage(image);
     return isLoaded ? end(begin(nowNanos, nowMs)) : CoordinatorResult.nothing();
   }
 

@@ -187,7 +187,8 @@ final class Coordination {
   }
 
   void deleteTopic(String name) {
-    publish(image.withoutTopic(image.topic(new TopicName(name)).orElseThrow().id()));
+    TopicId id = image.topic(new TopicName(name)).orElseThrow().id();
+    publish(image.withoutTopic(id).withDeletedTopics(image.deletedTopics().with(id)));
   }
 
   private void publish(ClusterImage next) {

@@ -229,16 +229,25 @@ final class CoordinatorDriver {
   }
 
   void deleteTopic(TopicName name) {
-    changeImage(image.withoutTopic(image.topic(name).orElseThrow().id()));
+    changeImage(without(name));
+  }
+
+  private ClusterImage without(TopicName name) {
+    TopicId id = image.topic(name).orElseThrow().id();
+    return image.withoutTopic(id).withDeletedTopics(image.deletedTopics().with(id));
+  }
+
+  ClusterImage image() {
+    return image;
   }
 
   /** The coordinator does not see it before it is loaded again. */
   void deleteTopicUnseen(TopicName name) {
-    image = image.withoutTopic(image.topic(name).orElseThrow().id());
+    image = without(name);
     image = image.withVersion(image.version() + 1);
   }
 
-  private void changeImage(ClusterImage changed) {
+  void changeImage(ClusterImage changed) {
     image = changed.withVersion(image.version() + 1);
     if (coordinator != null) {
       take(coordinator.onImage(image, nowNanos, wallMs()));

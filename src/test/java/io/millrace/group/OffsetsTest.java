@@ -3,6 +3,7 @@ package io.millrace.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupError;
@@ -13,6 +14,9 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.Member;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupState;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.testing.TestImage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -288,5 +292,44 @@ class OffsetsTest {
 
     // then
     assertThat(driver.committed("simple")).containsOnlyKeys(0);
+  }
+
+  @Test
+  void shouldKeepPositionsInATopicThatTheMetadataOnlyLacks() {
+    // given
+    driver.commit("g", 0, 5);
+    ClusterImage whole = driver.image();
+
+    // when
+    driver.changeImage(whole.withoutTopic(whole.topic(TOPIC).orElseThrow().id()));
+    driver.reload();
+    driver.advance(2 * CHECK_MS);
+    driver.changeImage(whole);
+
+    // then
+    assertThat(driver.committed("g")).isEqualTo(Map.of(0, 5L));
+  }
+
+  @Test
+  void shouldKeepOffsetsAsLongAsAnotherNodeDoesAndWhileAClockIsAhead() {
+    // given
+    driver.commit("simple", 0, 5);
+    NodeId other = new NodeId(9);
+    List<Integer> kept = new ArrayList<>();
+
+    // when
+    for (ClusterImage image :
+        List.of(
+            TestImage.withDeclared(
+                driver.image(), other, Map.of("offsets.retention.minutes", "20160"), false),
+            TestImage.withDeclared(driver.image(), other, Map.of(), true),
+            TestImage.withDeclared(driver.image(), other, Map.of(), false))) {
+      driver.changeImage(image);
+      driver.advance(RETENTION_MS + CHECK_MS);
+      kept.add(driver.committed("simple").size());
+    }
+
+    // then
+    assertThat(kept).containsExactly(1, 1, 0);
   }
 }

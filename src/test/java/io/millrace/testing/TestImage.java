@@ -1,12 +1,17 @@
 package io.millrace.testing;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.TopicImage;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Cluster images of given brokers and topics. */
@@ -40,5 +45,23 @@ public final class TestImage {
         List.of(),
         1,
         ProcessIncarnation.UNKNOWN);
+  }
+
+  /** The image with a running node of a cluster that has declared these retention settings. */
+  public static ClusterImage withDeclared(
+      ClusterImage image, NodeId node, Map<String, String> settings, boolean clockAhead) {
+    return image
+        .withBroker(
+            new BrokerImage(
+                node,
+                "",
+                1,
+                false,
+                false,
+                Optional.empty(),
+                List.of(new BrokerEndpoint(BrokerListener.BUS, "host", 1)),
+                7,
+                ProcessIncarnation.UNKNOWN))
+        .withRetention(node, new NodeRetention(RetentionSettings.of(settings), clockAhead));
   }
 }

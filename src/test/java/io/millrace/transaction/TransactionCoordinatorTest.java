@@ -3,6 +3,7 @@ package io.millrace.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.BrokerSettings;
@@ -487,6 +488,25 @@ class TransactionCoordinatorTest {
     assertThat(coordinator.log()).isEmpty();
     assertThat(ask(adding(producer, 0)).error()).isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     assertThat(ask(continuing(producer)).error()).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void shouldKeepAnIdAsLongAsAnotherNodeDoes() {
+    // given
+    init();
+    coordinator.onImage(
+        TestImage.withDeclared(
+            TestImage.of(9, "c", List.of(), List.of(FLIGHTS)),
+            new NodeId(9),
+            Map.of("transactional.id.expiration.ms", String.valueOf(Integer.MAX_VALUE)),
+            false));
+
+    // when
+    coordinator.advanceMs(CONFIG.idExpirationMs() + 3_600_000);
+    coordinator.commitAll();
+
+    // then
+    assertThat(coordinator.log()).isNotEmpty();
   }
 
   @Test

@@ -61,14 +61,12 @@ public final class RetentionSettings {
     return one < 0 || other < 0 ? -1 : Math.max(one, other);
   }
 
-  /** The values of a broker, whether it sets them or not. */
-  public static Map<String, String> of(SettingValues brokerSettings) {
+  /** The values of a broker with these given settings, whether they are among them or not. */
+  public static Map<String, String> of(Map<String, String> given) {
     Map<String, String> values = new HashMap<>();
     ALL.forEach(
         kind ->
-            values.put(
-                kind.name(),
-                brokerSettings.given().getOrDefault(kind.name(), kind.setting().defaultText())));
+            values.put(kind.name(), given.getOrDefault(kind.name(), kind.setting().defaultText())));
     return checked(values);
   }
 

@@ -9,6 +9,7 @@ import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
@@ -151,6 +152,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
             environment.time(),
             sessionMs(),
             environment.settings().get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE);
+    broker.declareRetention(RetentionSettings.of(environment.settings().given()));
     lifecycle = broker;
     proposals =
         new IsrProposals(

@@ -1,0 +1,67 @@
+package io.millrace.diagnosis;
+
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.model.NodeId;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ClusterRetention;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The rule that finds nodes that would delete earlier than the others, by settings or by clock. */
+public final class RetentionProblems implements ProblemSource {
+  @Override
+  public List<Problem> problems(ClusterImage image) {
+    ClusterRetention retention = new ClusterRetention(image);
+    List<Problem> problems = new ArrayList<>();
+    retention.clocksAhead().forEach(node -> problems.add(clockAhead(node)));
+    Map<String, String> longest = retention.longest();
+    retention
+        .declared()
+        .forEach(
+            (node, declared) -> {
+              List<Evidence> shorter = new ArrayList<>();
+              longest.forEach(
+                  (name, text) -> {
+                    String own = declared.settings().getOrDefault(name, text);
+                    if (!own.equals(text)) {
+                      shorter.add(new Evidence(name, "%s here, %s counts".formatted(own, text)));
+                    }
+                  });
+              if (!shorter.isEmpty()) {
+                problems.add(keepsLess(node, shorter));
+              }
+            });
+    return problems;
+  }
+
+  private static Problem clockAhead(NodeId node) {
+    return new Problem(
+        Kind.CLOCK_AHEAD,
+        List.of("node " + node),
+        Problem.SINCE_SEEN,
+        "The clock of node %s is more than an hour ahead of the cluster's.".formatted(node),
+        "So that nothing expires early, the node deletes no records by time and does not compact, and no offsets or transactional ids expire.",
+        List.of(),
+        "Compare the clocks of all nodes, and correct the wrong one.",
+        "millrace cluster nodes",
+        List.of(Resource.CLUSTER));
+  }
+
+  private static Problem keepsLess(NodeId node, List<Evidence> shorter) {
+    return new Problem(
+        Kind.RETENTION_DIFFERS,
+        List.of("node " + node),
+        Problem.SINCE_SEEN,
+        "Node %s is set to keep less than another node: %s."
+            .formatted(
+                node, shorter.stream().map(Evidence::name).collect(Collectors.joining(", "))),
+        "It may have started without its settings file. All nodes go by the value that keeps most, also by that of a stopped node.",
+        shorter,
+        "Start all nodes with the same values. Remove a node that will not return with 'millrace cluster forget N'.",
+        "millrace cluster nodes",
+        List.of(Resource.CLUSTER));
+  }
+}

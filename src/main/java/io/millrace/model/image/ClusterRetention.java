@@ -1,0 +1,88 @@
+package io.millrace.model.image;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The retention that counts in a cluster, so that one node with wrong settings or a wrong clock
+ * does not delete for all. A single node declares nothing, and trusts its own.
+ */
+public final class ClusterRetention {
+  private final ClusterImage image;
+  private final Map<NodeId, NodeRetention> declared = new LinkedHashMap<>();
+
+  public ClusterRetention(ClusterImage image) {
+    this.image = image;
+    image
+        .retention()
+        .forEach(
+            (node, retention) -> {
+              if (isInCluster(node)) {
+                declared.put(node, retention);
+              }
+            });
+  }
+
+  private boolean isInCluster(NodeId node) {
+    return image.broker(node).filter(broker -> !broker.endpoints().isEmpty()).isPresent();
+  }
+
+  /** The declarations of the registered nodes, whether they run or not, ordered by id. */
+  public Map<NodeId, NodeRetention> declared() {
+    return Collections.unmodifiableMap(declared);
+  }
+
+  /** The running nodes whose clocks are more than an hour ahead. */
+  public List<NodeId> clocksAhead() {
+    return declared.entrySet().stream()
+        .filter(each -> each.getValue().clockAhead() && !isFenced(each.getKey()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private boolean isFenced(NodeId node) {
+    return image.broker(node).filter(BrokerImage::fenced).isPresent();
+  }
+
+  /** The values that count among the nodes; see {@link RetentionSettings}. */
+  public Map<String, String> longest() {
+    return RetentionSettings.longest(settings());
+  }
+
+  private List<Map<String, String>> settings() {
+    return declared.values().stream().map(NodeRetention::settings).toList();
+  }
+
+  /**
+   * The defaults with which a node keeps its partitions. It deletes nothing by time if its clock is
+   * ahead, or while it is fenced: the controller checks a clock before it unfences the node.
+   */
+  public TopicDefaults topicDefaults(NodeId self, SettingValues brokerSettings) {
+    TopicDefaults defaults = TopicDefaults.of(brokerSettings).keepingAsLongAs(settings());
+    boolean isClockInDoubt =
+        clocksAhead().contains(self) || (image.hasSafeOperations() && isFenced(self));
+    return isClockInDoubt ? defaults.withoutExpiry() : defaults;
+  }
+
+  /**
+   * How long unused offsets are kept; for ever while a node that may coordinate has a wrong clock.
+   */
+  public long offsetsRetentionMs(long ownMs) {
+    return expiryMs(ownMs, RetentionSettings.offsetsRetentionMs(settings()));
+  }
+
+  /** How long unused transactional ids are kept, like {@link #offsetsRetentionMs}. */
+  public long transactionalIdExpirationMs(long ownMs) {
+    return expiryMs(ownMs, RetentionSettings.transactionalIdExpirationMs(settings()));
+  }
+
+  private long expiryMs(long ownMs, long longestMs) {
+    return clocksAhead().isEmpty() ? Math.max(ownMs, longestMs) : Long.MAX_VALUE;
+  }
+}

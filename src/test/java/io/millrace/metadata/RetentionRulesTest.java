@@ -1,0 +1,142 @@
+package io.millrace.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.HeartbeatRequest;
+import io.millrace.model.image.ClusterRetention;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RetentionRulesTest {
+  private static final NodeId ONE = new NodeId(1);
+  private static final NodeId TWO = new NodeId(2);
+  private static final NodeId THREE = new NodeId(3);
+  private static final long NOW_MS = 1_800_000_000_000L;
+  private static final long MINUTE_MS = 60_000;
+
+  private final RulesFixture rules = new RulesFixture();
+
+  private void heartbeat(NodeId node, long clockMs, Map<String, String> settings) {
+    HeartbeatRequest request =
+        new HeartbeatRequest(
+            node,
+            rules.broker(node).incarnation(),
+            true,
+            false,
+            Map.of(),
+            1,
+            false,
+            clockMs,
+            RetentionSettings.of(settings),
+            0,
+            0);
+    rules.decide(brokers -> brokers.propose(brokers.declarations(request, NOW_MS)));
+  }
+
+  private ClusterRetention retention() {
+    return new ClusterRetention(rules.state().cluster());
+  }
+
+  /** The settings of a topic on node 1, which has no settings of its own. */
+  private SettingValues effective(Map<String, String> topicSettings) {
+    return retention()
+        .topicDefaults(ONE, BrokerSettings.of(Map.of()))
+        .effective(TopicSettings.of(topicSettings));
+  }
+
+  @Test
+  void shouldKeepWhatAnyRegisteredNodeKeeps() {
+    // given
+    rules.brokers(ONE, TWO, THREE);
+
+    // when
+    heartbeat(ONE, NOW_MS, Map.of());
+    heartbeat(
+        TWO,
+        NOW_MS,
+        Map.of("topic.defaults.retention.ms", "-1", "topic.defaults.retention.bytes", "5"));
+    heartbeat(
+        THREE,
+        NOW_MS,
+        Map.of(
+            "topic.defaults.cleanup.policy",
+            "compact",
+            "topic.defaults.delete.retention.ms",
+            "999999999"));
+    rules.fence(TWO);
+
+    // then
+    SettingValues defaults = effective(Map.of());
+    assertThat(defaults.get(TopicSettings.RETENTION_MS)).isEqualTo(-1);
+    assertThat(defaults.get(TopicSettings.RETENTION_BYTES)).isEqualTo(-1);
+    assertThat(defaults.get(TopicSettings.CLEANUP_POLICY)).isEmpty();
+    assertThat(defaults.get(TopicSettings.DELETE_RETENTION_MS)).isEqualTo(999_999_999);
+    assertThat(effective(Map.of("retention.ms", "5")).get(TopicSettings.RETENTION_MS)).isEqualTo(5);
+    assertThat(rules.state().toRecords())
+        .filteredOn(MetadataRecord.RetentionDeclared.class::isInstance)
+        .hasSize(3);
+  }
+
+  @Test
+  void shouldDeleteNothingByTimeWhileTheClockIsAhead() {
+    // given
+    rules.brokers(ONE, TWO);
+    heartbeat(TWO, NOW_MS, Map.of());
+    List<Long> retentionMs = new ArrayList<>();
+
+    // when
+    for (long minutesAhead : List.of(60L, 61L, 58L, 0L)) {
+      heartbeat(ONE, NOW_MS + minutesAhead * MINUTE_MS, Map.of());
+      retentionMs.add(effective(Map.of("retention.ms", "5")).get(TopicSettings.RETENTION_MS));
+    }
+
+    // then
+    assertThat(retentionMs).containsExactly(5L, -1L, -1L, 5L);
+  }
+
+  @Test
+  void shouldDeleteNothingByTimeBeforeTheClockWasChecked() {
+    // when
+    rules.register(ONE, "disk1", false);
+
+    // then
+    assertThat(effective(Map.of()).get(TopicSettings.RETENTION_MS)).isEqualTo(-1);
+    assertThat(effective(Map.of()).get(TopicSettings.MIN_COMPACTION_LAG_MS))
+        .isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void shouldFindThatTheControllersOwnClockIsAhead() {
+    // given
+    rules.brokers(ONE, TWO, THREE);
+
+    // when
+    heartbeat(TWO, NOW_MS - 90 * MINUTE_MS, Map.of());
+    heartbeat(THREE, NOW_MS - 90 * MINUTE_MS, Map.of());
+    heartbeat(ONE, NOW_MS, Map.of());
+
+    // then
+    assertThat(retention().clocksAhead()).containsExactly(ONE);
+  }
+
+  @Test
+  void shouldWriteOnlyWhatHasChanged() {
+    // given
+    rules.brokers(ONE);
+    heartbeat(ONE, NOW_MS, Map.of("topic.defaults.retention.ms", "5"));
+    long proposals = rules.state().lastProposal();
+
+    // when
+    heartbeat(ONE, NOW_MS + 1, Map.of("topic.defaults.retention.ms", "5"));
+
+    // then
+    assertThat(rules.state().lastProposal()).isEqualTo(proposals);
+  }
+}
