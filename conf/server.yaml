@@ -395,6 +395,9 @@
 # Interval at which recovery points and high watermarks are stored; only records below them are compacted. [long, ms, 1 or more]
 #log.checkpoint.interval.ms: 5000
 
+# Size of the file 'reserve', whose space lets checkpoints and a start succeed on a full disk; 100 bytes per partition or more. [long, bytes, 0 to 1073741824]
+#log.reserve.bytes: 1048576
+
 # A partition forgets an idempotent producer that has written nothing for this long. [long, ms, 1 or more]
 #producer.id.expiration.ms: 86400000
 

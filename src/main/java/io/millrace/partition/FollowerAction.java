@@ -15,10 +15,18 @@ public sealed interface FollowerAction {
    * run the task, then call {@link PartitionReplication#onTruncated}; nothing is fetched until
    * then.
    *
-   * @param lacksCommitted whether the truncated log may lack committed records, which must be
-   *     {@link PartitionLogs#lacksCommitted stored} first
+   * @param highWatermark as it was before the truncation
    */
-  record Truncate(LogTask<?> task, boolean lacksCommitted) implements FollowerAction {}
+  record Truncate(LogTask<?> task, PartitionLogs.Cut cut, long highWatermark)
+      implements FollowerAction {
+    /**
+     * Whether the truncated log may lack committed records, which must be {@link
+     * PartitionLogs#lacksCommitted stored} first.
+     */
+    public boolean lacksCommitted() {
+      return cut == PartitionLogs.Cut.DAMAGED;
+    }
+  }
 
   /** The leader's log starts later than this one: run the task, and keep fetching meanwhile. */
   record Delete(LogTask<?> task) implements FollowerAction {}

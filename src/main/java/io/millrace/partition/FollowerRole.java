@@ -4,6 +4,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.partition.PartitionLogs.Cut;
 import io.millrace.replication.FollowerReplica;
 import io.millrace.replication.FollowerStep;
 import io.millrace.replication.ReplicaFetch;
@@ -21,11 +22,13 @@ final class FollowerRole {
   private final NodeId leader;
   private final PartitionLog log;
   private final FollowerReplica replica;
+  private final Cut divergence;
 
   FollowerRole(
       NodeId leader, int leaderEpoch, boolean leaderUnclean, PartitionLog log, long highWatermark) {
     this.leader = leader;
     this.log = log;
+    this.divergence = leaderUnclean ? Cut.UNCLEAN : Cut.DIVERGED;
     this.replica = new FollowerReplica(leaderEpoch, leaderUnclean, new LogView(log), highWatermark);
   }
 
@@ -60,13 +63,15 @@ final class FollowerRole {
     }
     if (step instanceof FollowerStep.TruncateTo truncate) {
       FollowerAction.Truncate next =
-          new FollowerAction.Truncate(log.truncateTo(truncate.offset()), false);
+          new FollowerAction.Truncate(
+              log.truncateTo(truncate.offset()), divergence, replica.highWatermark());
       replica.onTruncated(truncate.offset());
       return new Result.Next(next);
     }
     if (step instanceof FollowerStep.StartOverAt startOver) {
       FollowerAction.Truncate next =
-          new FollowerAction.Truncate(log.startOverAt(startOver.offset()), false);
+          new FollowerAction.Truncate(
+              log.startOverAt(startOver.offset()), Cut.DIVERGED, replica.highWatermark());
       replica.onTruncated(startOver.offset());
       return new Result.Next(next);
     }
@@ -94,7 +99,8 @@ final class FollowerRole {
 
   /** Truncates the log to below the damage. */
   FollowerAction cutDamage() {
-    FollowerAction.Truncate next = new FollowerAction.Truncate(log.cutDamage(), true);
+    FollowerAction.Truncate next =
+        new FollowerAction.Truncate(log.cutDamage(), Cut.DAMAGED, replica.highWatermark());
     replica.onTruncated(log.endOffset());
     return next;
   }

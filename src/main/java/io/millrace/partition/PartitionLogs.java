@@ -3,9 +3,14 @@ package io.millrace.partition;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The store of this node's partition logs: opens, deletes and checkpoints them. Its tasks block and
@@ -14,13 +19,70 @@ import java.util.Map;
  */
 public interface PartitionLogs {
   /**
-   * Opens a partition's log, recovering it if needed, or creates it. Files that a deleted topic of
-   * the same name left behind are moved aside.
+   * Opens a partition's log, recovering it if needed, or creates it. The log of a replica that is
+   * out of sync begins empty if it has lost files and another node leads, or if it is being added;
+   * its former files are kept until {@link #endRepair}.
+   *
+   * @param image assigns the partition to this node
+   * @return a task that fails with {@link io.millrace.log.LostRecordsException} if files are lost
+   *     otherwise
    */
-  LogTask<OpenedLog> open(PartitionId id, TopicPartition name, SettingValues topicSettings);
+  LogTask<OpenedLog> open(
+      PartitionId id, TopicPartition name, SettingValues topicSettings, ClusterImage image);
 
-  /** Deletes the files of a partition whose log is closed. */
-  LogTask<?> delete(PartitionId id);
+  /**
+   * Gives up partitions whose logs are closed. Their files are deleted if the image proves that
+   * they are not needed, and set aside if it only does not assign them to this node.
+   */
+  LogTask<?> remove(Collection<PartitionId> ids, ClusterImage image);
+
+  /**
+   * The records that a replica had and has lost, also while it fetches them again, until {@link
+   * #endRepair}. Does not block.
+   */
+  default Optional<RecordLoss> loss(PartitionId id) {
+    return Optional.empty();
+  }
+
+  /**
+   * Makes a closed log whole without the records that it has lost or that are damaged. It then ends
+   * where it did before the loss, and all records that are left keep their offsets.
+   *
+   * @param leaderEpoch the epoch in which this replica is going to lead
+   */
+  LogTask<?> acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch);
+
+  /** The partitions whose former files wait for {@link #endRepair}. Does not block. */
+  default Set<PartitionId> inRepair() {
+    return Set.of();
+  }
+
+  /**
+   * Called on the log's owner thread when a repaired replica is in sync again, or its leader was
+   * elected uncleanly. The former files are deleted if the log has all that was committed in them,
+   * and else set aside for an operator.
+   */
+  default LogTask<?> endRepair(PartitionId id, boolean isLeaderUnclean) {
+    return () -> id;
+  }
+
+  /**
+   * Makes the next truncation of an open log keep the records that it removes, if there is a cause.
+   * To be run before the truncation is checkpointed.
+   *
+   * @param highWatermark as it was before the truncation
+   */
+  default LogTask<?> beforeTruncation(PartitionId id, Cut cut, long highWatermark) {
+    return () -> id;
+  }
+
+  /**
+   * Wraps a task that deletes a log's oldest segments, so that its new first offset is checkpointed
+   * before. A segment that is missing at a start is then known to be lost.
+   */
+  default LogTask<?> deletingBefore(PartitionId id, long firstOffset, LogTask<?> deletion) {
+    return deletion;
+  }
 
   /** Stores the progress of these partitions durably; that of the others stays unchanged. */
   LogTask<?> checkpoint(Map<PartitionId, Progress> changed);
@@ -30,6 +92,16 @@ public interface PartitionLogs {
    * process dies meanwhile, the node registers as in sync nowhere at its next start.
    */
   LogTask<?> lacksCommitted(PartitionId id, boolean isSo);
+
+  /** The cause of a truncation. */
+  enum Cut {
+    /** The records were never committed. */
+    DIVERGED,
+    /** The leader was elected uncleanly, so the records may have been committed. */
+    UNCLEAN,
+    /** The log is damaged, and the records are fetched again. */
+    DAMAGED
+  }
 
   /**
    * An open log with its checkpointed high watermark.

@@ -98,7 +98,7 @@ final class JoinStep implements StartStep {
       client.awaitPeers(start::mayOpenLog);
     }
     registration = start.registration(random);
-    data.inUseBeforeRecovery();
+    data.partitions().inUseBeforeRecovery();
   }
 
   /** The record of this node's registrations; only in a cluster. */

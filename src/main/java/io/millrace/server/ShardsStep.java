@@ -11,6 +11,8 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.UnservedPartitions;
+import io.millrace.partition.storage.DirectoryLogs;
+import io.millrace.partition.storage.RecoverySummary;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.ReplicationEnvironment;
@@ -46,6 +48,7 @@ final class ShardsStep implements StartStep {
   private final List<String> deployments = new ArrayList<>();
   private final List<Admission> admissions;
   private final UnservedPartitions unserved = new UnservedPartitions();
+  private final LogOpenings openings = new LogOpenings();
   private @Nullable TypedBus bus;
   private @Nullable DirectoryLogs logs;
   private @Nullable TopicMeters topicMeters;
@@ -108,7 +111,12 @@ final class ShardsStep implements StartStep {
     OpenFiles.ofProcess().warning().ifPresent(LOG::warn);
     bus = loops.bus();
     DirectoryLogs inDirectory =
-        new DirectoryLogs(data.directory(), data.disk(), LogLimits.of(settings), TimeSource.SYSTEM);
+        new DirectoryLogs(
+            data.partitions(),
+            identity.self(),
+            LogLimits.of(settings),
+            TimeSource.SYSTEM,
+            openings::counted);
     logs = inDirectory;
     TopicMeters meters = new TopicMeters(loops.metrics());
     topicMeters = meters;
@@ -137,7 +145,7 @@ final class ShardsStep implements StartStep {
   }
 
   LogOpenings openings() {
-    return Objects.requireNonNull(logs, "the shards have not started").openings();
+    return openings;
   }
 
   /** Logs the summary of the recoveries; called once every log is open. */

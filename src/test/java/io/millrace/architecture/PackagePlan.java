@@ -88,6 +88,8 @@ final class PackagePlan {
               .importing("record", "model.*"),
           row("partition", "one partition: its log, its role, its waiting acks and fetches")
               .importing("log", "replication", "record", "model.*"),
+          row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
+              .importing("partition", "log", "log.segment", "log.directory", "model.*"),
           row("coordinator", "what all coordinators share: the port to their runtime")
               .importing("model", "model.image"),
           row("coordinator.codec", "the records in coordinators' logs as bytes")

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -17,6 +18,10 @@ import java.util.zip.CRC32C;
  *              int64 recovery point | int64 high watermark | int64 log start offset
  * int32 CRC-32C of all bytes before it
  * </pre>
+ *
+ * <p>The entry of partition -1 of topic id 0 holds the {@link State} in its recovery point: 1 for
+ * in use, 2 for incomplete. Releases that do not know it take it for a deleted partition and drop
+ * it, so it never describes a file that they wrote.
  */
 public final class CheckpointFile {
   /** Its name in the data directory. */
@@ -29,7 +34,28 @@ public final class CheckpointFile {
   private static final int ENTRY_BYTES = 44;
   private static final int CRC_BYTES = 4;
 
+  private static final PartitionId STATE = new PartitionId(new TopicId(0, 0), -1);
+  private static final long IN_USE = 1;
+  private static final long INCOMPLETE = 2;
+
   private CheckpointFile() {}
+
+  /**
+   * The state of the data directory when the file was written.
+   *
+   * @param isInUse whether the running marker existed
+   * @param isIncomplete whether partitions have lost their entries
+   */
+  record State(boolean isInUse, boolean isIncomplete) {}
+
+  record Content(Map<PartitionId, PartitionCheckpoint> checkpoints, Optional<State> state) {}
+
+  static byte[] encode(Map<PartitionId, PartitionCheckpoint> checkpoints, State state) {
+    Map<PartitionId, PartitionCheckpoint> entries = new LinkedHashMap<>(checkpoints);
+    long flags = (state.isInUse() ? IN_USE : 0) | (state.isIncomplete() ? INCOMPLETE : 0);
+    entries.put(STATE, new PartitionCheckpoint(flags, 0, 0));
+    return encode(entries);
+  }
 
   static byte[] encode(Map<PartitionId, PartitionCheckpoint> checkpoints) {
     int size = HEADER_BYTES + Math.multiplyExact(checkpoints.size(), ENTRY_BYTES) + CRC_BYTES;
@@ -54,6 +80,10 @@ public final class CheckpointFile {
    * @throws IOException that says what is wrong with the bytes
    */
   public static Map<PartitionId, PartitionCheckpoint> decode(byte[] file) throws IOException {
+    return decodeWithState(file).checkpoints();
+  }
+
+  static Content decodeWithState(byte[] file) throws IOException {
     if (file.length < HEADER_BYTES + CRC_BYTES) {
       throw new IOException(
           NAME + " has " + file.length + " bytes, expected " + (HEADER_BYTES + CRC_BYTES) + "+");
@@ -81,7 +111,11 @@ public final class CheckpointFile {
     for (int i = 0; i < count; i++) {
       readEntry(bytes, checkpoints);
     }
-    return checkpoints;
+    Optional<State> state =
+        Optional.ofNullable(checkpoints.remove(STATE))
+            .map(PartitionCheckpoint::recoveryPoint)
+            .map(flags -> new State((flags & IN_USE) != 0, (flags & INCOMPLETE) != 0));
+    return new Content(checkpoints, state);
   }
 
   private static void readEntry(ByteBuffer bytes, Map<PartitionId, PartitionCheckpoint> checkpoints)

@@ -2,49 +2,92 @@ package io.millrace.log.directory;
 
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
+import io.millrace.log.DiskFullException;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last checkpoint of each partition in a data directory, kept in a {@link CheckpointFile}.
+ * The last checkpoint of each partition in a data directory, kept in a {@link CheckpointFile}. An
+ * entry proves that the node had the partition, so it stays when the partition's directory is
+ * missing, and goes only when that directory is deleted or set aside on purpose.
  *
- * <p>Threading: safe from any thread.
+ * <p>Threading: safe from any thread. Only methods that throw IOException block; one write stores
+ * the changes of all threads that wait for it.
  */
-final class Checkpoints {
+public final class Checkpoints {
   private static final Logger LOGGER = LoggerFactory.getLogger(Checkpoints.class);
 
   private final Disk disk;
   private final Path file;
   private final PartitionDirectories partitions;
+  private final ReserveFile reserve;
+  private final Object writing = new Object();
   private final Map<PartitionId, PartitionCheckpoint> last = new LinkedHashMap<>();
   private final Optional<String> damage;
+  private final Optional<CheckpointFile.State> found;
+  private final boolean wasIncomplete;
+  private boolean isIncomplete;
+  private boolean isInUse;
+  private long version;
+  private long versionOfStarts;
+  private volatile long storedVersion;
 
-  /** Reads the file, if there is one. */
-  Checkpoints(Disk disk, Path directory, PartitionDirectories partitions) throws IOException {
+  /**
+   * Reads the file.
+   *
+   * @param isExpected whether the directory was used before, so that a missing file is a lost one
+   */
+  Checkpoints(
+      Disk disk,
+      Path directory,
+      PartitionDirectories partitions,
+      ReserveFile reserve,
+      boolean isExpected)
+      throws IOException {
     this.disk = disk;
     this.file = directory.resolve(CheckpointFile.NAME);
     this.partitions = partitions;
-    this.damage = disk.exists(file) ? read() : Optional.empty();
-  }
-
-  private Optional<String> read() throws IOException {
-    byte[] bytes = AtomicFile.read(disk, file, CheckpointFile.MAX_BYTES);
-    try {
-      last.putAll(CheckpointFile.decode(bytes));
-      return Optional.empty();
-    } catch (IOException e) {
-      LOGGER.error(
-          "checkpoints are damaged: every log is checked from its start, and records that were"
-              + " deleted by offset may reappear: {}",
-          e.getMessage());
-      return Optional.of(String.valueOf(e.getMessage()));
+    this.reserve = reserve;
+    boolean exists = disk.exists(file);
+    Optional<CheckpointFile.State> state = Optional.empty();
+    Optional<String> wrong = Optional.empty();
+    if (exists) {
+      byte[] bytes = AtomicFile.read(disk, file, CheckpointFile.MAX_BYTES);
+      try {
+        CheckpointFile.Content content = CheckpointFile.decodeWithState(bytes);
+        last.putAll(content.checkpoints());
+        state = content.state();
+      } catch (IOException e) {
+        wrong = Optional.of(String.valueOf(e.getMessage()));
+      }
+    } else if (!partitions.present().isEmpty()) {
+      wrong = Optional.of("it is missing");
     }
+    wrong.ifPresent(
+        what ->
+            LOGGER.error(
+                "{} cannot be used: every log is checked from its start, and records that were"
+                    + " deleted by offset may reappear: {}",
+                file,
+                what));
+    this.damage = wrong;
+    this.found = state;
+    this.wasIncomplete =
+        wrong.isPresent()
+            || (isExpected && !exists)
+            || state.filter(CheckpointFile.State::isIncomplete).isPresent();
+    this.isIncomplete = wasIncomplete;
+    this.isInUse = state.filter(CheckpointFile.State::isInUse).isPresent();
+    forgetDeleted(partitions.deleted());
   }
 
   /** Why the file could not be used; empty if it could. */
@@ -52,28 +95,117 @@ final class Checkpoints {
     return damage;
   }
 
-  synchronized PartitionCheckpoint of(PartitionId id) {
-    return last.getOrDefault(id, PartitionCheckpoint.NONE);
+  /** The state in the file at the start; empty if an earlier release wrote it. */
+  Optional<CheckpointFile.State> stateAtStart() {
+    return found;
   }
 
-  /** See {@link DataDirectory#checkpoint}. */
-  synchronized void update(Map<PartitionId, PartitionCheckpoint> changed) throws IOException {
-    changed.forEach(
-        (id, next) -> {
-          if (partitions.has(id)) {
-            last.merge(id, next, Checkpoints::merged);
-          }
-        });
-    if (partitions.unreadable().isEmpty()) {
-      last.keySet().removeIf(id -> !partitions.has(id));
+  /**
+   * Whether entries had been lost at the start, so that a partition without one is not a new one.
+   */
+  public boolean wasIncomplete() {
+    return wasIncomplete;
+  }
+
+  public synchronized Optional<PartitionCheckpoint> of(PartitionId id) {
+    return Optional.ofNullable(last.get(id));
+  }
+
+  /** The partitions that have an entry; a copy. */
+  public synchronized Set<PartitionId> partitions() {
+    return new LinkedHashSet<>(last.keySet());
+  }
+
+  /** Sets the entry of a partition that has a directory; a log start offset never decreases. */
+  public synchronized void note(PartitionId id, PartitionCheckpoint next) {
+    if (partitions.has(id)) {
+      long start = Math.max(next.logStartOffset(), startOf(id));
+      put(id, new PartitionCheckpoint(next.recoveryPoint(), next.highWatermark(), start));
     }
-    AtomicFile.replace(disk, file, CheckpointFile.encode(last));
   }
 
-  private static PartitionCheckpoint merged(PartitionCheckpoint old, PartitionCheckpoint next) {
-    return new PartitionCheckpoint(
-        next.recoveryPoint(),
-        next.highWatermark(),
-        Math.max(old.logStartOffset(), next.logStartOffset()));
+  /** Raises a log start offset; {@link #storeStarts} makes it durable. */
+  public synchronized void noteStart(PartitionId id, long logStartOffset) {
+    if (logStartOffset > startOf(id)) {
+      PartitionCheckpoint old = last.getOrDefault(id, PartitionCheckpoint.NONE);
+      note(id, new PartitionCheckpoint(old.recoveryPoint(), old.highWatermark(), logStartOffset));
+    }
+  }
+
+  private long startOf(PartitionId id) {
+    return last.getOrDefault(id, PartitionCheckpoint.NONE).logStartOffset();
+  }
+
+  /** Sets the entry of a partition whose directory is about to return. */
+  synchronized void put(PartitionId id, PartitionCheckpoint next) {
+    boolean isNewStart = next.logStartOffset() != startOf(id);
+    if (!next.equals(last.put(id, next))) {
+      version++;
+      versionOfStarts = isNewStart ? version : versionOfStarts;
+    }
+  }
+
+  /** Removes the entry of a partition that the node no longer has. */
+  public synchronized void forget(PartitionId id) {
+    if (last.remove(id) != null) {
+      version++;
+    }
+  }
+
+  /** Removes the entries of partitions that are marked as deleted and were not created again. */
+  synchronized void forgetDeleted(List<PartitionId> deleted) {
+    deleted.stream().filter(id -> !partitions.has(id)).forEach(this::forget);
+  }
+
+  /** Sets whether a process may have unsynced writes, which the running marker says as well. */
+  synchronized void noteInUse(boolean isSo) {
+    if (isSo || isInUse) {
+      isInUse = isSo;
+      version++;
+    }
+  }
+
+  /** Makes all changes durable. */
+  public void store() throws IOException {
+    storeUpTo(versions().all());
+  }
+
+  /** Makes all log start offsets durable. */
+  public void storeStarts() throws IOException {
+    storeUpTo(versions().starts());
+  }
+
+  private record Versions(long all, long starts) {}
+
+  private synchronized Versions versions() {
+    return new Versions(version, versionOfStarts);
+  }
+
+  private void storeUpTo(long wanted) throws IOException {
+    if (storedVersion >= wanted) {
+      return;
+    }
+    synchronized (writing) {
+      if (storedVersion < wanted) {
+        long stored = versions().all(); // The bytes are at least as new.
+        write(encode());
+        storedVersion = stored;
+      }
+    }
+  }
+
+  private synchronized byte[] encode() {
+    isIncomplete = isIncomplete && !last.keySet().containsAll(partitions.present().keySet());
+    return CheckpointFile.encode(last, new CheckpointFile.State(isInUse, isIncomplete));
+  }
+
+  private void write(byte[] bytes) throws IOException {
+    try {
+      AtomicFile.replace(disk, file, bytes);
+    } catch (DiskFullException e) {
+      reserve.release(bytes.length);
+      AtomicFile.replace(disk, file, bytes);
+    }
+    reserve.refill();
   }
 }

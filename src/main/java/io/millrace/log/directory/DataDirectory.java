@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.Disk;
+import io.millrace.log.DiskFullException;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -8,9 +9,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A data directory, locked by this process.
@@ -31,13 +35,18 @@ import java.util.Set;
  * offline.
  */
 public final class DataDirectory implements Closeable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectory.class);
+
   private final Disk disk;
   private final Path path;
   private final HostMachine machine;
   private final Closeable lock;
   private final PartitionDirectories partitions;
   private final PreviousStop previousStop;
+  private final boolean areLogStartsExact;
+  private final ReserveFile reserve;
   private final Checkpoints checkpoints;
+  private final KeptDirectories kept;
   private final Set<PartitionId> lacking = new HashSet<>();
   private Optional<DirectoryIdentity> identity;
   private boolean running;
@@ -49,15 +58,36 @@ public final class DataDirectory implements Closeable {
     this.machine = machine;
     this.lock = lock;
     this.identity = DirectoryIdentity.read(disk, path);
-    this.previousStop =
-        RunningMarker.read(disk, path, machine.bootId())
-            .orElse(identity.isPresent() ? PreviousStop.CLEAN : PreviousStop.NEVER_STARTED);
     this.partitions = PartitionDirectories.scan(disk, path);
     if (identity.isEmpty() && !partitions.present().isEmpty()) {
       throw new IOException(
           "it has partitions but no " + DirectoryIdentity.FILE + "; restore that file");
     }
-    this.checkpoints = new Checkpoints(disk, path, partitions);
+    this.reserve = new ReserveFile(disk, path);
+    this.checkpoints = new Checkpoints(disk, path, partitions, reserve, identity.isPresent());
+    this.kept = new KeptDirectories(disk, path, partitions, checkpoints);
+    Optional<PreviousStop> marked = RunningMarker.read(disk, path, machine.bootId());
+    Optional<CheckpointFile.State> state = checkpoints.stateAtStart();
+    boolean wasInUse = state.filter(CheckpointFile.State::isInUse).isPresent();
+    this.previousStop = marked.orElseGet(() -> withoutMarker(wasInUse));
+    this.areLogStartsExact =
+        marked.isEmpty()
+            || (state.isPresent() && RunningMarker.promisesStarts(disk, path).orElse(wasInUse));
+    if (reserve.releaseIfDiskIsFull()) {
+      LOGGER.warn(
+          "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
+    }
+  }
+
+  private PreviousStop withoutMarker(boolean wasInUse) {
+    if (wasInUse) {
+      LOGGER.warn(
+          "{} is missing, or {} is an older copy: recovering as after a power loss",
+          path.resolve(RunningMarker.FILE),
+          path.resolve(CheckpointFile.NAME));
+      return PreviousStop.MACHINE_LOST;
+    }
+    return identity.isPresent() ? PreviousStop.CLEAN : PreviousStop.NEVER_STARTED;
   }
 
   /**
@@ -128,6 +158,14 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
+   * Whether the previous process left no segment deleted above a checkpointed log start offset.
+   * Earlier releases promise that only at a clean stop.
+   */
+  public boolean areLogStartsExact() {
+    return areLogStartsExact;
+  }
+
+  /**
    * Durably marks the directory as in use, before logs are written. Call this once recovery is
    * complete.
    *
@@ -141,8 +179,33 @@ public final class DataDirectory implements Closeable {
     writeMarker();
   }
 
+  /** Durably marks the directory as in use, so that any stop counts as a power loss for now. */
+  public synchronized void markUnclean() throws IOException {
+    writeMarker(Optional.empty());
+  }
+
   private void writeMarker() throws IOException {
-    RunningMarker.write(disk, path, lacking.isEmpty() ? machine.bootId() : Optional.empty());
+    writeMarker(lacking.isEmpty() ? machine.bootId() : Optional.empty());
+  }
+
+  /** The checkpoints repeat that there is a marker, so that its loss is noticed. */
+  private void writeMarker(Optional<String> bootId) throws IOException {
+    try {
+      RunningMarker.write(disk, path, bootId);
+    } catch (DiskFullException e) {
+      reserve.release(0);
+      RunningMarker.write(disk, path, bootId);
+    }
+    checkpoints.noteInUse(true);
+    storeIfThereIsRoom();
+  }
+
+  private void storeIfThereIsRoom() throws IOException {
+    try {
+      checkpoints.store();
+    } catch (DiskFullException e) {
+      LOGGER.warn("cannot write checkpoints, will retry: cause={}", e.getMessage());
+    }
   }
 
   /**
@@ -169,6 +232,20 @@ public final class DataDirectory implements Closeable {
     return partitions.present();
   }
 
+  public Optional<PartitionDirectory> partition(PartitionId id) {
+    return partitions.get(id);
+  }
+
+  /** Reads which topic's directory has this name. */
+  public Optional<PartitionDirectory> readPartition(TopicPartition name) throws IOException {
+    return Optional.ofNullable(partitions.read(name));
+  }
+
+  /** Why the topic id in the directory of this name could not be read, if so. */
+  public Optional<String> whyUnreadable(TopicPartition name) {
+    return partitions.whyUnreadable(name);
+  }
+
   /** Partition directories whose topic id cannot be read, by name, with the reason. */
   public Map<String, String> unreadablePartitions() {
     return partitions.unreadable();
@@ -178,11 +255,17 @@ public final class DataDirectory implements Closeable {
    * Durably creates the directory of a partition, or returns the existing one if it has this topic
    * id.
    *
-   * @throws IOException also if an existing directory of this name has no readable topic id; it is
-   *     not changed
+   * @throws IOException also if an existing directory of this name has another or no readable topic
+   *     id; it is not changed
    */
   public PartitionDirectory createPartition(PartitionId id, TopicPartition name)
       throws IOException {
+    return partitions.create(id, name);
+  }
+
+  /** As {@link #createPartition}, but gives an unreadable directory of this name the topic id. */
+  public PartitionDirectory claimPartition(PartitionId id, TopicPartition name) throws IOException {
+    partitions.claim(id, name);
     return partitions.create(id, name);
   }
 
@@ -193,17 +276,40 @@ public final class DataDirectory implements Closeable {
    */
   public void deletePartition(PartitionId id) throws IOException {
     partitions.delete(id);
+    checkpoints.forget(id);
     lacksCommitted(id, false);
   }
 
-  /** Deletes the files of deleted partitions, including those that earlier processes left. */
+  /**
+   * Deletes the files of deleted partitions, including those that earlier processes left. Their
+   * checkpoints go first, since one without a directory tells of a loss; on a full disk, last.
+   */
   public void removeDeleted() throws IOException {
-    partitions.removeDeleted();
+    List<PartitionId> deleted = partitions.deleted();
+    checkpoints.forgetDeleted(deleted);
+    storeIfThereIsRoom();
+    partitions.removeDeleted(deleted);
+    if (!deleted.isEmpty()) {
+      storeIfThereIsRoom();
+    }
+  }
+
+  public Checkpoints checkpoints() {
+    return checkpoints;
+  }
+
+  /** The records in {@code stray/} and {@code repair/}. */
+  public KeptDirectories kept() {
+    return kept;
+  }
+
+  public ReserveFile reserve() {
+    return reserve;
   }
 
   /** The last checkpoint of a partition; {@link PartitionCheckpoint#NONE} if there is none. */
   public PartitionCheckpoint checkpointOf(PartitionId id) {
-    return checkpoints.of(id);
+    return checkpoints.of(id).orElse(PartitionCheckpoint.NONE);
   }
 
   /** Why the checkpoint file could not be used; empty if it could. */
@@ -216,7 +322,8 @@ public final class DataDirectory implements Closeable {
    * decreases; partitions that were deleted in the meantime are left out.
    */
   public void checkpoint(Map<PartitionId, PartitionCheckpoint> changed) throws IOException {
-    checkpoints.update(changed);
+    changed.forEach(checkpoints::note);
+    checkpoints.store();
   }
 
   /**
@@ -225,12 +332,16 @@ public final class DataDirectory implements Closeable {
    * committed records, then releases the lock.
    */
   public void closeCleanly(Map<PartitionId, PartitionCheckpoint> last) throws IOException {
-    checkpoint(last);
+    last.forEach(checkpoints::note);
     removeMarker();
     close();
   }
 
   private synchronized void removeMarker() throws IOException {
+    if (lacking.isEmpty()) {
+      checkpoints.noteInUse(false);
+    }
+    checkpoints.store();
     if (lacking.isEmpty()) {
       RunningMarker.remove(disk, path);
     }

@@ -1,7 +1,10 @@
 package io.millrace.log.directory;
 
+import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
+import io.millrace.log.segment.CompactionCheckpoint;
 import io.millrace.log.segment.PartitionMeta;
+import io.millrace.log.segment.StateFiles;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +30,16 @@ import org.slf4j.LoggerFactory;
  */
 final class PartitionDirectories {
   private static final Logger LOGGER = LoggerFactory.getLogger(PartitionDirectories.class);
-  private static final String CREATING = ".creating";
+  static final String CREATING = ".creating";
   private static final String DELETED = ".deleted";
+  private static final Pattern LOG_FILE =
+      Pattern.compile(
+          "[0-9]{20}[.-].*|(%s|%s|%s|%s)(\\.tmp)?"
+              .formatted(
+                  PartitionMeta.FILE_NAME,
+                  StateFiles.EPOCHS,
+                  StateFiles.ABORTED,
+                  CompactionCheckpoint.FILE_NAME));
 
   private final Disk disk;
   private final Path root;
@@ -60,6 +72,8 @@ final class PartitionDirectories {
       PartitionDirectory directory = read(name);
       if (directory != null) {
         present.put(directory.id(), directory);
+      } else {
+        unreadable.put(entry, root.resolve(entry) + " is a link to a directory that is missing");
       }
     } catch (IOException e) {
       LOGGER.error("ignoring a partition directory with an unknown topic id: {}", e.getMessage());
@@ -68,7 +82,7 @@ final class PartitionDirectories {
   }
 
   /** The directory of this name, or null if there is none. */
-  private @Nullable PartitionDirectory read(TopicPartition name) throws IOException {
+  @Nullable PartitionDirectory read(TopicPartition name) throws IOException {
     Path path = root.resolve(name.toString());
     if (!disk.exists(path)) {
       return null;
@@ -79,6 +93,14 @@ final class PartitionDirectories {
 
   boolean has(PartitionId id) {
     return present.containsKey(id);
+  }
+
+  Optional<PartitionDirectory> get(PartitionId id) {
+    return Optional.ofNullable(present.get(id));
+  }
+
+  Optional<String> whyUnreadable(TopicPartition name) {
+    return Optional.ofNullable(unreadable.get(name.toString()));
   }
 
   /** A copy of all directories. */
@@ -92,8 +114,9 @@ final class PartitionDirectories {
   }
 
   /**
-   * The directory of this partition, created if it is missing. A directory of an earlier topic with
-   * the same name is marked for deletion.
+   * The directory of this partition, created if it is missing.
+   *
+   * @throws IOException also if another topic's directory has the name
    */
   synchronized PartitionDirectory create(PartitionId id, TopicPartition name) throws IOException {
     if (id.partition() != name.partition()) {
@@ -102,49 +125,98 @@ final class PartitionDirectories {
     }
     PartitionDirectory occupant = read(name);
     if (occupant != null && occupant.id().equals(id)) {
+      present.put(id, occupant); // In place of a copy under another name.
       return occupant;
     }
     if (occupant != null) {
-      markDeleted(occupant);
+      throw new IOException(
+          "%s holds the log of topic id %s, expected %s"
+              .formatted(occupant.path(), occupant.id().topicId(), id.topicId()));
     }
+    PartitionDirectory directory = new PartitionDirectory(id, name, root.resolve(name.toString()));
+    createAt(id, directory.path());
+    present.put(id, directory);
+    return directory;
+  }
+
+  /** Durably creates a directory that has only the topic id. */
+  synchronized void createAt(PartitionId id, Path path) throws IOException {
     Path unfinished = root.resolve(id + CREATING);
     disk.delete(unfinished);
     disk.createDirectories(unfinished);
     PartitionMeta.claim(disk, unfinished, List.of(), id.topicId());
     disk.syncDirectory(unfinished);
+    AtomicFile.move(disk, unfinished, path);
+  }
+
+  /** Writes the topic id anew if the directory of this name is unreadable. */
+  synchronized void claim(PartitionId id, TopicPartition name) throws IOException {
+    if (!unreadable.containsKey(name.toString())) {
+      return;
+    }
+    Path path = root.resolve(name.toString());
+    if (!disk.exists(path)) {
+      disk.delete(path); // A link to a directory that is gone.
+    } else {
+      PartitionMeta.claim(disk, path, List.of(), id.topicId());
+    }
+    unreadable.remove(name.toString());
+  }
+
+  /** Durably moves a partition's directory away, also an unreadable one; it may be missing. */
+  synchronized void moveOut(PartitionId id, TopicPartition name, Path target) throws IOException {
+    Path path = root.resolve(name.toString());
+    if (unreadable.containsKey(name.toString()) || disk.exists(path)) {
+      AtomicFile.move(disk, path, target);
+    }
+    present.remove(id);
+    unreadable.remove(name.toString());
+  }
+
+  /** Durably moves a partition's directory back. */
+  synchronized void moveIn(PartitionId id, TopicPartition name, Path source) throws IOException {
     PartitionDirectory directory = new PartitionDirectory(id, name, root.resolve(name.toString()));
-    disk.rename(unfinished, directory.path());
-    disk.syncDirectory(root);
+    AtomicFile.move(disk, source, directory.path());
     present.put(id, directory);
-    return directory;
   }
 
   /** Durably marks a partition's directory as deleted; its files are removed later. */
   synchronized void delete(PartitionId id) throws IOException {
     PartitionDirectory directory = present.get(id);
     if (directory != null) {
-      markDeleted(directory);
-      disk.syncDirectory(root);
+      Path target = root.resolve(id + DELETED);
+      deleteFiles(target);
+      AtomicFile.move(disk, directory.path(), target);
+      present.remove(id);
     }
   }
 
-  private void markDeleted(PartitionDirectory directory) throws IOException {
-    Path target = root.resolve(directory.id() + DELETED);
-    disk.delete(target);
-    disk.rename(directory.path(), target);
-    present.remove(directory.id());
+  /** The partitions whose directory is marked as deleted. */
+  List<PartitionId> deleted() throws IOException {
+    return disk.list(root).stream()
+        .filter(entry -> entry.endsWith(DELETED))
+        .map(entry -> entry.substring(0, entry.length() - DELETED.length()))
+        .flatMap(id -> PartitionDirectory.parseId(id).stream())
+        .toList();
   }
 
   /**
-   * Removes the files of all deleted partitions. Not synced: files that reappear after a power loss
-   * are removed again.
+   * Removes the files of deleted partitions. Not synced: files that reappear after a power loss are
+   * removed again.
    */
-  void removeDeleted() throws IOException {
-    List<String> entries = disk.list(root);
-    for (String entry : entries) {
-      if (entry.endsWith(DELETED)) {
-        disk.delete(root.resolve(entry));
+  void removeDeleted(List<PartitionId> deleted) throws IOException {
+    for (PartitionId id : deleted) {
+      deleteFiles(root.resolve(id + DELETED));
+    }
+  }
+
+  /** Deletes a partition's directory; if that is a link, also the log's files where it leads. */
+  void deleteFiles(Path directory) throws IOException {
+    for (String name : disk.list(directory)) {
+      if (LOG_FILE.matcher(name).matches()) {
+        disk.delete(directory.resolve(name));
       }
     }
+    disk.delete(directory);
   }
 }

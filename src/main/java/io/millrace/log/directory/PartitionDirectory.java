@@ -3,6 +3,7 @@ package io.millrace.log.directory;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import java.nio.file.Path;
@@ -29,5 +30,16 @@ public record PartitionDirectory(PartitionId id, TopicPartition name, Path path)
       }
       throw e;
     }
+  }
+
+  /** The partition that {@link PartitionId#toString} stands for; empty for any other text. */
+  static Optional<PartitionId> parseId(String text) {
+    if (!text.matches("[A-Za-z0-9_-]{22}-[0-9]{1,9}")) {
+      return Optional.empty();
+    }
+    int dash = text.lastIndexOf('-');
+    return Optional.of(
+        new PartitionId(
+            TopicId.parse(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1))));
   }
 }

@@ -11,7 +11,9 @@ import java.util.Optional;
 
 /**
  * The {@code running} marker file: it exists while a process may have unsynced writes, and holds
- * the boot id of the machine, or {@value #UNKNOWN_BOOT}, which never counts as the same boot.
+ * the boot id of the machine, or {@value #UNKNOWN_BOOT}, which never counts as the same boot. An
+ * empty line follows, which says that the process checkpoints a log start offset before it deletes
+ * segments. Releases that do not do so ignore that line, and write none.
  */
 final class RunningMarker {
   static final String FILE = "running";
@@ -33,12 +35,19 @@ final class RunningMarker {
     return Optional.of(sameBoot ? PreviousStop.PROCESS_KILLED : PreviousStop.MACHINE_LOST);
   }
 
+  /** Whether the marker ends with the empty line; empty if a power loss took its content. */
+  static Optional<Boolean> promisesStarts(Disk disk, Path directory) throws IOException {
+    byte[] bytes = AtomicFile.read(disk, directory.resolve(FILE), MAX_BYTES);
+    String found = new String(bytes, StandardCharsets.UTF_8);
+    return found.endsWith("\n") ? Optional.of(found.endsWith("\n\n")) : Optional.empty();
+  }
+
   /**
    * Only the file name has to be durable: the content can only be lost if the machine stopped, and
    * any other content than the present boot id means just that.
    */
   static void write(Disk disk, Path directory, Optional<String> bootId) throws IOException {
-    String text = bootId.orElse(UNKNOWN_BOOT) + "\n";
+    String text = bootId.orElse(UNKNOWN_BOOT) + "\n\n";
     try (DiskFile file = disk.open(directory.resolve(FILE), true)) {
       file.truncate(0);
       file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);

@@ -99,7 +99,7 @@ final class LogOpening {
       return create();
     }
     List<Segment> segments = files.segments(disk, directory);
-    Optional<EpochTable> epochs = readEpochs(files, segments);
+    Optional<EpochTable> epochs = readEpochs(disk, directory, files, segments);
     AbortedIndex aborted = AbortedIndex.load(disk, directory, files);
     if (request.lastStop() == LastStop.CLEAN
         && epochs.isPresent()
@@ -147,7 +147,8 @@ final class LogOpening {
   }
 
   /** Reads the epoch table; empty if it is missing or invalid. */
-  private Optional<EpochTable> readEpochs(PartitionFiles files, List<Segment> segments)
+  static Optional<EpochTable> readEpochs(
+      Disk disk, Path directory, PartitionFiles files, List<Segment> segments)
       throws TransientDiskException {
     if (!files.names().contains(EpochTable.FILE_NAME)) {
       boolean neverAppended = segments.size() == 1 && segments.get(0).sizeBytes() == 0;

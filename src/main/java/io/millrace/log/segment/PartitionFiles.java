@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
@@ -96,5 +97,10 @@ record PartitionFiles(List<String> names, NavigableSet<Long> logs, NavigableSet<
     String stem = log.substring(0, log.length() - SegmentFiles.LOG_SUFFIX.length());
     return names.contains(stem + SegmentFiles.OFFSET_INDEX_SUFFIX)
         && names.contains(stem + SegmentFiles.TIME_INDEX_SUFFIX);
+  }
+
+  /** The base and next offset of each compacted segment that is about to replace others. */
+  List<long[]> swapRanges() {
+    return names.stream().map(SegmentFiles::swapRange).filter(Objects::nonNull).toList();
   }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -292,6 +293,13 @@ public final class SegmentedLog implements PartitionLog {
     return state.epochs().endOf(leaderEpoch, endOffset());
   }
 
+  /** The present answers of {@link #endOfEpoch}, for any thread. */
+  public IntFunction<EpochEnd> epochEnds() {
+    EpochTable epochs = state.epochs();
+    long end = endOffset();
+    return leaderEpoch -> epochs.endOf(leaderEpoch, end);
+  }
+
   /** Removes whole batches, including the one that contains the offset. */
   @Override
   public LogTask<?> truncateTo(long offset) {
@@ -324,6 +332,14 @@ public final class SegmentedLog implements PartitionLog {
       return () -> 0;
     }
     return retention.enforce(lastStableOffset);
+  }
+
+  /**
+   * Makes the next truncation keep the records that it removes, or with null delete them; any
+   * thread.
+   */
+  public void keepNextCut(@Nullable CutRecords place) {
+    state.nextCut().set(place);
   }
 
   /** The log as compaction uses it. */

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.log.AtomicFile;
 import io.millrace.log.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,11 +39,21 @@ final class Truncation {
     }
     List<Segment> behind = new ArrayList<>(segments.removeAfter(index));
     Collections.reverse(behind); // Newest first, so that a crash leaves no gap.
+    CutRecords place = state.nextCut().getAndSet(null);
+    Path kept = place == null ? null : place.createDirectory(offset);
     for (Segment segment : behind) {
+      if (kept != null) {
+        segment.log().markDeleted();
+        AtomicFile.moveOrCopy(
+            state.disk(), segment.log().path(), SegmentFiles.log(kept, segment.baseOffset()));
+      }
       SegmentDeletion.delete(state.disk(), state.directory(), segment);
     }
     Segment active = segments.active();
     BatchPosition end = placeIn(active);
+    if (kept != null) {
+      keepTail(active, end, kept);
+    }
     active.rewindTo(end.position(), end.offset());
     active.cutTail();
     state.window().truncateTo(end.offset(), active.windowBase() + end.position());
@@ -77,6 +88,16 @@ final class Truncation {
                 PartitionFiles.list(state.disk(), state.directory()).snapshots(),
                 segments,
                 state.epochs()));
+  }
+
+  /** Copies up to the end of the file, which lies beyond that of a damaged segment. */
+  private void keepTail(Segment segment, BatchPosition from, Path kept) throws IOException {
+    Path path = segment.log().path();
+    long size = AtomicFile.sizeBytes(state.disk(), path);
+    if (from.position() < size) {
+      AtomicFile.copy(
+          state.disk(), path, from.position(), size, SegmentFiles.log(kept, from.offset()));
+    }
   }
 
   private BatchPosition placeIn(Segment segment) throws IOException {

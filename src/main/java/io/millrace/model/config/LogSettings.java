@@ -46,6 +46,12 @@ public final class LogSettings {
           .doc(
               "Interval at which recovery points and high watermarks are stored; only records below"
                   + " them are compacted.");
+  public static final Setting<Long> LOG_RESERVE_BYTES =
+      Setting.longInteger("log.reserve.bytes", 1_048_576, 0, 1L << 30)
+          .doc(
+              "Size of the file 'reserve', whose space lets checkpoints and a start succeed on a"
+                  + " full disk; 100 bytes per partition or more.");
+
   public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS =
       Setting.longInteger("producer.id.expiration.ms", 86_400_000, 1, Long.MAX_VALUE)
           .doc(

@@ -33,7 +33,7 @@ final class DeletionHandler {
       return;
     }
     hosted.maintain(
-        () -> begin(hosted.partition(), request.beforeOffset()),
+        () -> begin(hosted, request.beforeOffset()),
         deletion -> finish(hosted, request, deletion),
         failure ->
             answer(
@@ -44,12 +44,14 @@ final class DeletionHandler {
   }
 
   /** Starts the deletion on the shard's thread; the returned task runs on the pool. */
-  private static LogTask<RecordDeletion> begin(Partition partition, long beforeOffset) {
-    RecordDeletion deletion = partition.deleteRecords(beforeOffset);
+  private LogTask<RecordDeletion> begin(HostedPartition hosted, long beforeOffset) {
+    RecordDeletion deletion = hosted.partition().deleteRecords(beforeOffset);
+    if (!(deletion instanceof RecordDeletion.Raised raised)) {
+      return () -> deletion;
+    }
+    LogTask<Boolean> task = hosted.deleting(logs, raised.task());
     return () -> {
-      if (deletion instanceof RecordDeletion.Raised raised) {
-        raised.task().run();
-      }
+      task.run();
       return deletion;
     };
   }

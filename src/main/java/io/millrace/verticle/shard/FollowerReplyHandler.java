@@ -4,6 +4,7 @@ import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.log.LogTask;
 import io.millrace.model.EpochEnd;
+import io.millrace.model.PartitionId;
 import io.millrace.partition.FollowerAction;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
@@ -151,7 +152,7 @@ final class FollowerReplyHandler {
   private void truncate(
       HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
     Partition partition = hosted.partition();
-    LogTask<?> before = before(partition, truncate.lacksCommitted());
+    LogTask<?> before = before(partition.id(), truncate);
     LOGGER.info(
         "truncating log to match the leader: topic={} partition={} offset={}",
         partition.name().topic(),
@@ -182,8 +183,13 @@ final class FollowerReplyHandler {
                 }));
   }
 
-  private LogTask<?> before(Partition partition, boolean lacksCommitted) {
-    return lacksCommitted ? logs.lacksCommitted(partition.id(), true) : () -> partition;
+  private LogTask<?> before(PartitionId id, FollowerAction.Truncate truncate) {
+    LogTask<?> keep = logs.beforeTruncation(id, truncate.cut(), truncate.highWatermark());
+    LogTask<?> lacks = truncate.lacksCommitted() ? logs.lacksCommitted(id, true) : () -> id;
+    return () -> {
+      lacks.run();
+      return keep.run();
+    };
   }
 
   /**
@@ -202,9 +208,10 @@ final class FollowerReplyHandler {
                 failure.getMessage()));
   }
 
-  private static void delete(HostedPartition hosted, LogTask<?> task) {
+  private void delete(HostedPartition hosted, LogTask<?> task) {
+    LogTask<Boolean> deletion = hosted.deleting(logs, task);
     hosted.maintain(
-        () -> HostedPartition.ignoringResult(task),
+        () -> deletion,
         done -> hosted.reportSize(),
         failure ->
             LOGGER.warn(

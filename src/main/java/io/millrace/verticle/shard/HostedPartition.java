@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.log.LogTask;
 import io.millrace.partition.Partition;
+import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -115,6 +116,12 @@ final class HostedPartition {
     meters.release();
     closing = true;
     enqueue(() -> ignoringResult(partition.log().close()), done -> whenDone.run(), whenFailed);
+  }
+
+  /** Wraps the task that deletes the segments which the log has just given up. */
+  LogTask<Boolean> deleting(PartitionLogs logs, LogTask<?> deletion) {
+    return ignoringResult(
+        logs.deletingBefore(partition.id(), partition.log().firstOffset(), deletion));
   }
 
   /** Wraps a task whose result is not needed. */

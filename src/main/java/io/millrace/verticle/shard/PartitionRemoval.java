@@ -1,13 +1,17 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.PartitionId;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.PartitionLogs;
-import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The removal of partitions that were deleted or have moved to other nodes: closes each, then
- * deletes its files. Failures are logged.
+ * The removal of partitions that were deleted or have moved to other nodes: closes each, then gives
+ * up the files of all in one task. Failures are logged.
  *
  * <p>Threading: the shard's thread.
  */
@@ -22,32 +26,54 @@ final class PartitionRemoval {
     this.tasks = tasks;
   }
 
-  void remove(HostedPartition hosted, Runnable whenDone) {
-    hosted.close(
-        () -> delete(hosted, whenDone),
-        failure -> {
-          warn(hosted, "cannot close the log of a deleted partition cleanly", failure);
-          delete(hosted, whenDone);
-        });
+  /**
+   * @param ids the partitions to remove, including those whose log could not be opened
+   * @param open those of them that are open
+   */
+  void remove(
+      List<PartitionId> ids, List<HostedPartition> open, ClusterImage image, Runnable whenDone) {
+    Set<HostedPartition> closing = new HashSet<>(open);
+    if (open.isEmpty()) {
+      removeFiles(ids, image, whenDone);
+    }
+    for (HostedPartition hosted : open) {
+      close(
+          hosted,
+          () -> {
+            closing.remove(hosted);
+            if (closing.isEmpty()) {
+              removeFiles(ids, image, whenDone);
+            }
+          });
+    }
   }
 
-  private void delete(HostedPartition hosted, Runnable whenDone) {
-    tasks.run(
-        Tasks.Pool.MAINTENANCE,
-        HostedPartition.ignoringResult(logs.delete(hosted.partition().id())),
-        done -> whenDone.run(),
+  /** Closes a partition whose files are not needed as they are, so that a failure is harmless. */
+  void close(HostedPartition hosted, Runnable whenDone) {
+    hosted.close(
+        whenDone,
         failure -> {
-          warn(hosted, "cannot delete the files of a deleted partition", failure);
+          LOGGER.warn(
+              "cannot close the log of a removed partition cleanly: topic={} partition={} cause={}",
+              hosted.partition().name().topic(),
+              hosted.partition().name().partition(),
+              failure.getMessage());
           whenDone.run();
         });
   }
 
-  private static void warn(HostedPartition hosted, String what, IOException failure) {
-    LOGGER.warn(
-        "{}: topic={} partition={} cause={}",
-        what,
-        hosted.partition().name().topic(),
-        hosted.partition().name().partition(),
-        failure.getMessage());
+  private void removeFiles(List<PartitionId> ids, ClusterImage image, Runnable whenDone) {
+    tasks.run(
+        Tasks.Pool.MAINTENANCE,
+        HostedPartition.ignoringResult(logs.remove(ids, image)),
+        done -> whenDone.run(),
+        failure -> {
+          LOGGER.warn(
+              "cannot remove the files of partitions, the next start tries again: partitions={}"
+                  + " cause={}",
+              ids.size(),
+              failure.toString());
+          whenDone.run();
+        });
   }
 }

@@ -39,6 +39,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private final FlushScheduler flushes;
   private final Scrubber scrubber;
   private final CompactionScheduler compaction;
+  private final RepairEnds repairs;
   private final long checkpointNanos;
   private final long retentionNanos;
   private final long scrubStepNanos;
@@ -59,6 +60,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     this.logs = environment.logs();
     this.time = environment.time();
     this.flushes = flushes;
+    this.repairs = new RepairEnds(environment.self(), logs);
     this.checkpointNanos = nanos(settings.get(LogSettings.LOG_CHECKPOINT_INTERVAL_MS));
     this.retentionNanos = nanos(settings.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS));
     this.lastCheckpointNanos = time.monotonicNanos();
@@ -93,6 +95,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   /** Adds a log that was damaged and is repaired to the scrubber again. */
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
+    repairs.onFollowed(followed, image);
     if (followed.partition().log().damage().isEmpty()) {
       scrubber.add(followed.partition().id(), followed.partition().log());
     }
@@ -101,6 +104,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   @Override
   public void onClosing(HostedPartition closing) {
     compaction.onClosing(closing);
+    repairs.onClosing(closing);
     hosted.remove(closing.partition().id());
     checkpointed.remove(closing.partition().id());
     scrubber.remove(closing.partition().id());
@@ -112,6 +116,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   void run() {
     long now = time.monotonicNanos();
     compaction.updateReplicatedEnds();
+    repairs.run();
     if (now - lastCheckpointNanos >= checkpointNanos) {
       lastCheckpointNanos = now;
       checkpoint();
@@ -133,7 +138,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
       return; // The next interval covers it.
     }
     partition.maintain(
-        () -> HostedPartition.ignoringResult(partition.partition().enforceRetention()),
+        () -> partition.deleting(logs, partition.partition().enforceRetention()),
         done -> {
           partition.reportSize();
           if (!partition.isClosing() && partition.partition().log().retentionAwaitsFlush()) {

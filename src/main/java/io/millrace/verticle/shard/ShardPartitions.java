@@ -176,6 +176,7 @@ final class ShardPartitions {
       changes.deleted().forEach(topic -> closeAll(topic, following));
       changes.created().forEach(topic -> openOrFollow(topic, following));
       changes.changed().forEach(change -> openOrFollow(change.now(), following));
+      removeClosed(following);
       image = following.next;
     }
     reopenOffline(following);
@@ -211,21 +212,35 @@ final class ShardPartitions {
       PartitionId id = topic.partitionId(partition.partition());
       HostedPartition hosted = open.get(id);
       if (!isAssignedHere(id, partition)) {
-        closeAndDelete(id, following); // If it was open, it has moved to other nodes.
+        giveUp(id, following); // If it was open, it has moved to other nodes.
         continue;
       }
-      if (hosted != null) {
+      TopicPartition name = new TopicPartition(topic.name(), partition.partition());
+      if (hosted != null && wasAddedAgain(id, partition)) {
+        open.remove(id);
+        listener.onClosing(hosted);
+        following.steps++;
+        removal.close(
+            hosted,
+            () -> {
+              open(id, name, partition, settings, following);
+              following.stepDone();
+            });
+      } else if (hosted != null) {
         hosted.partition().follow(partition, settings);
         listener.onFollowed(hosted, partition);
       } else if (!offline.follow(id, partition)) {
-        open(
-            id,
-            new TopicPartition(topic.name(), partition.partition()),
-            partition,
-            settings,
-            following);
+        open(id, name, partition, settings, following);
       }
     }
+  }
+
+  /** Whether a replica was removed in an image that this node skipped, and so begins anew. */
+  private boolean wasAddedAgain(PartitionId id, PartitionImage now) {
+    NodeId self = environment.self();
+    return now.addingReplicas().contains(self)
+        && !now.mayLead(self)
+        && image.partition(id).filter(before -> before.addingReplicas().contains(self)).isEmpty();
   }
 
   private boolean isAssignedHere(PartitionId id, PartitionImage partition) {
@@ -242,7 +257,7 @@ final class ShardPartitions {
     following.steps++;
     tasks.run(
         Tasks.Pool.RECOVERY,
-        environment.logs().open(id, name, settings),
+        environment.logs().open(id, name, settings, following.next),
         log -> {
           opened(id, name, log, partition, settings);
           following.stepDone();
@@ -271,17 +286,26 @@ final class ShardPartitions {
 
   private void closeAll(TopicImage topic, Following following) {
     for (PartitionImage partition : topic.partitions()) {
-      closeAndDelete(topic.partitionId(partition.partition()), following);
+      giveUp(topic.partitionId(partition.partition()), following);
     }
   }
 
-  private void closeAndDelete(PartitionId id, Following following) {
-    offline.remove(id);
+  private void giveUp(PartitionId id, Following following) {
     HostedPartition hosted = open.remove(id);
+    if (hosted != null || offline.reason(id).isPresent()) {
+      following.removed.add(id);
+    }
+    offline.remove(id);
     if (hosted != null) {
-      following.steps++;
       listener.onClosing(hosted);
-      removal.remove(hosted, following::stepDone);
+      following.closing.add(hosted);
+    }
+  }
+
+  private void removeClosed(Following following) {
+    if (!following.removed.isEmpty()) {
+      following.steps++;
+      removal.remove(following.removed, following.closing, following.next, following::stepDone);
     }
   }
 
@@ -323,6 +347,8 @@ final class ShardPartitions {
   private final class Following {
     private final ClusterImage next;
     private final Runnable whenFollowed;
+    private final List<PartitionId> removed = new ArrayList<>();
+    private final List<HostedPartition> closing = new ArrayList<>();
     private int steps = 1;
 
     Following(ClusterImage next, Runnable whenFollowed) {

@@ -43,13 +43,30 @@ final class PartitionDirectoriesTest {
     PartitionDirectories directories = scan();
     PartitionDirectory old = directories.create(FIRST, NAME);
     Files.writeString(old.path().resolve("00000000000000000000.log"), "old");
+    // when / then
+    assertThatThrownBy(() -> directories.create(SECOND, NAME))
+        .hasMessageContaining("holds the log of topic id " + FIRST.topicId());
+    assertThat(old.path().resolve("00000000000000000000.log")).hasContent("old");
+  }
+
+  @Test
+  void shouldDeleteTheLogBehindALinkAndNothingElseThere(@TempDir Path otherDisk)
+      throws IOException {
+    // given
+    Path link = scan().create(FIRST, NAME).path();
+    Path target = Files.move(link, otherDisk.resolve("orders"));
+    Files.createSymbolicLink(link, target);
+    Files.writeString(target.resolve("00000000000000000000.log"), "old");
+    Files.writeString(target.resolve("notes.txt"), "x");
+    PartitionDirectories directories = scan();
+
     // when
-    PartitionDirectory young = directories.create(SECOND, NAME);
+    directories.delete(FIRST);
+    directories.removeDeleted(directories.deleted());
+
     // then
-    assertThat(young.path()).isEqualTo(old.path());
-    assertThat(new NioDisk().list(young.path())).containsExactly(PartitionMeta.FILE_NAME);
-    assertThat(scan().present()).containsOnlyKeys(SECOND);
-    assertThat(root.resolve(FIRST + ".deleted/00000000000000000000.log")).hasContent("old");
+    assertThat(new NioDisk().list(root)).isEmpty();
+    assertThat(new NioDisk().list(target)).containsExactly("notes.txt");
   }
 
   @Test
@@ -76,7 +93,7 @@ final class PartitionDirectoriesTest {
     // then
     assertThat(scan().present()).isEmpty();
     assertThat(new NioDisk().list(root)).containsExactly(FIRST + ".deleted");
-    directories.removeDeleted();
+    directories.removeDeleted(directories.deleted());
     assertThat(new NioDisk().list(root)).isEmpty();
   }
 

@@ -143,19 +143,25 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public synchronized void rename(Path from, Path to) throws IOException {
-    if (!parent(from).equals(parent(to))) {
-      throw new IllegalArgumentException("rename across directories: " + from + " to " + to);
-    }
     SimulatedDirectory parent = directoryAt(parent(from));
     if (parent.get(name(from)) == null) {
       throw new NoSuchFileException(from.toString());
     }
-    if (parent.get(name(to)) instanceof SimulatedDirectory occupied
+    SimulatedDirectory target = directoryAt(parent(to));
+    if (target.get(name(to)) instanceof SimulatedDirectory occupied
         && !occupied.names().isEmpty()) {
       throw new DirectoryNotEmptyException(to.toString());
     }
     step(Kind.RENAME, from);
-    parent.rename(name(from), name(to));
+    if (parent == target) {
+      parent.rename(name(from), name(to));
+      return;
+    }
+    // A journal changes both directories or neither; here it commits at once.
+    target.link(name(to), parent.get(name(from)));
+    parent.unlink(name(from));
+    target.sync();
+    parent.sync();
   }
 
   @Override

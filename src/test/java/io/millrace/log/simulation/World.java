@@ -8,6 +8,7 @@ import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.ErrorCode;
@@ -23,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A data directory in use: each step does what a broker does, in the broker's order, and notes in
@@ -83,7 +85,24 @@ final class World {
   void open() throws IOException {
     directory = DataDirectory.open(disk, ROOT, machine);
     for (PartitionDirectory partition : directory.partitions().values()) {
+      requireNoGap(partition);
       logs.put(partition.id(), openLog(partition));
+    }
+  }
+
+  /** No crash may look like the loss of a file. */
+  private void requireNoGap(PartitionDirectory partition) throws IOException {
+    Optional<PartitionCheckpoint> known = directory.checkpoints().of(partition.id());
+    LogSurvey survey =
+        LogSurvey.of(
+            disk,
+            partition.path(),
+            directory.previousStop().toLastStop(),
+            known.map(PartitionCheckpoint::recoveryPoint).orElse(OpenRequest.UNKNOWN_OFFSET),
+            known.map(PartitionCheckpoint::logStartOffset).orElse(OpenRequest.UNKNOWN_OFFSET),
+            known.isPresent() && directory.areLogStartsExact());
+    if (!survey.gaps().isEmpty()) {
+      throw new AssertionError("a crash looks like a loss: " + survey.gaps());
     }
   }
 
@@ -269,6 +288,8 @@ final class World {
     promise.maxStart = log.endOffset();
     LogTask<?> deletion = log.enforceRetention(machine.wallClockMs(), log.durableEndOffset());
     promise.maxStart = log.startOffset();
+    directory.checkpoints().noteStart(promise.id, log.firstOffset());
+    directory.checkpoints().storeStarts();
     run(log, deletion);
     if (writtenDown) {
       checkpoint();

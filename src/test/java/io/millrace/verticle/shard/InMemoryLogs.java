@@ -5,9 +5,12 @@ import io.millrace.log.PartitionLog;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.InMemoryLog;
 import io.millrace.partition.PartitionLogs;
+import io.millrace.workload.Progress;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,12 +23,14 @@ public final class InMemoryLogs implements PartitionLogs {
   final Map<PartitionId, InMemoryLog> logs = new ConcurrentHashMap<>();
   final Map<PartitionId, Progress> checkpoints = new ConcurrentHashMap<>();
   final Set<PartitionId> lacking = ConcurrentHashMap.newKeySet();
+  final Set<PartitionId> removed = ConcurrentHashMap.newKeySet();
   volatile CountDownLatch openings = new CountDownLatch(0);
   volatile boolean failsToOpen;
   volatile UnaryOperator<PartitionLog> wrapper = UnaryOperator.identity();
 
   @Override
-  public LogTask<OpenedLog> open(PartitionId id, TopicPartition name, SettingValues settings) {
+  public LogTask<OpenedLog> open(
+      PartitionId id, TopicPartition name, SettingValues settings, ClusterImage image) {
     return () -> {
       if (failsToOpen) {
         throw new IOException("the segment is unreadable");
@@ -48,8 +53,16 @@ public final class InMemoryLogs implements PartitionLogs {
   }
 
   @Override
-  public LogTask<?> delete(PartitionId id) {
-    return () -> logs.remove(id);
+  public LogTask<?> remove(Collection<PartitionId> ids, ClusterImage image) {
+    return () -> {
+      removed.addAll(ids);
+      return logs.keySet().removeAll(ids);
+    };
+  }
+
+  @Override
+  public LogTask<?> acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch) {
+    throw new UnsupportedOperationException("these logs lose no files");
   }
 
   @Override

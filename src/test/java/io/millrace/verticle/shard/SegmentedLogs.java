@@ -10,12 +10,15 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.PartitionLogs;
+import io.millrace.workload.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -36,7 +39,8 @@ public final class SegmentedLogs implements PartitionLogs {
   }
 
   @Override
-  public LogTask<OpenedLog> open(PartitionId id, TopicPartition name, SettingValues settings) {
+  public LogTask<OpenedLog> open(
+      PartitionId id, TopicPartition name, SettingValues settings, ClusterImage image) {
     Progress known = checkpoints.getOrDefault(id, NOTHING);
     return () -> {
       SegmentedLog log =
@@ -73,11 +77,18 @@ public final class SegmentedLogs implements PartitionLogs {
   }
 
   @Override
-  public LogTask<?> delete(PartitionId id) {
+  public LogTask<?> remove(Collection<PartitionId> ids, ClusterImage image) {
     return () -> {
-      disk.delete(root.resolve(id.toString()));
+      for (PartitionId id : ids) {
+        disk.delete(root.resolve(id.toString()));
+      }
       return true;
     };
+  }
+
+  @Override
+  public LogTask<?> acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch) {
+    throw new UnsupportedOperationException("these logs lose no files");
   }
 
   @Override

@@ -28,6 +28,7 @@ class ShardPartitionsTest {
   private static final long RETRY_MS = 5_000;
 
   private final UnservedPartitions unserved = new UnservedPartitions();
+  private final InMemoryLogs logs = new InMemoryLogs();
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
   private final Vertx vertx = Vertx.vertx();
@@ -42,7 +43,7 @@ class ShardPartitionsTest {
         1,
         topic.partitions().get(0).leader().orElseThrow(),
         new TypedBus(vertx),
-        new InMemoryLogs(),
+        logs,
         BrokerSettings.of(Map.of()),
         time,
         Metrics.NONE,
@@ -98,8 +99,50 @@ class ShardPartitionsTest {
     partitions.retryOffline();
 
     // then
-    assertThat(tasks.waiting()).isZero();
+    tasks.runAll();
+    assertThat(logs.removed).containsExactly(partition);
+    assertThat(logs.logs).isEmpty();
     assertThat(partitions.failure(partition)).isEmpty();
+  }
+
+  @Test
+  void shouldOpenAReplicaAgainWhoseRemovalWasInASkippedImage() {
+    // given
+    partitions.follow(ClusterImage.empty().withTopic(topic).withVersion(1), () -> {});
+    tasks.runAll();
+    HostedPartition before = partitions.get(partition).orElseThrow();
+
+    // when
+    followAsAdded(3);
+    HostedPartition added = partitions.get(partition).orElseThrow();
+    followAsAdded(4);
+
+    // then
+    assertThat(before.isClosing()).isTrue();
+    assertThat(partitions.get(partition)).containsSame(added);
+    assertThat(added.isClosing()).isFalse();
+  }
+
+  private void followAsAdded(int version) {
+    NodeId self = topic.partitions().get(0).leader().orElseThrow();
+    NodeId other = new NodeId(99);
+    PartitionImage adding =
+        new PartitionImage(
+            0,
+            Optional.of(other),
+            version,
+            version,
+            List.of(other, self),
+            List.of(other),
+            List.of(self),
+            List.of(),
+            List.of(),
+            false,
+            List.of());
+    TopicImage next =
+        new TopicImage(topic.id(), topic.name(), List.of(adding), topic.settings(), false);
+    partitions.follow(ClusterImage.empty().withTopic(next).withVersion(version), () -> {});
+    tasks.runAll();
   }
 
   @Test

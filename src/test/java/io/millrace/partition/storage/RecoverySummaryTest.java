@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.partition.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

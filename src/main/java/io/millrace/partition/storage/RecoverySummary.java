@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.partition.storage;
 
 import io.millrace.log.segment.LogRecovered;
 import io.millrace.model.TopicPartition;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: safe from any thread.
  */
-final class RecoverySummary {
+public final class RecoverySummary {
   private int logs;
   private int damagedLogs;
   private long checkedBytes;
@@ -38,12 +38,12 @@ final class RecoverySummary {
   }
 
   /** Whether any log was truncated, which removes only bytes that were never acknowledged. */
-  synchronized boolean hasCut() {
+  public synchronized boolean hasCut() {
     return cutLogs > 0;
   }
 
   /** The summary line; empty if the previous process closed every log. */
-  synchronized Optional<String> line() {
+  public synchronized Optional<String> line() {
     return longest == null
         ? Optional.empty()
         : Optional.of(

@@ -1,0 +1,79 @@
+package io.millrace.diagnosis;
+
+import static io.millrace.diagnosis.Quantities.bytes;
+import static io.millrace.diagnosis.Quantities.count;
+
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.model.NodeId;
+import io.millrace.model.StrayDirectory;
+import io.millrace.model.image.ClusterImage;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The rule that reports the records which a node has set aside in {@code stray/}. */
+public final class StrayRecords implements ProblemSource {
+  private static final int SHOWN = 5;
+
+  /** The listing of {@code stray/}. Blocking. */
+  @FunctionalInterface
+  public interface Listing {
+    List<StrayDirectory> list() throws IOException;
+  }
+
+  private final NodeId node;
+  private final Listing listing;
+
+  public StrayRecords(NodeId node, Listing listing) {
+    this.node = node;
+    this.listing = listing;
+  }
+
+  @Override
+  public List<Problem> problems(ClusterImage image) throws IOException {
+    List<StrayDirectory> strays = listing.list();
+    if (strays.isEmpty()) {
+      return List.of();
+    }
+    List<StrayDirectory> shown = strays.stream().limit(SHOWN).toList();
+    Set<String> subjects = new LinkedHashSet<>(List.of("node " + node));
+    shown.forEach(stray -> subjects.add("topic " + stray.name().topic()));
+    return List.of(
+        new Problem(
+            Kind.STRAY_FOLDERS,
+            List.copyOf(subjects),
+            Problem.SINCE_SEEN,
+            "Node %s has set %s of records aside, in %s."
+                .formatted(
+                    node,
+                    bytes(strays.stream().mapToLong(StrayDirectory::sizeBytes).sum()),
+                    count(strays.size(), "folder")),
+            strays.stream()
+                .map(StrayDirectory::reason)
+                .distinct()
+                .sorted()
+                .map(StrayRecords::cause)
+                .collect(Collectors.joining(" ")),
+            shown.stream()
+                .map(stray -> new Evidence(stray.name().toString(), stray.path()))
+                .toList(),
+            "They may be the only copy. 'millrace log export' prints them. If they are not needed,"
+                + " delete their folders in stray/, also while the node runs; nothing else does.",
+            "millrace log export " + shown.get(0).path(),
+            List.of(Resource.CLUSTER)));
+  }
+
+  private static String cause(StrayDirectory.Reason reason) {
+    return switch (reason) {
+      case UNKNOWN ->
+          "The metadata neither assigns a partition to the node nor says that it was deleted or"
+              + " moved, so it may be an older copy; with the right metadata the partition returns.";
+      case CUT -> "An unclean election or an accepted loss has cut records off a log.";
+      case REPLACED ->
+          "A replica was copied again from a leader that may lack some of its records.";
+    };
+  }
+}

@@ -1,0 +1,99 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.Disk;
+import io.millrace.log.DiskFile;
+import io.millrace.log.DiskFullException;
+import io.millrace.log.TransientDiskException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.SplittableRandom;
+
+/**
+ * The file {@code reserve}, which holds some space for the writes that must succeed on a full disk:
+ * checkpoints, and those of a start. Its content means nothing, so it is never synced.
+ *
+ * <p>Threading: safe from any thread; blocking.
+ */
+public final class ReserveFile {
+  /** Its name in the data directory. */
+  public static final String NAME = "reserve";
+
+  private static final int STEP_BYTES = 64 * 1024;
+
+  /** A disk with less room counts as full at a start. */
+  private static final int START_BYTES = 4 * STEP_BYTES;
+
+  private final Disk disk;
+  private final Path path;
+  private long wantedBytes;
+  private boolean isShort;
+
+  ReserveFile(Disk disk, Path directory) {
+    this.disk = disk;
+    this.path = directory.resolve(NAME);
+  }
+
+  /** Frees all of the space if the disk is full; returns whether it was. */
+  public synchronized boolean releaseIfDiskIsFull() throws IOException {
+    if (!disk.exists(path)) {
+      return false;
+    }
+    try (DiskFile file = disk.open(path, true)) {
+      long size = file.size();
+      boolean isFull = !growTo(file, size + START_BYTES);
+      file.truncate(isFull ? 0 : size);
+      return isFull;
+    }
+  }
+
+  /** Holds this much space from now on, or as much of it as the disk has. */
+  public synchronized void hold(long bytes) throws IOException {
+    wantedBytes = bytes;
+    isShort = true;
+    refill();
+  }
+
+  /** Frees space for a file of this size, and for the blocks that it rounds up to. */
+  synchronized void release(long bytes) throws IOException {
+    if (disk.exists(path)) {
+      try (DiskFile file = disk.open(path, true)) {
+        file.truncate(Math.max(0, file.size() - bytes - STEP_BYTES));
+      }
+      isShort = wantedBytes > 0;
+    }
+  }
+
+  /** Takes back the space that was released, as far as there is room. */
+  synchronized void refill() throws IOException {
+    if (!isShort) {
+      return;
+    }
+    if (wantedBytes == 0) {
+      disk.delete(path);
+      isShort = false;
+      return;
+    }
+    try (DiskFile file = disk.open(path, true)) {
+      file.truncate(Math.min(file.size(), wantedBytes));
+      isShort = !growTo(file, wantedBytes);
+    } catch (TransientDiskException e) {
+      isShort = true; // The next checkpoint tries again.
+    }
+  }
+
+  private static boolean growTo(DiskFile file, long size) throws IOException {
+    // Not zeros, which take no space in a file system that compresses.
+    SplittableRandom noise = new SplittableRandom(size);
+    byte[] step = new byte[STEP_BYTES];
+    try {
+      for (long at = file.size(); at < size; at += STEP_BYTES) {
+        noise.nextBytes(step);
+        file.write(ByteBuffer.wrap(step, 0, (int) Math.min(STEP_BYTES, size - at)), at);
+      }
+      return true;
+    } catch (DiskFullException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package io.millrace.model;
+
+/**
+ * Records that a node has set aside in {@code stray/}, where only an operator deletes them.
+ *
+ * @param path the directory with the segments
+ */
+public record StrayDirectory(TopicPartition name, String path, Reason reason, long sizeBytes) {
+  /** The reason for setting records aside. */
+  public enum Reason {
+    /** The metadata does not name the partition for this node; it returns if that changes. */
+    UNKNOWN,
+    /** An unclean election or an accepted loss has cut the records off their log. */
+    CUT,
+    /** The replica was copied again from its leader, and may lack records of this earlier copy. */
+    REPLACED
+  }
+}

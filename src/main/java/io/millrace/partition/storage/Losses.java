@@ -1,0 +1,132 @@
+package io.millrace.partition.storage;
+
+import io.millrace.log.Disk;
+import io.millrace.log.directory.Checkpoints;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.PartitionCheckpoint;
+import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.segment.LastStop;
+import io.millrace.log.segment.LogSurvey;
+import io.millrace.log.segment.OpenRequest;
+import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
+import io.millrace.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The comparison of partitions' files with their checkpoints, and the losses that it found. It
+ * changes no file, and never lowers a checkpoint, so every later start finds a loss again until the
+ * files are back or the loss is {@link #forget settled}.
+ *
+ * <p>Threading: safe from any thread; methods that throw IOException block.
+ */
+final class Losses {
+  /**
+   * The loss of one replica.
+   *
+   * @param what the first finding; empty if the directory is gone, whose name is not known then
+   */
+  private record Loss(RecordLoss records, Optional<String> what) {}
+
+  private final DataDirectory directory;
+  private final Disk disk;
+  private final Map<PartitionId, Loss> found = new ConcurrentHashMap<>();
+  private volatile boolean areCheckpointsOlder;
+
+  Losses(DataDirectory directory, Disk disk) {
+    this.directory = directory;
+    this.disk = disk;
+  }
+
+  /** Compares a directory with its checkpoint. */
+  void examine(PartitionDirectory partition, LastStop lastStop) throws IOException {
+    PartitionId id = partition.id();
+    Checkpoints checkpoints = directory.checkpoints();
+    Optional<PartitionCheckpoint> entry = checkpoints.of(id);
+    PartitionCheckpoint known = entry.orElse(PartitionCheckpoint.NONE);
+    LogSurvey survey =
+        LogSurvey.of(
+            disk,
+            partition.path(),
+            lastStop,
+            entry.isPresent() ? known.recoveryPoint() : OpenRequest.UNKNOWN_OFFSET,
+            known.logStartOffset(),
+            entry.isPresent() && directory.areLogStartsExact());
+    List<LogSurvey.Gap> gaps = survey.gaps();
+    if (lastStop == LastStop.CLEAN
+        && survey.endOffset() > Math.max(known.recoveryPoint(), known.logStartOffset())) {
+      areCheckpointsOlder = true;
+    }
+    if (entry.isPresent() && (gaps.isEmpty() || gaps.get(0).fromOffset() >= survey.firstOffset())) {
+      checkpoints.noteStart(id, survey.firstOffset()); // From now on it is exact.
+    }
+    if (gaps.isEmpty()) {
+      found.remove(id);
+      return;
+    }
+    long to = gaps.get(gaps.size() - 1).toOffsetExclusive();
+    long end = Math.max(Math.max(to, survey.endOffset()), known.recoveryPoint());
+    boolean isExact = lastStop == LastStop.CLEAN && end == known.recoveryPoint();
+    RecordLoss records =
+        new RecordLoss(gaps.get(0).fromOffset(), to, end, known.highWatermark(), isExact);
+    found.put(id, new Loss(records, Optional.of(gaps.get(0).what())));
+    if (lastStop != LastStop.MACHINE_DIED) {
+      // Above the recovery point, a gap would pass for a torn write after the next power loss.
+      long start = entry.isPresent() ? known.logStartOffset() : Math.max(0, survey.firstOffset());
+      checkpoints.note(id, new PartitionCheckpoint(end, known.highWatermark(), start));
+    }
+  }
+
+  /** Notes that a partition has no directory, which is a loss unless it never had records. */
+  void onMissing(PartitionId id, LastStop lastStop) {
+    PartitionCheckpoint known = directory.checkpoints().of(id).orElse(null);
+    boolean isClean = lastStop == LastStop.CLEAN;
+    if (known != null && (!isClean || known.recoveryPoint() > known.logStartOffset())) {
+      long end = Math.max(known.recoveryPoint(), known.logStartOffset());
+      RecordLoss records =
+          new RecordLoss(known.logStartOffset(), end, end, known.highWatermark(), isClean);
+      found.putIfAbsent(id, new Loss(records, Optional.empty()));
+    }
+  }
+
+  Set<PartitionId> partitions() {
+    return Set.copyOf(found.keySet());
+  }
+
+  /** Whether a log is longer than its checkpoint of a clean stop. */
+  boolean areCheckpointsOlder() {
+    return areCheckpointsOlder;
+  }
+
+  Optional<RecordLoss> of(PartitionId id) {
+    return Optional.ofNullable(found.get(id)).map(Loss::records);
+  }
+
+  /** The finding about a partition, with the names of its files; empty if it has lost nothing. */
+  Optional<String> describe(PartitionId id, TopicPartition name) {
+    return Optional.ofNullable(found.get(id))
+        .map(loss -> loss.what().orElseGet(() -> missing(name)) + ": " + offsets(loss.records()));
+  }
+
+  private String missing(TopicPartition name) {
+    return directory
+        .whyUnreadable(name)
+        .orElse(directory.path().resolve(name.toString()) + " is missing");
+  }
+
+  private static String offsets(RecordLoss loss) {
+    return loss.fromOffset() < loss.toOffset()
+        ? "records from offset %d to %d are affected"
+            .formatted(loss.fromOffset(), loss.toOffset() - 1)
+        : "it may have had records from offset %d on".formatted(loss.fromOffset());
+  }
+
+  void forget(PartitionId id) {
+    found.remove(id);
+  }
+}

@@ -1,0 +1,49 @@
+package io.millrace.partition.storage;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import java.io.IOException;
+
+/**
+ * The decision about a partition's directory. Only a committed fact deletes one: that the metadata
+ * lacks a partition proves nothing, since the metadata may be older than the directory.
+ */
+final class RemovalRule {
+  private RemovalRule() {}
+
+  enum Decision {
+    /** The partition is assigned to this node. */
+    KEEP,
+    DELETE,
+    /** The directory is set aside until the metadata names it again. */
+    STRAY
+  }
+
+  /** The leader epoch of the last record in a directory; -1 if it has none. Blocking. */
+  interface LastEpoch {
+    int read() throws IOException;
+  }
+
+  /**
+   * @param wasAssigned whether an earlier image of this process had assigned the partition here
+   */
+  static Decision decide(
+      ClusterImage image, NodeId self, PartitionId id, boolean wasAssigned, LastEpoch lastEpoch)
+      throws IOException {
+    PartitionImage partition = image.partition(id).orElse(null);
+    if (partition == null) {
+      return image.deletedTopics().contains(id.topicId()) ? Decision.DELETE : Decision.STRAY;
+    }
+    if (partition.replicas().contains(self)) {
+      return Decision.KEEP;
+    }
+    // Controllers of earlier releases remove a replica without a new leader epoch. Having seen the
+    // removal happen is as good.
+    boolean sawRemoval = wasAssigned && !image.hasSafeOperations();
+    return sawRemoval || partition.leaderEpoch() > lastEpoch.read()
+        ? Decision.DELETE
+        : Decision.STRAY;
+  }
+}

@@ -1,0 +1,393 @@
+package io.millrace.partition.storage;
+
+import io.millrace.log.Disk;
+import io.millrace.log.LostRecordsException;
+import io.millrace.log.directory.CheckpointFile;
+import io.millrace.log.directory.Checkpoints;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.KeptDirectories;
+import io.millrace.log.directory.KeptDirectories.Kept;
+import io.millrace.log.directory.PartitionCheckpoint;
+import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.directory.PreviousStop;
+import io.millrace.log.segment.CutRecords;
+import io.millrace.log.segment.LastStop;
+import io.millrace.log.segment.LogSurvey;
+import io.millrace.log.segment.LossAcceptance;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
+import io.millrace.model.StrayDirectory.Reason;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The partitions of a data directory over the life of a process: {@link #check} before anything is
+ * changed and before the node registers, {@link #inUseBeforeRecovery} in a cluster, {@link
+ * DirectoryLogs} while images are applied, {@link #recovered} after the first one, {@link #close}.
+ * Every removal of a directory passes through here, and so through {@link RemovalRule}.
+ *
+ * <p>Threading: safe from any thread; methods that throw IOException block.
+ */
+public final class StoredPartitions {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredPartitions.class);
+
+  private final DataDirectory directory;
+  private final Disk disk;
+  private final long reserveBytes;
+  private final Checkpoints checkpoints;
+  private final KeptDirectories kept;
+  private final Losses losses;
+
+  /** The way in which each log that is not opened yet was left. */
+  private final Map<PartitionId, LastStop> lastStops = new ConcurrentHashMap<>();
+
+  /** The partitions that the shards hold, with the version of the image that opened each. */
+  private final Map<PartitionId, Long> assigned = new HashMap<>();
+
+  private final Set<PartitionId> unexamined = ConcurrentHashMap.newKeySet();
+  private boolean hasLostRecords;
+  private volatile boolean isRecovered;
+
+  private StoredPartitions(DataDirectory directory, Disk disk, long reserveBytes) {
+    this.directory = directory;
+    this.disk = disk;
+    this.reserveBytes = reserveBytes;
+    this.checkpoints = directory.checkpoints();
+    this.kept = directory.kept();
+    this.losses = new Losses(directory, disk);
+  }
+
+  /**
+   * Compares all partitions with their checkpoints, and changes nothing on the disk.
+   *
+   * @param reserveBytes the space to hold for a full disk once the logs are recovered
+   */
+  public static StoredPartitions check(DataDirectory directory, Disk disk, long reserveBytes)
+      throws IOException {
+    StoredPartitions stored = new StoredPartitions(directory, disk, reserveBytes);
+    stored.check();
+    return stored;
+  }
+
+  private void check() throws IOException {
+    LastStop lastStop = directory.previousStop().toLastStop();
+    for (PartitionDirectory partition : directory.partitions().values()) {
+      // Without a recovery point, a bad batch anywhere would pass for a torn write.
+      boolean isUnknown = checkpoints.wasIncomplete() && checkpoints.of(partition.id()).isEmpty();
+      lastStops.put(partition.id(), isUnknown ? LastStop.PROCESS_DIED : lastStop);
+      try {
+        losses.examine(partition, lastStop(partition.id()));
+      } catch (IOException e) {
+        LOG.warn(
+            "cannot check {}, trying again when it is opened: {}", partition.path(), e.toString());
+        unexamined.add(partition.id());
+      }
+    }
+    for (PartitionId id : checkpoints.partitions()) {
+      if (directory.hasPartition(id)) {
+        continue;
+      }
+      if (kept.waiting(id).isPresent()) {
+        checkpoints.forget(id); // The process ended while it moved; it has its checkpoint along.
+      } else {
+        losses.onMissing(id, lastStop);
+      }
+    }
+    if (losses.areCheckpointsOlder()) {
+      LOG.warn(
+          "{} is older than the logs: records that were deleted by offset may reappear",
+          directory.path().resolve(CheckpointFile.NAME));
+    }
+    hasLostRecords =
+        lastStop == LastStop.MACHINE_DIED
+            || checkpoints.wasIncomplete()
+            || losses.areCheckpointsOlder()
+            || !losses.partitions().isEmpty();
+  }
+
+  /** Whether the node may lack records that it had acknowledged, and must register as unclean. */
+  public boolean hasLostRecords() {
+    return hasLostRecords;
+  }
+
+  /**
+   * Marks the directory as in use before the logs are recovered, because a node of a cluster takes
+   * records as soon as one of its logs is open. A process that may have lost records and ends
+   * before {@link #recovered} must register as unclean again.
+   */
+  public void inUseBeforeRecovery() throws IOException {
+    if (hasLostRecords && losses.partitions().isEmpty()) {
+      directory.markUnclean();
+    } else if (directory.previousStop() != PreviousStop.MACHINE_LOST) {
+      directory.markRunning(); // Lost files are found again by themselves.
+    }
+  }
+
+  /**
+   * Called once all logs are recovered: removes the partitions that no shard has asked for, and
+   * marks the directory as in use.
+   */
+  public void recovered(ClusterImage image, NodeId self) throws IOException {
+    Set<PartitionId> found = new LinkedHashSet<>(directory.partitions().keySet());
+    found.addAll(checkpoints.partitions());
+    found.addAll(kept.inRepair());
+    for (PartitionId id : found) {
+      try {
+        removeUnlessAssigned(id, image, self);
+      } catch (IOException e) {
+        LOG.warn("cannot remove partition {}, which this node no longer has: {}", id, e.toString());
+      }
+    }
+    directory.removeDeleted();
+    for (Map.Entry<PartitionId, LastStop> unopened : lastStops.entrySet()) {
+      if (unopened.getValue() == LastStop.MACHINE_DIED) {
+        directory.lacksCommitted(unopened.getKey(), true); // It still needs that recovery.
+      }
+    }
+    directory.markRunning();
+    directory.reserve().hold(reserveBytes);
+    isRecovered = true;
+  }
+
+  private synchronized void removeUnlessAssigned(PartitionId id, ClusterImage image, NodeId self)
+      throws IOException {
+    if (!assigned.containsKey(id)) {
+      remove(id, image, self);
+    }
+  }
+
+  /**
+   * Closes the data directory. A start that did not get as far as {@link #recovered} leaves the
+   * need for a recovery to the next one.
+   *
+   * @param allClosed whether every open log was closed completely and checkpointed
+   */
+  public void close(boolean allClosed) throws IOException {
+    boolean needsRecovery = hasLostRecords || directory.previousStop().needsRecovery();
+    if (allClosed && (isRecovered || !needsRecovery)) {
+      directory.closeCleanly(Map.of());
+    } else {
+      directory.close();
+    }
+  }
+
+  /** Removes partitions whose logs are closed, and which this image does not assign here. */
+  void remove(Collection<PartitionId> ids, ClusterImage image, NodeId self) throws IOException {
+    IOException failure = null;
+    for (PartitionId id : ids) {
+      try {
+        remove(id, image, self);
+      } catch (IOException e) {
+        failure = e; // The others may free the space that this one lacks.
+      }
+    }
+    directory.removeDeleted();
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
+      throws IOException {
+    PartitionDirectory partition = directory.partition(id).orElse(null);
+    RemovalRule.Decision decision =
+        RemovalRule.decide(
+            image,
+            self,
+            id,
+            assigned.remove(id) != null,
+            () -> partition == null ? -1 : LogSurvey.of(disk, partition.path()).lastEpoch());
+    if (decision == RemovalRule.Decision.KEEP) {
+      return;
+    }
+    if (decision == RemovalRule.Decision.DELETE) {
+      directory.deletePartition(id);
+      kept.deleteRepairs(id);
+    } else {
+      if (partition != null) {
+        LOG.warn(
+            "setting a directory aside that the metadata does not assign to this node: {}",
+            setAside(KeptDirectories.STRAY, id, partition.name(), Reason.UNKNOWN));
+      }
+      kept.strayRepairs(id);
+    }
+    checkpoints.forget(id);
+    settle(id);
+  }
+
+  private Path setAside(String shelf, PartitionId id, TopicPartition name, Reason reason)
+      throws IOException {
+    boolean isTorn = lastStop(id) == LastStop.MACHINE_DIED;
+    return kept.setAside(shelf, id, name, reason, isTorn).resolve(name.toString());
+  }
+
+  private void settle(PartitionId id) throws IOException {
+    losses.forget(id);
+    lastStops.remove(id);
+    unexamined.remove(id);
+    directory.lacksCommitted(id, false);
+  }
+
+  /**
+   * The directory in which to open the log of a partition that this image assigns here.
+   *
+   * @throws LostRecordsException if records are gone, and no leader can supply them
+   */
+  synchronized PartitionDirectory prepare(
+      PartitionId id, TopicPartition name, ClusterImage image, NodeId self) throws IOException {
+    assigned.put(id, image.version());
+    PartitionImage partition = image.partition(id).orElseThrow();
+    boolean isOut = !partition.mayLead(self) && !partition.isLedBy(self);
+    boolean isAdded = isOut && partition.addingReplicas().contains(self);
+    find(id, name, image, self, !isAdded);
+    Optional<String> loss = losses.describe(id, name);
+    if (loss.isPresent() && !isAdded && !(isOut && partition.leader().isPresent())) {
+      throw new LostRecordsException(
+          ("%s; put the files back and restart, or give the records up with 'millrace topic"
+                  + " accept-loss %s --partition %d'")
+              .formatted(loss.get(), name.topic(), name.partition()),
+          losses.of(id).orElseThrow());
+    }
+    if (loss.isPresent()) {
+      copyAnew(id, name, loss.get());
+    } else if (isAdded && hasRecords(id)) {
+      // Compaction may have removed tombstones for these records while the replica did not count.
+      copyAnew(id, name, "it is being added, and its files may be those of an earlier assignment");
+    }
+    return directory.createPartition(id, name);
+  }
+
+  /** Frees the partition's name of another topic, and brings its directory back from stray/. */
+  private void find(
+      PartitionId id, TopicPartition name, ClusterImage image, NodeId self, boolean mayReturn)
+      throws IOException {
+    if (directory.whyUnreadable(name).isPresent()) {
+      return;
+    }
+    PartitionDirectory occupant = directory.readPartition(name).orElse(null);
+    if (occupant != null && !occupant.id().equals(id)) {
+      if (assigned.getOrDefault(occupant.id(), -1L) > image.version()) {
+        throw new IOException(occupant.path() + " belongs to a newer topic of the same name");
+      }
+      remove(occupant.id(), image, self);
+      occupant = null;
+    }
+    Kept waiting = occupant == null && mayReturn ? kept.waiting(id).orElse(null) : null;
+    if (waiting != null) {
+      kept.restore(waiting, name);
+      LOG.info("the metadata names {} again, which returns from {}", name, waiting.holder());
+      lastStops.put(id, waiting.isTorn() ? LastStop.MACHINE_DIED : LastStop.PROCESS_DIED);
+      unexamined.add(id);
+    } else if (occupant == null && directory.hasPartition(id)) {
+      losses.onMissing(id, lastStop(id)); // It was renamed.
+      return;
+    }
+    if (unexamined.contains(id)) {
+      losses.examine(directory.partition(id).orElseThrow(), lastStop(id));
+      unexamined.remove(id);
+    }
+  }
+
+  private boolean hasRecords(PartitionId id) throws IOException {
+    PartitionDirectory partition = directory.partition(id).orElse(null);
+    return partition != null && LogSurvey.of(disk, partition.path()).endOffset() > 0;
+  }
+
+  /** Makes room for a copy from the leader. A directory of an unknown topic is never deleted. */
+  private void copyAnew(PartitionId id, TopicPartition name, String why) throws IOException {
+    boolean isUnreadable = directory.whyUnreadable(name).isPresent();
+    String shelf = isUnreadable ? KeptDirectories.STRAY : KeptDirectories.REPAIR;
+    Path former = setAside(shelf, id, name, Reason.REPLACED);
+    checkpoints.store();
+    settle(id);
+    LOG.warn(
+        "copying the replica again from its leader: topic={} partition={} formerFiles={} cause={}",
+        name.topic(),
+        name.partition(),
+        former,
+        why);
+  }
+
+  /** The way in which the log was left; one that this process had open has lost nothing. */
+  LastStop lastStop(PartitionId id) {
+    return lastStops.getOrDefault(id, LastStop.PROCESS_DIED);
+  }
+
+  /** Called when a log is open, and so recovered. */
+  void onOpened(PartitionId id) throws IOException {
+    if (lastStops.remove(id) == LastStop.MACHINE_DIED) {
+      directory.lacksCommitted(id, false);
+    }
+  }
+
+  /** See {@link PartitionLogs#loss}. */
+  Optional<RecordLoss> loss(PartitionId id) {
+    return losses
+        .of(id)
+        .or(
+            () ->
+                kept.repairsOf(id).stream()
+                    .flatMap(former -> former.checkpoint().stream())
+                    .max(Comparator.comparingLong(PartitionCheckpoint::highWatermark))
+                    .map(StoredPartitions::asLoss));
+  }
+
+  private static RecordLoss asLoss(PartitionCheckpoint former) {
+    long end = Math.max(former.recoveryPoint(), former.highWatermark());
+    return new RecordLoss(
+        Math.min(former.logStartOffset(), end), end, end, former.highWatermark(), false);
+  }
+
+  /** See {@link PartitionLogs#acceptLoss}. */
+  void acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch) throws IOException {
+    PartitionCheckpoint known = checkpoints.of(id).orElse(PartitionCheckpoint.NONE);
+    long end = Math.max(known.recoveryPoint(), loss(id).map(RecordLoss::logEndOffset).orElse(0L));
+    kept.strayRepairs(id);
+    PartitionDirectory partition = directory.claimPartition(id, name);
+    CutRecords cut = from -> createForCut(KeptDirectories.STRAY, partition, known, from);
+    new LossAcceptance(disk, partition.path(), cut).run(known.logStartOffset(), end, leaderEpoch);
+    settle(id);
+    LOG.warn(
+        "loss of records accepted: topic={} partition={} leaderEpoch={}",
+        name.topic(),
+        name.partition(),
+        leaderEpoch);
+  }
+
+  /** Creates the directory for the records that are cut off a log from this offset on. */
+  Path createForCut(
+      String shelf, PartitionDirectory partition, PartitionCheckpoint known, long fromOffset)
+      throws IOException {
+    Path path =
+        kept.createForCut(
+            shelf,
+            partition.id(),
+            partition.name(),
+            new PartitionCheckpoint(known.recoveryPoint(), known.highWatermark(), fromOffset));
+    LOG.warn(
+        "keeping the records of {} from offset {} on in {}", partition.name(), fromOffset, path);
+    return path;
+  }
+
+  DataDirectory directory() {
+    return directory;
+  }
+
+  Disk disk() {
+    return disk;
+  }
+}

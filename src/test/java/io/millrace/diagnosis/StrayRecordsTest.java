@@ -1,0 +1,36 @@
+package io.millrace.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.StrayDirectory;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.image.ClusterImage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class StrayRecordsTest {
+  private final List<StrayDirectory> strays = new ArrayList<>();
+  private final StrayRecords rule = new StrayRecords(new NodeId(2), () -> strays);
+
+  @Test
+  void shouldReportStrayRecordsOnlyWhileThereAreSome() throws IOException {
+    // given
+    List<Problem> before = rule.problems(ClusterImage.empty());
+    TopicPartition name = new TopicPartition(new TopicName("orders"), 0);
+    strays.add(new StrayDirectory(name, "/data/stray/a/orders-0", StrayDirectory.Reason.CUT, 10));
+
+    // when
+    List<Problem> problems = rule.problems(ClusterImage.empty());
+
+    // then
+    assertThat(before).isEmpty();
+    assertThat(problems).hasSize(1);
+    assertThat(problems.get(0).subjects()).containsExactly("node 2", "topic orders");
+    assertThat(problems.get(0).cause()).contains("unclean election");
+    assertThat(problems.get(0).command()).isEqualTo("millrace log export /data/stray/a/orders-0");
+  }
+}
