@@ -116,6 +116,7 @@ class NodeRemovalTest {
 
     // when
     rules.unfence(node(1));
+    rules.compare();
     cluster.maintain();
 
     // then
