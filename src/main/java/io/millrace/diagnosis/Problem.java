@@ -47,6 +47,7 @@ public record Problem(
   public enum Kind {
     NO_CONTROLLER("a node has no controller", "nodes have no controller"),
     NO_LEADER("a partition is not served", "partitions are not served"),
+    NO_LEASE("a leader has no lease and does not serve", "leaders have no lease and do not serve"),
     RECORDS_LOST("a replica has lost records", "replicas have lost records"),
     TOO_FEW_REPLICAS(
         "a partition has too few replicas for acks=all",

@@ -2,9 +2,19 @@ package io.millrace.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.Lease;
 import io.millrace.model.NodeId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.testing.TestImage;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +59,42 @@ class LapsedLeaseTest {
     // then
     assertThat(problem.text()).isEqualTo("No controller since 2026-03-02 04:12 UTC.");
     assertThat(problem.evidence()).isEmpty();
+  }
+
+  @Test
+  void shouldTellOtherNodesOfALapseOnlyIfItLeads() {
+    // given
+    NodeId leader = new NodeId(1);
+    PartitionImage partition = new PartitionImage(0, Optional.of(leader), 1, 1, nodes(2), nodes(2));
+    ClusterImage image =
+        TestImage.of(
+            1,
+            "c",
+            List.of(),
+            List.of(
+                new TopicImage(
+                    new TopicId(7, 1),
+                    new TopicName("t"),
+                    List.of(partition),
+                    TopicSettings.of(Map.of()),
+                    false)));
+    Lease lapsed =
+        new Lease() {
+          @Override
+          public boolean isValid() {
+            return false;
+          }
+
+          @Override
+          public long lapsedMs() {
+            return 4_000;
+          }
+        };
+
+    // when // then
+    assertThat(new UnleasedLeader(leader, lapsed).problems(image).get(0).subjects())
+        .containsExactly("node 1", "topic t", "partition t 0");
+    assertThat(new UnleasedLeader(new NodeId(2), lapsed).problems(image)).isEmpty();
+    assertThat(new UnleasedLeader(leader, Lease.ALWAYS).problems(image)).isEmpty();
   }
 }

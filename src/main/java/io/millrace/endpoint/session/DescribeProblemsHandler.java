@@ -82,7 +82,14 @@ final class DescribeProblemsHandler implements MessageHandler<DescribeProblems> 
       long requestId, String about, NodeReports reports, SessionLoop loop, ClientAccess access) {
     Optional<Found> lapse = lapse(reports, loop, access);
     List<Found> problems = reported(reports, access);
-    lapse.ifPresentOrElse(problems::add, () -> problems.addAll(silentNodes(about, reports, loop)));
+    if (lapse.isPresent()) {
+      String self = lapse.get().description().getSubject();
+      problems.removeIf(
+          found -> found.kind() == Kind.NO_LEASE && found.description().getSubject().equals(self));
+      problems.add(lapse.get());
+    } else {
+      problems.addAll(silentNodes(about, reports, loop));
+    }
     problems.sort(
         Comparator.comparing(Found::kind).thenComparing(found -> found.description().getSinceMs()));
     boolean isCut =
@@ -233,7 +240,7 @@ final class DescribeProblemsHandler implements MessageHandler<DescribeProblems> 
             ? capital(Kind.NO_LEADER.phrase(unserved))
             : topics.isEmpty()
                 ? "Ready, there is no topic to show yet"
-                : counts.containsKey(Kind.NODE_UNKNOWN)
+                : counts.containsKey(Kind.NODE_UNKNOWN) || counts.containsKey(Kind.NO_LEASE)
                     ? "Every partition has a leader"
                     : "Every partition is served";
     List<String> others = new ArrayList<>();

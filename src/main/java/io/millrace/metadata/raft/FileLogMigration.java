@@ -64,7 +64,7 @@ final class FileLogMigration {
         "this node already belongs to its own cluster, "
             + state.cluster().clusterId()
             + ", and cannot join another; start it with --bootstrap to create a cluster that keeps"
-            + " its data, or with an empty data directory");
+            + " its data, or with another, empty directory as data.dir");
   }
 
   /**

@@ -154,7 +154,7 @@ final class ControllerService {
               + clusterId
               + ", but this is cluster "
               + here
-              + "; check cluster.seeds, or give the node an empty data directory");
+              + "; check cluster.seeds, or, if it is to join this cluster, stop it and run 'millrace node rejoin --data DIR'");
     }
   }
 

@@ -140,4 +140,15 @@ class DescribeProblemsTest {
     // then
     assertThat(described.getString("sentence")).endsWith("There are more problems than are shown.");
   }
+
+  @Test
+  void shouldNotCallThePartitionsOfALeaderWithoutALeaseServed() {
+    // when
+    JsonObject described =
+        ask("", fixture -> fixture.reports.put(new NodeId(1), report(7, "NO_LEASE")));
+
+    // then
+    assertThat(described.getString("sentence"))
+        .isEqualTo("Every partition has a leader. A leader has no lease and does not serve.");
+  }
 }
