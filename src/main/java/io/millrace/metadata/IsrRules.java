@@ -13,9 +13,10 @@ import java.util.Optional;
 /**
  * The rules for changes of the in-sync replicas (ISR) that a leader asks for: a compare-and-set on
  * the leader's broker epoch, leader epoch and partition epoch (KIP-497). A replica cannot join the
- * ISR if its broker registered again since the leader saw it, is fenced, or is being drained
- * (KIP-841, KIP-903). A leader that proposes an ISR without itself, of replicas that have all
- * committed records, resigns: one of those becomes leader.
+ * ISR if its broker registered again since the leader saw it, or is fenced (KIP-841, KIP-903). One
+ * that is being drained can: it is a replica until its move completes. A leader that proposes an
+ * ISR without itself, of replicas that have all committed records, resigns: one of those becomes
+ * leader.
  */
 final class IsrRules {
   private IsrRules() {}
@@ -86,7 +87,7 @@ final class IsrRules {
         return Optional.of(
             new PartitionDecision.Refused(
                 ErrorCode.INELIGIBLE_REPLICA,
-                "broker %s is fenced, being drained, or not registered with incarnation %s"
+                "broker %s is fenced, or not registered with incarnation %s"
                     .formatted(member.node(), member.incarnation())));
       }
     }
@@ -107,9 +108,7 @@ final class IsrRules {
         member.incarnation() == IsrChange.ANY_INCARNATION
             || member.incarnation() == broker.get().incarnation();
     boolean enters = !partition.inSyncReplicas().contains(member.node());
-    return enters
-        ? broker.get().incarnation() == member.incarnation() && !broker.get().draining()
-        : isSameLife;
+    return enters ? broker.get().incarnation() == member.incarnation() : isSameLife;
   }
 
   private static PartitionDecision changed(

@@ -559,7 +559,7 @@ class BrokerRulesTest {
   }
 
   @Test
-  void shouldLetNobodyIntoTheInSyncReplicasWhoIsFencedDrainedOrAnotherLife() {
+  void shouldLetNobodyIntoTheInSyncReplicasWhoIsFencedOrAnotherLife() {
     // given
     threeInSync();
     rules.alter(ONE, 1, rules.change(0, 0, Map.of(ONE, 1L)));
@@ -571,13 +571,27 @@ class BrokerRulesTest {
     rules.register(TWO, "disk2", false);
     rules.unfence(TWO);
     ErrorCode otherLife = rules.alter(ONE, 1, grow);
-    rules.decide(brokers -> brokers.drain(THREE, true));
-    ErrorCode drained = rules.alter(ONE, 1, rules.change(0, 1, Map.of(ONE, 1L, THREE, 1L)));
 
     // then
-    assertThat(List.of(fenced, otherLife, drained)).containsOnly(ErrorCode.INELIGIBLE_REPLICA);
+    assertThat(List.of(fenced, otherLife)).containsOnly(ErrorCode.INELIGIBLE_REPLICA);
     assertThat(rules.alter(ONE, 1, rules.change(0, 1, Map.of(ONE, 1L, TWO, 2L))))
         .isEqualTo(ErrorCode.NONE);
+  }
+
+  /** Its leader proposes it together with the others, so a refusal would keep them all out. */
+  @Test
+  void shouldLetAReplicaThatIsBeingDrainedIntoTheInSyncReplicas() {
+    // given
+    threeInSync();
+    rules.alter(ONE, 1, rules.change(0, 0, Map.of(ONE, 1L)));
+    rules.decide(brokers -> brokers.drain(THREE, true));
+
+    // when
+    ErrorCode result = rules.alter(ONE, 1, rules.change(0, 1, Map.of(ONE, 1L, TWO, 1L, THREE, 1L)));
+
+    // then
+    assertThat(result).isEqualTo(ErrorCode.NONE);
+    assertThat(rules.partition().inSyncReplicas()).containsExactlyInAnyOrder(ONE, TWO, THREE);
   }
 
   @Test
