@@ -89,30 +89,17 @@ final class BrokerRules {
     return free;
   }
 
-  /** Unfences a broker; it becomes leader of partitions without one where it is in sync. */
+  /** Unfences a broker; partitions without a leader wait for a {@link ReplicaComparison}. */
   static RuleResult<BrokerImage> unfence(MetadataState state, NodeId node, long incarnation) {
     Optional<BrokerImage> broker = state.cluster().broker(node);
     if (broker.isEmpty() || broker.get().incarnation() != incarnation) {
       return staleBroker(node, incarnation);
     }
     return new Grant<>(
-        broker.get().fenced() ? unfenceRecords(state.cluster(), broker.get()) : List.of(),
+        broker.get().fenced()
+            ? List.of(marks(broker.get(), false, broker.get().draining()))
+            : List.of(),
         next -> next.cluster().broker(node).orElseThrow());
-  }
-
-  private static List<MetadataRecord> unfenceRecords(ClusterImage image, BrokerImage broker) {
-    ClusterImage unfenced = image.withBroker(broker.marked(false, broker.draining()));
-    LeaderElection election = new LeaderElection(unfenced.brokers());
-    List<MetadataRecord> records = new ArrayList<>();
-    records.add(marks(broker, false, broker.draining()));
-    records.addAll(
-        PartitionChanges.of(
-                unfenced,
-                partition ->
-                    partition.leader().isEmpty() && partition.replicas().contains(broker.id()),
-                election::ensureLeader)
-            .records());
-    return records;
   }
 
   /** Fences these brokers, unless they have registered again since; they lose all leaderships. */

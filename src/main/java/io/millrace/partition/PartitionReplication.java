@@ -53,13 +53,16 @@ public final class PartitionReplication {
   /**
    * The position of this replica, for an election.
    *
-   * @param loss the records that it has lost with its files and not fetched again
+   * @param former the records that it lost with its files, and may have fetched again since
    */
-  public ReplicaPosition position(Optional<RecordLoss> loss) {
+  public ReplicaPosition position(Optional<RecordLoss> former) {
     PartitionLog log = partition.log();
     long end = log.endOffset();
     long highWatermark = partition.highWatermark();
     OptionalLong damagedFrom = log.damagedFrom();
+    Optional<RecordLoss> loss =
+        former.filter(
+            lost -> end < lost.highWatermark() && !partition.repair().wasInSync(partition.image()));
     return new ReplicaPosition(
         log.describe().lastEpoch(),
         end,

@@ -66,6 +66,11 @@ final class ReplicaRepair {
     return state == State.DAMAGED;
   }
 
+  /** Whether this replica had all committed records when the partition last had a leader. */
+  boolean wasInSync(@Nullable PartitionImage image) {
+    return image != null && (image.mayLead(self) || image.lastKnownInSync().contains(self));
+  }
+
   boolean mayLead() {
     return state == State.WHOLE;
   }

@@ -8,6 +8,7 @@ import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
+import io.millrace.diagnosis.RetentionProblems;
 import io.millrace.diagnosis.StateNearBudget;
 import io.millrace.diagnosis.StrayRecords;
 import io.millrace.endpoint.Listener;
@@ -270,6 +271,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private List<ProblemSource> problemSources() {
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
+    sources.add(new RetentionProblems());
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
     return sources;

@@ -1,10 +1,13 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.log.LostRecordsException;
 import io.millrace.log.TransientDiskException;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.Resignation;
 import io.millrace.replication.BrokerEpochs;
@@ -23,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The replicas of a shard whose log cannot be opened (KIP-112). They serve nothing, and resign if
  * they are elected leader. If the cause was a full disk or too many open files, the log is opened
- * again every few seconds until it succeeds. After any other failure the disk is not trusted before
- * a restart.
+ * again every few seconds until it succeeds. One that has lost records is opened again when its
+ * topic changes. After any other failure the disk is not trusted before a restart.
  *
  * <p>Threading: the shard's thread; the gauge is read by any thread.
  */
@@ -32,6 +35,8 @@ final class OfflineReplicas {
   private static final Logger LOGGER = LoggerFactory.getLogger(OfflineReplicas.class);
   private static final String REASON = "cannot open the partition's log; see the server's log";
 
+  private static final String LOST_REASON =
+      "the partition has lost records; 'millrace why' names the files and what to do";
   private static final long RETRY_NANOS = 5_000_000_000L;
 
   private final NodeId self;
@@ -46,6 +51,7 @@ final class OfflineReplicas {
     private final boolean isTemporary;
     private final long sinceNanos;
     private final String cause;
+    private final Optional<RecordLoss> loss;
     private PartitionImage image;
     private int resignedEpoch = -1;
 
@@ -53,12 +59,15 @@ final class OfflineReplicas {
         TopicPartition name,
         boolean isTemporary,
         long sinceNanos,
-        String cause,
+        IOException cause,
         PartitionImage image) {
       this.name = name;
       this.isTemporary = isTemporary;
       this.sinceNanos = sinceNanos;
-      this.cause = cause;
+      this.loss =
+          cause instanceof LostRecordsException lost ? Optional.of(lost.loss()) : Optional.empty();
+      // The message of some others is only a file name.
+      this.cause = loss.isPresent() ? String.valueOf(cause.getMessage()) : cause.toString();
       this.image = image;
     }
   }
@@ -77,18 +86,29 @@ final class OfflineReplicas {
   void add(
       PartitionId id, TopicPartition name, PartitionImage image, IOException cause, long nowNanos) {
     boolean isTemporary = cause instanceof TransientDiskException;
-    // Not getMessage(), which for some is only a file name.
-    Offline offline = new Offline(name, isTemporary, nowNanos, cause.toString(), image);
+    Offline offline = new Offline(name, isTemporary, nowNanos, cause, image);
     Offline before = unopened.put(id, offline);
     if (before == null || before.isTemporary != isTemporary) {
       LOGGER.error(
           "replica is offline, cannot open its log ({}): topic={} partition={} cause={}",
-          isTemporary ? "retrying every 5 s" : "repair the disk, then restart",
+          advice(offline),
           name.topic(),
           name.partition(),
           offline.cause);
     }
     recount();
+  }
+
+  private static String advice(Offline offline) {
+    if (offline.loss.isPresent()) {
+      return "it has lost records";
+    }
+    return offline.isTemporary ? "retrying every 5 s" : "repair the disk, then restart";
+  }
+
+  boolean hasLostRecords(PartitionId id) {
+    Offline offline = unopened.get(id);
+    return offline != null && offline.loss.isPresent();
   }
 
   /** The replicas whose log must be opened again now. */
@@ -113,9 +133,10 @@ final class OfflineReplicas {
     return true;
   }
 
-  /** The last image of an offline replica's partition; empty if it is not offline. */
-  Optional<PartitionImage> image(PartitionId id) {
-    return Optional.ofNullable(unopened.get(id)).map(offline -> offline.image);
+  /** The position of an offline replica; empty if it is not offline. */
+  Optional<ReplicaPosition> position(PartitionId id) {
+    return Optional.ofNullable(unopened.get(id))
+        .map(offline -> ReplicaPosition.offline(offline.image.leaderEpoch(), offline.loss));
   }
 
   /** Why each log cannot be opened. */
@@ -157,7 +178,8 @@ final class OfflineReplicas {
   }
 
   Optional<String> reason(PartitionId id) {
-    return unopened.containsKey(id) ? Optional.of(REASON) : Optional.empty();
+    return Optional.ofNullable(unopened.get(id))
+        .map(offline -> offline.loss.isPresent() ? LOST_REASON : REASON);
   }
 
   /** The resignations to send now, and again until an image decides them. */

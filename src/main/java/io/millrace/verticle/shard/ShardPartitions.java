@@ -1,5 +1,7 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.log.LogTask;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
@@ -7,8 +9,10 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -28,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardPartitions {
   private final ShardEnvironment environment;
   private final Tasks tasks;
-  private final TopicDefaults defaults;
+
   private final Listener listener;
   private final Map<PartitionId, HostedPartition> open = new HashMap<>();
   private final OfflineReplicas offline;
@@ -49,6 +54,7 @@ final class ShardPartitions {
   private @Nullable Following current;
   private final PartitionEnvironment partitionEnvironment;
   private ClusterImage image = ClusterImage.empty();
+  private TopicDefaults defaults;
 
   ShardPartitions(
       ShardEnvironment environment,
@@ -113,12 +119,10 @@ final class ShardPartitions {
 
   /** The position of this node's replica; empty if it has none, or is still opening it. */
   Optional<ReplicaPosition> position(PartitionId id) {
-    Optional<RecordLoss> loss = Optional.empty();
+    Optional<RecordLoss> loss = environment.logs().loss(id);
     return get(id)
         .map(hosted -> hosted.partition().replication().position(loss))
-        .or(
-            () ->
-                offline.image(id).map(known -> ReplicaPosition.offline(known.leaderEpoch(), loss)));
+        .or(() -> offline.position(id));
   }
 
   /** The resignations of elected leaders whose log cannot be opened. */
@@ -174,13 +178,24 @@ final class ShardPartitions {
     if (following.next.version() > image.version()) {
       ImageChanges changes = following.next.changesSince(image);
       changes.deleted().forEach(topic -> closeAll(topic, following));
-      changes.created().forEach(topic -> openOrFollow(topic, following));
-      changes.changed().forEach(change -> openOrFollow(change.now(), following));
+      toFollow(following.next, changes).forEach(topic -> openOrFollow(topic, following));
       removeClosed(following);
       image = following.next;
     }
     reopenOffline(following);
     following.stepDone();
+  }
+
+  /** The topics that an image changes: all, if it changes the defaults. */
+  private Collection<TopicImage> toFollow(ClusterImage next, ImageChanges changes) {
+    TopicDefaults before = defaults;
+    defaults = new ClusterRetention(next).topicDefaults(environment.self(), environment.settings());
+    return defaults.equals(before)
+        ? Stream.concat(
+                changes.created().stream(),
+                changes.changed().stream().map(ImageChanges.Change::now))
+            .toList()
+        : next.topics();
   }
 
   /**
@@ -216,23 +231,78 @@ final class ShardPartitions {
         continue;
       }
       TopicPartition name = new TopicPartition(topic.name(), partition.partition());
-      if (hosted != null && wasAddedAgain(id, partition)) {
-        open.remove(id);
-        listener.onClosing(hosted);
-        following.steps++;
-        removal.close(
-            hosted,
-            () -> {
-              open(id, name, partition, settings, following);
-              following.stepDone();
-            });
+      if (isLossAccepted(id, partition)) {
+        afterClosing(id, following, () -> acceptLoss(id, name, partition, settings, following));
+      } else if (hosted != null && wasAddedAgain(id, partition)) {
+        afterClosing(id, following, () -> open(id, name, partition, settings, following));
       } else if (hosted != null) {
         hosted.partition().follow(partition, settings);
         listener.onFollowed(hosted, partition);
-      } else if (!offline.follow(id, partition)) {
+      } else if (!offline.follow(id, partition) || offline.hasLostRecords(id)) {
+        // A replica that has lost records begins anew once another one leads.
         open(id, name, partition, settings, following);
       }
     }
+  }
+
+  private void afterClosing(PartitionId id, Following following, Runnable next) {
+    HostedPartition hosted = open.remove(id);
+    if (hosted == null) {
+      next.run();
+      return;
+    }
+    listener.onClosing(hosted);
+    following.steps++;
+    removal.close(
+        hosted,
+        () -> {
+          next.run();
+          following.stepDone();
+        });
+  }
+
+  /**
+   * Whether this replica was elected without its lost records since the last image. An earlier
+   * acceptance is not one of what it has lost since.
+   */
+  private boolean isLossAccepted(PartitionId id, PartitionImage now) {
+    return isLedHere(now)
+        && image
+            .partition(id)
+            .filter(before -> now.lossAcceptedEpoch() > before.leaderEpoch())
+            .isPresent();
+  }
+
+  private void acceptLoss(
+      PartitionId id,
+      TopicPartition name,
+      PartitionImage partition,
+      SettingValues settings,
+      Following following) {
+    LogTask<?> accepting = environment.logs().acceptLoss(id, name, partition.leaderEpoch());
+    LogTask<OpenedLog> opening = environment.logs().open(id, name, settings, following.next);
+    following.steps++;
+    tasks.run(
+        Tasks.Pool.RECOVERY,
+        () -> {
+          accepting.run();
+          return opening.run();
+        },
+        log -> {
+          opened(id, name, log, partition, settings);
+          following.stepDone();
+        },
+        failure -> {
+          offline.add(id, name, partition, failure, environment.time().monotonicNanos());
+          following.stepDone();
+        });
+  }
+
+  /** Whether a single node, which holds no elections, may give up lost records by itself. */
+  private boolean mayLoseRecords(TopicPartition name, SettingValues settings) {
+    return environment.isAlone()
+        && settings.get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)
+        && !name.topic().equals(InternalTopics.TRANSACTIONS);
   }
 
   /** Whether a replica was removed in an image that this node skipped, and so begins anew. */
@@ -264,6 +334,9 @@ final class ShardPartitions {
         },
         failure -> {
           offline.add(id, name, partition, failure, environment.time().monotonicNanos());
+          if (offline.hasLostRecords(id) && mayLoseRecords(name, settings)) {
+            acceptLoss(id, name, partition, settings, following);
+          }
           following.stepDone();
         });
   }

@@ -4,22 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.HeartbeatReply;
+import io.millrace.model.control.HeartbeatRequest;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.TopicImage;
 import io.millrace.testing.MonotonicTime;
 import io.millrace.testing.TestImage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerLifecycleTest {
   private static final NodeId NODE = new NodeId(2);
@@ -27,6 +40,7 @@ class BrokerLifecycleTest {
 
   private final List<ControllerCommand> asked = new ArrayList<>();
   private final List<Promise<ControllerResult>> answers = new ArrayList<>();
+  private final Map<PartitionId, ReplicaPosition> positions = new HashMap<>();
   private long nowMs = 10_000;
   private final MonotonicTime time = () -> nowMs * 1_000_000;
   private final BrokerLease lease = new BrokerLease(time);
@@ -40,7 +54,7 @@ class BrokerLifecycleTest {
             return answers.get(answers.size() - 1).future();
           },
           lease,
-          wanted -> Future.succeededFuture(Map.of()),
+          wanted -> Future.succeededFuture(positions),
           time,
           3_000,
           false);
@@ -193,6 +207,38 @@ class BrokerLifecycleTest {
     assertThat(early).isFalse();
     assertThat(stopped.succeeded()).isTrue();
     assertThat(((ControllerCommand.BrokerHeartbeat) asked.get(1)).request().wantsToStop()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 1", "7, 2"})
+  void shouldReportAtOnceWhenItIsReadyWhatItsControllerCanRead(int metadataVersion, int told) {
+    // given
+    registered(1);
+    List<PartitionImage> leaderless =
+        IntStream.range(0, 2)
+            .mapToObj(
+                number ->
+                    new PartitionImage(
+                        number, Optional.empty(), 1, 1, List.of(NODE), List.of(NODE)))
+            .toList();
+    TopicImage topic =
+        new TopicImage(
+            new TopicId(1, 2), new TopicName("t"), leaderless, TopicSettings.of(Map.of()), false);
+    positions.put(topic.partitionId(0), new ReplicaPosition(0, 10));
+    positions.put(
+        topic.partitionId(1),
+        ReplicaPosition.offline(1, Optional.of(new RecordLoss(0, 10, 10, 10, true))));
+
+    // when
+    life.onImageApplied(image(5, 1).withTopic(topic).withMetadataVersion(metadataVersion));
+
+    // then
+    HeartbeatRequest sent =
+        metadataVersion == 7
+            ? ((ControllerCommand.BrokerStatus) asked.get(1)).request()
+            : ((ControllerCommand.BrokerHeartbeat) asked.get(1)).request();
+    assertThat(sent.isReady()).isTrue();
+    assertThat(sent.positions()).hasSize(told).containsKey(topic.partitionId(0));
   }
 
   private BrokerRegistration registration(int index) {

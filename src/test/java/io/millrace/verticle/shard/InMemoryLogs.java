@@ -1,8 +1,10 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.log.LogTask;
+import io.millrace.log.LostRecordsException;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
@@ -12,6 +14,7 @@ import io.millrace.workload.Progress;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -24,6 +27,7 @@ public final class InMemoryLogs implements PartitionLogs {
   final Map<PartitionId, Progress> checkpoints = new ConcurrentHashMap<>();
   final Set<PartitionId> lacking = ConcurrentHashMap.newKeySet();
   final Set<PartitionId> removed = ConcurrentHashMap.newKeySet();
+  final Map<PartitionId, RecordLoss> lost = new ConcurrentHashMap<>();
   volatile CountDownLatch openings = new CountDownLatch(0);
   volatile boolean failsToOpen;
   volatile UnaryOperator<PartitionLog> wrapper = UnaryOperator.identity();
@@ -34,6 +38,10 @@ public final class InMemoryLogs implements PartitionLogs {
     return () -> {
       if (failsToOpen) {
         throw new IOException("the segment is unreadable");
+      }
+      RecordLoss loss = lost.get(id);
+      if (loss != null) {
+        throw new LostRecordsException("a segment is missing", loss);
       }
       await(openings);
       InMemoryLog log = new InMemoryLog();
@@ -62,7 +70,7 @@ public final class InMemoryLogs implements PartitionLogs {
 
   @Override
   public LogTask<?> acceptLoss(PartitionId id, TopicPartition name, int leaderEpoch) {
-    throw new UnsupportedOperationException("these logs lose no files");
+    return () -> Optional.ofNullable(lost.remove(id));
   }
 
   @Override

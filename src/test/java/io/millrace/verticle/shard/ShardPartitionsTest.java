@@ -9,12 +9,16 @@ import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.partition.TransactionVerifier;
+import io.millrace.testing.TestImage;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 class ShardPartitionsTest {
   private static final long RETRY_MS = 5_000;
+  private static final RecordLoss LOSS = new RecordLoss(0, 100, 100, 100, true);
 
   private final UnservedPartitions unserved = new UnservedPartitions();
   private final InMemoryLogs logs = new InMemoryLogs();
@@ -160,6 +165,99 @@ class ShardPartitionsTest {
     assertThat(tasks.waiting()).isZero();
     assertThat(partitions.failure(partition)).isPresent();
     assertThat(unserved.all()).containsExactly(partition);
+  }
+
+  @Test
+  void shouldGiveUpLostRecordsOnlyWhenThatIsAcceptedWhileItRuns() {
+    // given
+    logs.lost.put(partition, LOSS);
+    followLed(4, 3, Map.of());
+    Optional<ReplicaPosition> before = partitions.position(partition);
+    followLed(5, 3, Map.of());
+    boolean isLostAfterAnOldAcceptance = partitions.failure(partition).isPresent();
+
+    // when
+    followLed(6, 6, Map.of());
+
+    // then
+    assertThat(before).contains(ReplicaPosition.offline(4, Optional.of(LOSS)));
+    assertThat(isLostAfterAnOldAcceptance).isTrue();
+    assertThat(partitions.position(partition).orElseThrow().isWhole()).isTrue();
+  }
+
+  @Test
+  void shouldGiveUpLostRecordsOnASingleNodeWhereTheTopicAllowsIt() {
+    // given
+    logs.lost.put(partition, LOSS);
+    followLed(1, -1, Map.of());
+
+    // when
+    followLed(2, -1, Map.of("unclean.leader.election.enable", "true"));
+
+    // then
+    assertThat(partitions.get(partition)).isPresent();
+  }
+
+  @Test
+  void shouldOpenAReplicaThatLostRecordsAgainWhenAnotherLeads() {
+    // given
+    logs.lost.put(partition, LOSS);
+    followLed(1, -1, Map.of());
+
+    // when
+    logs.lost.clear(); // The store begins such a log anew by itself.
+    followAsAdded(2);
+
+    // then
+    assertThat(partitions.get(partition)).isPresent();
+  }
+
+  @Test
+  void shouldKeepItsPartitionsAsLongAsAnotherNodeDoes() {
+    // given
+    ClusterImage first = ClusterImage.empty().withTopic(topic).withVersion(1);
+    partitions.follow(first, () -> {});
+    tasks.runAll();
+
+    // when
+    partitions.follow(
+        TestImage.withDeclared(
+                first, new NodeId(99), Map.of("topic.defaults.retention.ms", "-1"), false)
+            .withVersion(2),
+        () -> {});
+
+    // then
+    assertThat(
+            partitions
+                .get(partition)
+                .orElseThrow()
+                .partition()
+                .settings()
+                .get(TopicSettings.RETENTION_MS))
+        .isEqualTo(-1);
+  }
+
+  private void followLed(int leaderEpoch, int lossAcceptedEpoch, Map<String, String> settings) {
+    List<NodeId> self = topic.partitions().get(0).replicas();
+    PartitionImage led =
+        new PartitionImage(
+            0,
+            Optional.of(self.get(0)),
+            leaderEpoch,
+            leaderEpoch,
+            self,
+            self,
+            List.of(),
+            List.of(),
+            List.of(),
+            false,
+            List.of(),
+            List.of(),
+            lossAcceptedEpoch);
+    TopicImage next =
+        new TopicImage(topic.id(), topic.name(), List.of(led), TopicSettings.of(settings), false);
+    partitions.follow(ClusterImage.empty().withTopic(next).withVersion(leaderEpoch), () -> {});
+    tasks.runAll();
   }
 
   private static final class NoListener implements ShardPartitions.Listener {
