@@ -1,6 +1,8 @@
 package io.millrace.group;
 
+import java.util.Objects;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timers of all groups of a coordinator, on monotonic time.
@@ -15,11 +17,23 @@ final class Timers {
     void fire(GroupBatch batch);
   }
 
-  /** An entry of the queue; void if the timer has moved to an earlier one. */
-  private record Place(Timer timer, long atNanos) {}
+  /**
+   * An entry of the queue. Once its timer has stopped or moved to an earlier one it is void, and
+   * does not keep the timer's group in memory.
+   */
+  private static final class Place {
+    private final long atNanos;
+    private @Nullable Timer timer;
+
+    Place(Timer timer, long atNanos) {
+      this.timer = timer;
+      this.atNanos = atNanos;
+    }
+  }
 
   private final PriorityQueue<Place> queue =
       new PriorityQueue<>((left, right) -> Long.signum(left.atNanos - right.atNanos));
+  private int voidPlaces;
 
   /** A timer that is not running yet. */
   Timer newTimer(Action action) {
@@ -28,38 +42,37 @@ final class Timers {
 
   /** When {@link #fire} is due at the latest; {@link Long#MAX_VALUE} for never. */
   long nextDeadlineNanos() {
-    dropOutdatedPlaces();
-    Place first = queue.peek();
+    Place first = first();
     return first == null ? Long.MAX_VALUE : first.atNanos;
   }
 
   /** Fires all timers that are due, earliest first. */
   void fire(GroupBatch batch) {
-    for (Place place = queue.peek();
+    for (Place place = first();
         place != null && place.atNanos - batch.nowNanos() <= 0;
-        place = queue.peek()) {
+        place = first()) {
       queue.poll();
-      if (place.timer.isAt(place.atNanos)) {
-        place.timer.onPlaceReached(batch);
-      }
+      Objects.requireNonNull(place.timer).onPlaceReached(batch);
     }
   }
 
-  private void dropOutdatedPlaces() {
-    for (Place place = queue.peek();
-        place != null && !(place.timer.isAt(place.atNanos) && place.timer.running);
-        place = queue.peek()) {
+  /** The number of entries in the queue: at most twice that of the running timers. */
+  int size() {
+    return queue.size();
+  }
+
+  private @Nullable Place first() {
+    while (!queue.isEmpty() && queue.element().timer == null) {
       queue.poll();
-      place.timer.leave(place.atNanos);
+      voidPlaces--;
     }
+    return queue.peek();
   }
 
   /** One timeout, that can be started, moved and stopped any number of times. */
   final class Timer {
     private final Action action;
-    private boolean running;
-    private boolean queued;
-    private long queuedAtNanos;
+    private @Nullable Place place;
     private long dueNanos;
 
     private Timer(Action action) {
@@ -68,46 +81,39 @@ final class Timers {
 
     /** Starts it, or moves it. */
     void startAt(long newDueNanos) {
-      running = true;
       dueNanos = newDueNanos;
-      if (!queued || newDueNanos - queuedAtNanos < 0) {
+      if (place == null || newDueNanos - place.atNanos < 0) {
+        stop();
         enqueue();
       }
     }
 
     void stop() {
-      running = false;
+      if (place == null) {
+        return;
+      }
+      place.timer = null;
+      place = null;
+      if (++voidPlaces > queue.size() / 2) {
+        queue.removeIf(each -> each.timer == null);
+        voidPlaces = 0;
+      }
     }
 
     boolean isRunning() {
-      return running;
-    }
-
-    private boolean isAt(long atNanos) {
-      return queued && queuedAtNanos == atNanos;
-    }
-
-    private void leave(long atNanos) {
-      if (isAt(atNanos)) {
-        queued = false;
-      }
+      return place != null;
     }
 
     private void enqueue() {
-      queued = true;
-      queuedAtNanos = dueNanos;
-      queue.add(new Place(this, dueNanos));
+      place = new Place(this, dueNanos);
+      queue.add(place);
     }
 
     private void onPlaceReached(GroupBatch batch) {
-      queued = false;
-      if (!running) {
-        return;
-      }
+      place = null;
       if (dueNanos - batch.nowNanos() > 0) {
         enqueue();
       } else {
-        running = false;
         action.fire(batch);
       }
     }
