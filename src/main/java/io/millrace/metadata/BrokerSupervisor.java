@@ -34,6 +34,7 @@ public final class BrokerSupervisor {
   private final ControllerDriver driver;
   private final BrokerSessions sessions;
   private final LeadershipConfirmation rounds;
+  private final StateReports states = new StateReports();
   private final int sessionTimeoutMs;
   private ClusterImage image = ClusterImage.empty();
   private boolean leading;
@@ -57,6 +58,7 @@ public final class BrokerSupervisor {
     leading = true;
     image = committed;
     sessions.onElected(committed, nowNanos);
+    states.clear();
     driver.inform(controller -> controller.brokers().onTime(nowNanos));
   }
 
@@ -130,6 +132,7 @@ public final class BrokerSupervisor {
     BrokerImage broker = known.get();
     sessions.onHeartbeat(report.nodeId(), report.incarnation(), nowNanos);
     sessions.onApplied(report.nodeId(), report.imageVersion());
+    states.add(report.nodeId(), report.stateBytes(), report.stateLimitBytes());
     completeApplied(nowNanos);
     driver.inform(controller -> controller.brokers().onTime(nowNanos));
     driver.inform(controller -> controller.brokers().onHeartbeat(broker, report));
@@ -209,12 +212,15 @@ public final class BrokerSupervisor {
       throw new StreamException(ErrorCode.NOT_CONTROLLER);
     }
     BrokerImage broker = known(report).orElseThrow(() -> unknown(report));
+    StateReports.Totals state = states.totalsFor(broker.id(), image);
     return new HeartbeatReply(
         sessionTimeoutMs,
         broker.fenced() || driver.read(controller -> controller.brokers().isEnding(broker)),
         sessions.sinceVersion(broker.id()).orElse(image.version()),
         mayStop && broker.fenced(),
-        driver.read(controller -> controller.brokers().positionsWanted(broker)));
+        driver.read(controller -> controller.brokers().positionsWanted(broker)),
+        state.otherBytes(),
+        state.smallestLimitBytes());
   }
 
   /** Reports a hint that a broker may be gone; ignored unless this node is the controller. */

@@ -3,6 +3,7 @@ package io.millrace.verticle.controller;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.BrokerRegistration;
@@ -62,6 +63,7 @@ final class BrokerLifecycle {
   private long lastAnsweredNanos;
   private Map<PartitionId, ReplicaPosition> positionsToReport = Map.of();
   private Map<String, String> retention = Map.of();
+  private StateMemory state = new StateMemory(0);
   private String refusal = "";
 
   /**
@@ -97,6 +99,11 @@ final class BrokerLifecycle {
   /** Sets the settings that decide what this node deletes, which its heartbeats declare. */
   void declareRetention(Map<String, String> settings) {
     retention = settings;
+  }
+
+  /** Sets the budget whose figures heartbeats carry, and which gets those of the cluster. */
+  void shareBudget(StateMemory memory) {
+    state = memory;
   }
 
   /** Sets the listener for each successful registration. */
@@ -238,8 +245,8 @@ final class BrokerLifecycle {
             requiresLogin,
             time.wallClockMs(),
             retention,
-            0,
-            0);
+            state.coordinatedBytes(),
+            state.ownLimitBytes());
     return isKnownToAll
         ? new ControllerCommand.BrokerStatus(report)
         : new ControllerCommand.BrokerHeartbeat(report);
@@ -262,6 +269,9 @@ final class BrokerLifecycle {
     } else {
       lease.grant(sentAtNanos, answer.sessionTimeoutMs(), answer.leaseVersion());
       active.tryComplete();
+    }
+    if (answer.smallestStateLimitBytes() > 0) {
+      state.setCluster(answer.otherStateBytes(), answer.smallestStateLimitBytes());
     }
     if (answer.mayStop()) {
       stopped.tryComplete();

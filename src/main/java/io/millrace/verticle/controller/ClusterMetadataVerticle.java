@@ -153,6 +153,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
             sessionMs(),
             environment.settings().get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE);
     broker.declareRetention(RetentionSettings.of(environment.settings().given()));
+    broker.shareBudget(environment.memory());
     lifecycle = broker;
     proposals =
         new IsrProposals(

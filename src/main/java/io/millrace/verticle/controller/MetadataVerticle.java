@@ -54,7 +54,7 @@ public final class MetadataVerticle extends VerticleBase {
         new ControllerDriver(
             environment.membership().nodeId(),
             environment.log(),
-            new Controller(settings, environment.random()),
+            new Controller(settings, environment.random(), environment.memory()),
             state -> publications.committed(state.cluster()),
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);
