@@ -11,6 +11,7 @@ import io.millrace.diagnosis.RebalanceLog;
 import io.millrace.diagnosis.RetentionProblems;
 import io.millrace.diagnosis.StateNearBudget;
 import io.millrace.diagnosis.StrayRecords;
+import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
@@ -271,6 +272,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private List<ProblemSource> problemSources() {
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
+    sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
     sources.add(new RetentionProblems());
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
