@@ -190,12 +190,7 @@ public final class DataDirectory implements Closeable {
 
   /** The checkpoints repeat that there is a marker, so that its loss is noticed. */
   private void writeMarker(Optional<String> bootId) throws IOException {
-    try {
-      RunningMarker.write(disk, path, bootId);
-    } catch (DiskFullException e) {
-      reserve.release(0);
-      RunningMarker.write(disk, path, bootId);
-    }
+    RunningMarker.write(disk, path, bootId);
     checkpoints.noteInUse(true);
     storeIfThereIsRoom();
   }

@@ -144,9 +144,13 @@ final class PartitionDirectories {
     Path unfinished = root.resolve(id + CREATING);
     disk.delete(unfinished);
     disk.createDirectories(unfinished);
-    PartitionMeta.claim(disk, unfinished, List.of(), id.topicId());
-    disk.syncDirectory(unfinished);
+    writeTopicId(id, unfinished);
     AtomicFile.move(disk, unfinished, path);
+  }
+
+  private void writeTopicId(PartitionId id, Path directory) throws IOException {
+    PartitionMeta.claim(disk, directory, List.of(), id.topicId());
+    disk.syncDirectory(directory);
   }
 
   /** Writes the topic id anew if the directory of this name is unreadable. */
@@ -158,7 +162,7 @@ final class PartitionDirectories {
     if (!disk.exists(path)) {
       disk.delete(path); // A link to a directory that is gone.
     } else {
-      PartitionMeta.claim(disk, path, List.of(), id.topicId());
+      writeTopicId(id, path);
     }
     unreadable.remove(name.toString());
   }

@@ -3,11 +3,14 @@ package io.millrace.log.directory;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
+import io.millrace.log.DiskFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The {@code running} marker file: it exists while a process may have unsynced writes, and holds
@@ -17,6 +20,7 @@ import java.util.Optional;
  */
 final class RunningMarker {
   static final String FILE = "running";
+  private static final Logger LOGGER = LoggerFactory.getLogger(RunningMarker.class);
   private static final String UNKNOWN_BOOT = "unknown";
   private static final int MAX_BYTES = 1024;
 
@@ -50,7 +54,11 @@ final class RunningMarker {
     String text = bootId.orElse(UNKNOWN_BOOT) + "\n\n";
     try (DiskFile file = disk.open(directory.resolve(FILE), true)) {
       file.truncate(0);
-      file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+      try {
+        file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+      } catch (DiskFullException e) {
+        LOGGER.warn("the disk is full: a crash of this process will count as a power loss");
+      }
     }
     disk.syncDirectory(directory);
   }

@@ -14,6 +14,7 @@ record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher)
 
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
+    upkeep.onFollowed(followed, image);
     fetcher.onFollowed(followed, image);
   }
 

@@ -8,6 +8,7 @@ import io.millrace.log.inspect.Entry;
 import io.millrace.log.inspect.LogInspector;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.AppendOrigin;
@@ -131,6 +132,10 @@ final class CompactionCrashes extends LogCrashes {
 
   @Override
   void restart(SimulatedDisk left, LastStop lastStop) throws IOException {
+    LogSurvey survey = LogSurvey.of(left, DIRECTORY, lastStop, endOffset, 0, true);
+    if (!survey.gaps().isEmpty()) {
+      throw new AssertionError("a crash looks like a loss: " + survey.gaps());
+    }
     SegmentedLog log = SegmentedLog.open(request(left, lastStop));
     Batches.flush(log);
     verify(left, log);

@@ -316,11 +316,13 @@ final class World {
     logs.clear();
   }
 
-  /** The next process on what the last one left in order. */
+  /** The next process on what the last one left in order, on a disk that is full at first. */
   void startAgain() throws IOException {
     open();
     promises.partitions.values().forEach(promise -> promise.log = logs.get(promise.id));
-    start();
+    disk.setCapacityBytes(0);
+    markRunning();
+    disk.setCapacityBytes(Long.MAX_VALUE);
   }
 
   /** What an administrator may do to a log that is closed: its indexes are derived from it. */

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
@@ -194,6 +195,45 @@ final class LostFilesTest {
       assertThat(Batches.valuesFrom(node.open(ID, ALONE), 0))
           .hasSize(29)
           .doesNotContainAnyElementsOf(values(14, 20));
+    }
+  }
+
+  @Test
+  void shouldBeWholeAfterAnAcceptanceWhateverHappenedToItsFiles() throws IOException {
+    // given
+    node.stop();
+    SimulatedDisk intact = node.disk;
+
+    for (int seed = 0; seed < 300; seed++) {
+      node.disk = intact.afterKill();
+      damageAtRandom(new SplittableRandom(seed));
+      node.check();
+
+      // when
+      node.logs.acceptLoss(ID, NAME, EPOCH + 1).run();
+      PartitionLog log = node.open(ID, ALONE);
+      append(log, 1, Math.max(EPOCH + 1, log.latestEpoch()));
+
+      // then
+      assertThat(log.endOffset()).as("seed " + seed).isEqualTo(36);
+      assertThat(Batches.valuesFrom(log, 0))
+          .as("seed " + seed)
+          .isSorted()
+          .isSubsetOf(values(0, 36));
+    }
+  }
+
+  private void damageAtRandom(SplittableRandom random) throws IOException {
+    for (int left = 1 + random.nextInt(3); left > 0; left--) {
+      List<Path> files = List.copyOf(node.files(FOLDER).keySet());
+      Path file = files.get(random.nextInt(files.size()));
+      int size = node.disk.bytes(file).length;
+      switch (size == 0 ? 0 : random.nextInt(4)) {
+        case 0 -> node.delete(file);
+        case 1 -> node.cut(file, random.nextInt(size));
+        case 2 -> node.write(file, node.disk.bytes(files.get(random.nextInt(files.size()))));
+        default -> node.disk.flipByte(file, random.nextInt(size));
+      }
     }
   }
 

@@ -1,0 +1,270 @@
+package io.millrace.verticle.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.bus.TypedBus;
+import io.millrace.bus.request.ReplicaFetchReply;
+import io.millrace.log.Batches;
+import io.millrace.log.ManualTime;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.directory.HostMachine;
+import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.SegmentFiles;
+import io.millrace.log.segment.StateFiles;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Metrics;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.image.UnservedPartitions;
+import io.millrace.partition.PartitionLogs;
+import io.millrace.partition.TransactionVerifier;
+import io.millrace.partition.storage.DirectoryLogs;
+import io.millrace.partition.storage.StoredPartitions;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.BufferSlice;
+import io.millrace.record.RecordSlice;
+import io.millrace.replication.ReplicaFetch;
+import io.vertx.core.Vertx;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A shard on a real data directory: what it checkpoints and keeps before it deletes. */
+final class ShardStorageTest {
+  private static final NodeId SELF = new NodeId(1);
+  private static final NodeId OTHER = new NodeId(2);
+  private static final List<NodeId> BOTH = List.of(SELF, OTHER);
+  private static final PartitionId ID = new PartitionId(new TopicId(1, 1), 0);
+  private static final Path ROOT = Path.of("/data");
+  private static final Path FIRST_SEGMENT = SegmentFiles.log(ROOT.resolve("orders-0"), 0);
+
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final QueuedTasks tasks = new QueuedTasks();
+  private final ManualTime time = new ManualTime();
+  private final Vertx vertx = Vertx.vertx();
+  private final TypedBus bus = new TypedBus(vertx);
+  private DataDirectory directory;
+  private ShardMaintenance upkeep;
+  private FollowerReplyHandler replies;
+  private ShardPartitions partitions;
+  private int imageVersion;
+
+  /** Follows another node in epoch 1, with the committed offsets 0 to 2 in a segment each. */
+  @BeforeEach
+  void start() throws IOException {
+    directory = DataDirectory.open(disk, ROOT, new LockFreeMachine());
+    directory.establish(
+        new DirectoryIdentity("AAAAAAAAAAAAAAAAAAAAAQ", SELF, "AAAAAAAAAAAAAAAAAAAAAg"));
+    openShard();
+    follow(1, BOTH, false);
+    fetchAll();
+  }
+
+  private void openShard() throws IOException {
+    SettingValues settings = BrokerSettings.of(Map.of("log.checkpoint.interval.ms", "86400000"));
+    PartitionLogs logs =
+        new DirectoryLogs(
+            StoredPartitions.check(directory, disk, 0), SELF, LogLimits.DEFAULTS, time);
+    ShardEnvironment environment =
+        new ShardEnvironment(
+            0,
+            1,
+            SELF,
+            bus,
+            logs,
+            settings,
+            time,
+            Metrics.NONE,
+            new TopicMeters(Metrics.NONE),
+            new NodeCompaction(settings, Metrics.NONE, () -> 1),
+            ReplicationEnvironment.ALONE,
+            SlowTransactions::new,
+            BatchCheck.NONE,
+            new UnservedPartitions());
+    FlushScheduler flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
+    upkeep = new ShardMaintenance(environment, tasks, flushes);
+    replies = new FollowerReplyHandler(logs, flushes, upkeep);
+    ReplicaFetcher idle =
+        new ReplicaFetcher(
+            SELF, 1, settings, time, (leader, question, listener) -> {}, replies, () -> 1, () -> 1);
+    partitions =
+        new ShardPartitions(
+            environment, tasks, new PartitionListeners(upkeep, idle), TransactionVerifier.NOBODY);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldCheckpointTheNewStartBeforeItDeletesASegment(boolean isByLeader) {
+    // given
+    List<Long> storedStarts = new ArrayList<>();
+    disk.observe(
+        operation -> {
+          if (operation.path().equals(FIRST_SEGMENT)) {
+            storedStarts.add(
+                DataDirectory.open(disk.afterKill(), ROOT, new LockFreeMachine())
+                    .checkpointOf(ID)
+                    .logStartOffset());
+          }
+        });
+
+    // when
+    if (isByLeader) {
+      reply(3, 2, -1, Optional.empty());
+    } else {
+      time.advanceMs(300_000);
+      upkeep.run();
+      tasks.runAll();
+    }
+
+    // then
+    assertThat(storedStarts).containsExactly(2L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepWhatItCutsOnlyForAnUncleanLeader(boolean isUnclean) throws IOException {
+    // given
+    reply(3, 0, -1, batch(3));
+    follow(2, List.of(OTHER), isUnclean);
+
+    // when
+    reply(4, 0, 3, Optional.empty());
+
+    // then
+    assertThat(log().endOffset()).isEqualTo(3);
+    assertThat(directory.kept().strays()).hasSize(isUnclean ? 1 : 0);
+  }
+
+  @Test
+  void shouldKeepTheSegmentsOfARepairUntilTheReplicaIsInSync() throws IOException {
+    // given
+    partitions.closeAll((progress, failures) -> {});
+    tasks.runAll();
+    disk.flipByte(FIRST_SEGMENT, 100);
+    disk.delete(FIRST_SEGMENT.resolveSibling(StateFiles.EPOCHS)); // So that all is checked.
+    openShard();
+    follow(1, List.of(OTHER), false);
+
+    // when
+    reply(0, 0, -1, Optional.empty());
+    fetchAll();
+    upkeep.run();
+    tasks.runAll();
+    List<String> whileOutOfSync = disk.list(ROOT.resolve("repair"));
+    follow(1, BOTH, false);
+    upkeep.run();
+    tasks.runAll();
+
+    // then
+    assertThat(whileOutOfSync).hasSize(1);
+    assertThat(disk.list(ROOT.resolve("repair"))).isEmpty();
+    assertThat(directory.kept().strays()).isEmpty();
+    assertThat(Batches.valuesFrom(log(), 0)).hasSize(3);
+  }
+
+  private PartitionLog log() {
+    return partitions.get(ID).orElseThrow().partition().log();
+  }
+
+  private void follow(int leaderEpoch, List<NodeId> inSync, boolean isUnclean) {
+    imageVersion++;
+    PartitionImage partition =
+        new PartitionImage(
+            0,
+            Optional.of(OTHER),
+            leaderEpoch,
+            imageVersion,
+            BOTH,
+            inSync,
+            List.of(),
+            List.of(),
+            List.of(),
+            isUnclean,
+            List.of());
+    SettingValues settings =
+        TopicSettings.of(
+            Map.of("segment.bytes", "1024", "retention.bytes", "500", "retention.ms", "-1"));
+    TopicImage topic =
+        new TopicImage(ID.topicId(), new TopicName("orders"), List.of(partition), settings, false);
+    partitions.follow(ClusterImage.empty().withTopic(topic).withVersion(imageVersion), () -> {});
+    tasks.runAll();
+  }
+
+  private void fetchAll() {
+    for (int offset = 0; offset < 3; offset++) {
+      reply(offset, 0, -1, batch(offset));
+    }
+    Batches.flush(log());
+  }
+
+  private Optional<RecordSlice> batch(long offset) {
+    ByteBuffer batch = Batches.sized(time.wallClockMs(), 1, 600);
+    BatchHeader.setBaseOffset(batch, 0, offset);
+    BatchHeader.setLeaderEpoch(batch, 0, 1);
+    return Optional.of(BufferSlice.of(batch));
+  }
+
+  /** Applies a reply of a leader whose high watermark is 3. */
+  private void reply(
+      long fetchOffset, long logStartOffset, long divergingEnd, Optional<RecordSlice> batches) {
+    HostedPartition hosted = partitions.get(ID).orElseThrow();
+    ReplicaFetch fetch = hosted.partition().replication().nextFetch();
+    FollowedPartition followed = new FollowedPartition(hosted, OTHER, fetch.leaderEpoch(), false);
+    followed.toInFlight(1, fetch.lastFetchedEpoch());
+    replies.take(
+        followed,
+        new ReplicaFetchReply.Result(
+            ID,
+            ErrorCode.NONE,
+            "",
+            fetch.leaderEpoch(),
+            fetchOffset,
+            3,
+            logStartOffset,
+            1,
+            divergingEnd,
+            batches),
+        () -> {});
+    tasks.runAll();
+  }
+
+  private static final class LockFreeMachine implements HostMachine {
+    @Override
+    public Optional<String> bootId() {
+      return Optional.of("boot");
+    }
+
+    @Override
+    public Closeable lock(Path path) {
+      return () -> {};
+    }
+  }
+}
