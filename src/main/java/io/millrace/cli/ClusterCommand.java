@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     description = "Look at the cluster and its nodes, empty a node, spread the load.",
     synopsisSubcommandLabel = "COMMAND",
+    subcommands = ClusterRecoverCommand.class,
     sortOptions = false)
 final class ClusterCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -30,7 +31,7 @@ final class ClusterCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "cluster needs a command: status, nodes, drain, rebalance, require-login or"
+        "cluster needs a command: status, nodes, drain, rebalance, recover, require-login or"
             + " renew-ticket-key");
   }
 

@@ -94,6 +94,7 @@ public final class MillraceCommand {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     commands.put("serve", () -> new ServeCommand(starter));
     commands.put("cluster", ClusterCommand::new);
+    commands.put("node", NodeCommand::new);
     commands.put("why", WhyCommand::new);
     commands.put("topic", TopicCommand::new);
     commands.put("group", GroupCommand::new);

@@ -2,6 +2,8 @@ package io.millrace.node;
 
 import io.millrace.log.Disk;
 import io.millrace.log.NioDisk;
+import io.millrace.log.directory.Manifest;
+import io.millrace.metadata.file.FrameFile;
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.WatchedDirectory;
@@ -38,6 +40,27 @@ public record NodeDisk(Disk disk, Path path, Opener opener) {
 
   MetadataDirectory metadata() throws IOException {
     return opener.open(metadataPath());
+  }
+
+  /**
+   * The reason why the metadata log does not reach this end; empty if it does. A later file is in
+   * order: its process ended before it could note that, or was of an earlier release.
+   */
+  Optional<String> shortOf(Manifest.SyncedEnd synced) throws IOException {
+    String name = METADATA + "/" + synced.file();
+    int order = WatchedDirectory.LOG_ORDER.compare(newestLog().orElse(""), synced.file());
+    if (order < 0) {
+      return Optional.of(name + " is missing");
+    }
+    if (order > 0 || synced.file().isEmpty()) {
+      return Optional.empty();
+    }
+    long intact = FrameFile.intactBytes(metadata().read(synced.file()));
+    return intact >= synced.bytes()
+        ? Optional.empty()
+        : Optional.of(
+            "%s is cut, damaged or an older copy: %s bytes were synced, and the first %s are intact"
+                .formatted(name, synced.bytes(), intact));
   }
 
   /** The file that the metadata log ends in; empty if there is none. */

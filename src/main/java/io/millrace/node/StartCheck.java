@@ -8,9 +8,7 @@ import io.millrace.log.directory.Manifest.Registrations;
 import io.millrace.log.directory.Manifest.SyncedEnd;
 import io.millrace.log.directory.ManifestFile;
 import io.millrace.log.directory.PreviousStop;
-import io.millrace.metadata.file.FrameFile;
 import io.millrace.metadata.file.SingleNodeLogFiles;
-import io.millrace.metadata.file.WatchedDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -110,24 +108,10 @@ final class StartCheck {
         .with(new Registrations(properties.starts(), Registrations.UNKNOWN_EPOCH, ""));
   }
 
-  /**
-   * Requires the metadata log up to this end. A later file is in order: its process ended before it
-   * could note that, or was of an earlier release.
-   */
   private void requireMetadata(SyncedEnd synced) throws IOException {
-    String name = NodeDisk.METADATA + "/" + synced.file();
-    int order = WatchedDirectory.LOG_ORDER.compare(place.newestLog().orElse(""), synced.file());
-    if (order < 0) {
-      throw new IOException(name + " is missing");
-    }
-    if (order > 0 || synced.file().isEmpty()) {
-      return;
-    }
-    long intact = FrameFile.intactBytes(place.metadata().read(synced.file()));
-    if (intact < synced.bytes()) {
-      throw new IOException(
-          "%s is cut, damaged or an older copy: %s bytes were synced, and the first %s are intact"
-              .formatted(name, synced.bytes(), intact));
+    Optional<String> shortfall = place.shortOf(synced);
+    if (shortfall.isPresent()) {
+      throw new IOException(shortfall.get());
     }
   }
 }

@@ -31,6 +31,15 @@ public final class ManifestFile implements Closeable {
   private static final int BLOCK_BYTES = 4096;
   private static final int TEXT_BYTES = BLOCK_BYTES - 9;
 
+  /** Thrown if neither copy is whole. */
+  public static final class DamagedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    DamagedException() {
+      super(Manifest.FILE + " is damaged: no copy in it has the right checksum");
+    }
+  }
+
   private final DiskFile file;
 
   private ManifestFile(DiskFile file) {
@@ -40,7 +49,7 @@ public final class ManifestFile implements Closeable {
   /**
    * Reads the manifest of a data directory; empty if it has none.
    *
-   * @throws IOException if neither copy is whole
+   * @throws DamagedException if neither copy is whole
    */
   public static Optional<Manifest> read(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(Manifest.FILE);
@@ -56,7 +65,7 @@ public final class ManifestFile implements Closeable {
         }
       }
     }
-    throw new IOException(Manifest.FILE + " is damaged: no copy in it has the right checksum");
+    throw new DamagedException();
   }
 
   /** Atomically and durably creates the file, or replaces it. */

@@ -9,10 +9,10 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
 /** The error messages for a path that cannot be used as a data directory. */
-final class UnusableDirectory {
+public final class UnusableDirectory {
   private UnusableDirectory() {}
 
-  static StreamException because(Path path, IOException cause) {
+  public static StreamException because(Path path, IOException cause) {
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
         "data directory " + path + " cannot be used: " + reason(cause),

@@ -9,4 +9,9 @@ import java.util.Optional;
  * @param state after the last entry that could be read, committed or not
  * @param damage the reason for which the reading ended early, if it is known
  */
-public record StoredMetadata(MetadataState state, Optional<String> damage) {}
+public record StoredMetadata(MetadataState state, Optional<String> damage) {
+
+  /** The metadata of a node that has none. */
+  public static final StoredMetadata NONE =
+      new StoredMetadata(MetadataState.empty(), Optional.empty());
+}

@@ -1,0 +1,106 @@
+package io.millrace.cli;
+
+import io.millrace.model.InternalTopics;
+import io.millrace.node.ForcedRecovery;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code cluster recover} command. */
+@Command(
+    name = "recover",
+    description = {
+      "Go on with the disk of one stopped node, after the majority is lost for good or a single node's metadata is damaged.",
+      "Without --force it only tells what may be lost."
+    },
+    sortOptions = false)
+final class ClusterRecoverCommand implements Callable<Integer> {
+
+  private static final int MAX_NAMES = 20;
+
+  @Spec private CommandSpec spec;
+  @Mixin private DataOption data;
+
+  @Option(
+      names = "--force",
+      description = "Accept the losses, and make this node the only one of a new cluster.")
+  private boolean force;
+
+  @Override
+  public Integer call() {
+    data.repair(
+        node -> {
+          ForcedRecovery recovery = ForcedRecovery.examine(node);
+          ForcedRecovery.Report report = recovery.report();
+          print(
+              "Node %s has the metadata up to entry %s, in %s."
+                  .formatted(node.identity().nodeId(), report.lastEntry(), report.source()));
+          printLosses(report);
+          if (force) {
+            printNextSteps(report, recovery.force(new SecureRandom()));
+          } else {
+            print(
+                "Nothing was changed. To go on with this node alone, stop any others and add --force.");
+          }
+        });
+    return ExitCode.OK;
+  }
+
+  private void printLosses(ForcedRecovery.Report report) {
+    print(
+        "Topics: %s. Partitions that were in sync here: %s. What may be lost:"
+            .formatted(report.topics(), report.inSync()));
+    print(
+        "- Later changes of topics, settings, users and ACLs"
+            + report.damage().map(sign -> "; " + sign).orElse(", if there were any"));
+    if (!report.otherNodes().isEmpty()) {
+      print("- Records that the other nodes acknowledged without this one after that entry");
+    }
+    printSome("- The last records of partitions that were out of sync here", report.outOfSync());
+    printSome(
+        "- Partitions without a copy here, offline until one of their nodes rejoins or 'topic accept-loss' is run",
+        report.absent());
+    printSome(
+        "- Folders that the metadata does not give to this node; 'log export' reads them",
+        report.unknownFolders());
+    boolean lacksCoordinators =
+        Stream.concat(report.outOfSync().stream(), report.absent().stream())
+            .anyMatch(partition -> partition.topic().equals(InternalTopics.TRANSACTIONS));
+    print(
+        lacksCoordinators
+            ? "- The state of transactions: some may stay open, which 'kafka-transactions.sh find-hanging' shows"
+            : "- Open transactions, which are aborted when they time out");
+  }
+
+  private void printNextSteps(ForcedRecovery.Report report, Path old) {
+    print(
+        "Recovered under a new cluster id; the former metadata is in " + old + ". Start the node.");
+    printSome(
+        "Then replace the other nodes by empty ones, run 'node rejoin' on their disks, or 'cluster forget' them",
+        report.otherNodes());
+  }
+
+  private void printSome(String what, List<?> items) {
+    if (!items.isEmpty()) {
+      String first =
+          items.stream().limit(MAX_NAMES).map(Object::toString).collect(Collectors.joining(", "));
+      print(
+          what
+              + ": "
+              + first
+              + (items.size() > MAX_NAMES ? " and " + (items.size() - MAX_NAMES) + " more" : ""));
+    }
+  }
+
+  private void print(String line) {
+    spec.commandLine().getOut().println(Escapes.show(line));
+  }
+}

@@ -1,0 +1,45 @@
+package io.millrace.cli;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code node} command: repairs the data directory of a stopped node. */
+@Command(
+    name = "node",
+    description = "Repair a stopped node: node rejoin.",
+    synopsisSubcommandLabel = "COMMAND")
+final class NodeCommand implements Runnable {
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(spec.commandLine(), "node needs a command: rejoin");
+  }
+
+  @Command(
+      name = "rejoin",
+      description = {
+        "Let a node whose start is refused return to its cluster as a new member.",
+        "It keeps its id and its records, and gets the metadata from the other nodes, so a majority of the voters must work without it."
+      })
+  int rejoin(@Mixin DataOption data) {
+    PrintWriter out = spec.commandLine().getOut();
+    data.repair(
+        node -> {
+          Path old = node.rejoin(new SecureRandom());
+          out.println(
+              "Node "
+                  + node.identity().nodeId()
+                  + " joins as a new member at its next start, and catches up with the others.");
+          out.println("Its former metadata is in " + Escapes.show(old.toString()) + ".");
+        });
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,101 @@
+package io.millrace.metadata;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.RecoveryEpochs;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.QuorumImage;
+import io.millrace.model.image.TopicImage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The metadata of a cluster that is forced to go on with one node. The lost nodes may have decided
+ * more than this one knows, so every counter rises by a step that they cannot have made.
+ *
+ * <p>Threading: pure functions.
+ */
+public final class SurvivorState {
+
+  private static final long STEP = 1_000_000_000L;
+
+  private SurvivorState() {}
+
+  /**
+   * The state of a new single-node cluster. The survivor is the only replica of the partitions that
+   * it holds. The others have no leader until one of their nodes rejoins, or their loss is
+   * accepted.
+   *
+   * @param held the partitions that the survivor has a folder of
+   */
+  public static MetadataState of(
+      MetadataState last, NodeId survivor, Set<PartitionId> held, String clusterId) {
+    ClusterImage image =
+        last.cluster()
+            .withVersion(last.index() + STEP)
+            .withClusterId(clusterId)
+            .withMetadataVersion(MetadataState.SUPPORTED_VERSION)
+            .withQuorum(QuorumImage.EMPTY);
+    for (BrokerImage broker : last.cluster().brokers()) {
+      image =
+          image.withBroker(
+              broker.id().equals(survivor)
+                  ? unregistered(broker)
+                  : broker.marked(true, broker.draining()));
+    }
+    for (TopicImage topic : last.cluster().topics()) {
+      List<PartitionImage> partitions =
+          topic.partitions().stream()
+              .map(
+                  old ->
+                      partition(old, survivor, held.contains(topic.partitionId(old.partition()))))
+              .toList();
+      image =
+          image.withTopic(
+              new TopicImage(
+                  topic.id(),
+                  topic.name(),
+                  partitions,
+                  topic.settings(),
+                  topic.replicationGrows(),
+                  topic.replicationFactor(),
+                  topic.placedByHand()));
+    }
+    return new MetadataState(
+        image, last.controllerTerm(), last.lastProposal(), last.nextProducerId() + STEP);
+  }
+
+  private static BrokerImage unregistered(BrokerImage known) {
+    return new BrokerImage(
+        known.id(),
+        "",
+        known.incarnation(),
+        true,
+        false,
+        known.rack(),
+        List.of(),
+        MetadataState.SUPPORTED_VERSION,
+        ProcessIncarnation.UNKNOWN);
+  }
+
+  private static PartitionImage partition(PartitionImage old, NodeId survivor, boolean isHeld) {
+    List<NodeId> others =
+        isHeld
+            ? List.of()
+            : old.replicas().stream().filter(node -> !node.equals(survivor)).toList();
+    List<NodeId> complete = others.stream().filter(old::mayLead).toList();
+    List<NodeId> replicas = Stream.concat(others.stream(), Stream.of(survivor)).toList();
+    return new PartitionImage(
+        old.partition(),
+        Optional.empty(),
+        Math.addExact(old.leaderEpoch(), RecoveryEpochs.STEP),
+        Math.addExact(old.partitionEpoch(), RecoveryEpochs.STEP),
+        replicas,
+        others.isEmpty() ? replicas : complete.isEmpty() ? others : complete);
+  }
+}
