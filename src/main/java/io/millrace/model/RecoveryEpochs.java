@@ -8,8 +8,8 @@ public final class RecoveryEpochs {
 
   private RecoveryEpochs() {}
 
-  /** Whether a forced recovery may lie between two leader epochs. */
+  /** Whether a forced recovery may lie between two leader epochs; never after -1, which is none. */
   public static boolean separate(int earlier, int later) {
-    return (long) later - earlier >= STEP / 2;
+    return earlier >= 0 && later - earlier >= STEP / 2;
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.partition.storage;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import java.io.IOException;
@@ -18,7 +19,9 @@ final class RemovalRule {
     KEEP,
     DELETE,
     /** The directory is set aside until the metadata names it again. */
-    STRAY
+    STRAY,
+    /** The directory is set aside for good: a forced recovery went on without its records. */
+    OVERRULED
   }
 
   /** The leader epoch of the last record in a directory; -1 if it has none. Blocking. */
@@ -39,11 +42,13 @@ final class RemovalRule {
     if (partition.replicas().contains(self)) {
       return Decision.KEEP;
     }
+    int last = lastEpoch.read();
+    if (!wasAssigned && RecoveryEpochs.separate(last, partition.leaderEpoch())) {
+      return Decision.OVERRULED;
+    }
     // Controllers of earlier releases remove a replica without a new leader epoch. Having seen the
     // removal happen is as good.
     boolean sawRemoval = wasAssigned && !image.hasSafeOperations();
-    return sawRemoval || partition.leaderEpoch() > lastEpoch.read()
-        ? Decision.DELETE
-        : Decision.STRAY;
+    return sawRemoval || partition.leaderEpoch() > last ? Decision.DELETE : Decision.STRAY;
   }
 }

@@ -17,6 +17,7 @@ import io.millrace.log.segment.LossAcceptance;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.StrayDirectory.Reason;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
@@ -205,12 +206,7 @@ public final class StoredPartitions {
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
     RemovalRule.Decision decision =
-        RemovalRule.decide(
-            image,
-            self,
-            id,
-            assigned.remove(id) != null,
-            () -> partition == null ? -1 : LogSurvey.of(disk, partition.path()).lastEpoch());
+        RemovalRule.decide(image, self, id, assigned.remove(id) != null, () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
       return;
     }
@@ -219,9 +215,10 @@ public final class StoredPartitions {
       kept.deleteRepairs(id);
     } else {
       if (partition != null) {
+        Reason reason = decision == RemovalRule.Decision.STRAY ? Reason.UNKNOWN : Reason.REPLACED;
         LOG.warn(
             "setting a directory aside that the metadata does not assign to this node: {}",
-            setAside(KeptDirectories.STRAY, id, partition.name(), Reason.UNKNOWN));
+            setAside(KeptDirectories.STRAY, id, partition.name(), reason));
       }
       kept.strayRepairs(id);
     }
@@ -263,10 +260,14 @@ public final class StoredPartitions {
           losses.of(id).orElseThrow());
     }
     if (loss.isPresent()) {
-      copyAnew(id, name, loss.get());
+      copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
       // Compaction may have removed tombstones for these records while the replica did not count.
-      copyAnew(id, name, "it is being added, and its files may be those of an earlier assignment");
+      copyAnew(
+          id,
+          name,
+          partition,
+          "it is being added, and its files may be those of an earlier assignment");
     }
     return directory.createPartition(id, name);
   }
@@ -302,15 +303,28 @@ public final class StoredPartitions {
     }
   }
 
+  private int lastEpoch(PartitionId id) throws IOException {
+    PartitionDirectory partition = directory.partition(id).orElse(null);
+    return partition == null || !disk.exists(partition.path())
+        ? -1
+        : LogSurvey.of(disk, partition.path()).lastEpoch();
+  }
+
   private boolean hasRecords(PartitionId id) throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
     return partition != null && LogSurvey.of(disk, partition.path()).endOffset() > 0;
   }
 
-  /** Makes room for a copy from the leader. A directory of an unknown topic is never deleted. */
-  private void copyAnew(PartitionId id, TopicPartition name, String why) throws IOException {
-    boolean isUnreadable = directory.whyUnreadable(name).isPresent();
-    String shelf = isUnreadable ? KeptDirectories.STRAY : KeptDirectories.REPAIR;
+  /**
+   * Makes room for a copy from the leader. A directory of an unknown topic, or one from before a
+   * forced recovery, is never deleted.
+   */
+  private void copyAnew(PartitionId id, TopicPartition name, PartitionImage partition, String why)
+      throws IOException {
+    boolean mayBeUnique =
+        directory.whyUnreadable(name).isPresent()
+            || RecoveryEpochs.separate(lastEpoch(id), partition.leaderEpoch());
+    String shelf = mayBeUnique ? KeptDirectories.STRAY : KeptDirectories.REPAIR;
     Path former = setAside(shelf, id, name, Reason.REPLACED);
     checkpoints.store();
     settle(id);

@@ -23,6 +23,7 @@ import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which directories are deleted, which are set aside, and how they return. */
 final class RemovalTest {
@@ -103,6 +105,27 @@ final class RemovalTest {
 
     // then
     assertThat(node.valuesBelow(ROOT.resolve("stray"))).isEqualTo(values(0, 35));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepTheRecordsThatAForcedRecoveryWentOnWithout(boolean isAddedAgain)
+      throws IOException {
+    // given
+    int epoch = EPOCH + RecoveryEpochs.STEP;
+    node.stop();
+
+    // when
+    node.start(
+        isAddedAgain
+            ? image(ID, OTHER, epoch, List.of(OTHER, SELF), List.of(OTHER), List.of(SELF))
+            : movedAway(epoch));
+
+    // then
+    assertThat(node.valuesBelow(ROOT.resolve("stray"))).isEqualTo(values(0, 35));
+    assertThat(node.strays())
+        .extracting(StrayDirectory::reason)
+        .containsExactly(StrayDirectory.Reason.REPLACED);
   }
 
   @Test
