@@ -127,7 +127,13 @@ final class PackagePlan {
               .using(MICRORAFT),
           row("node", "what a node knows of itself at a start; rejoin and recover")
               .importing(
-                  "log", "log.directory", "metadata", "metadata.file", "metadata.raft", "model.*"),
+                  "log",
+                  "log.directory",
+                  "log.segment",
+                  "metadata",
+                  "metadata.file",
+                  "metadata.raft",
+                  "model.*"),
           row("cluster", "joining: discovery, node identity, routes")
               .importing("model.*")
               .using(HAZELCAST, VERTX),
@@ -299,6 +305,7 @@ final class PackagePlan {
                   "checker",
                   "client",
                   "log.*",
+                  "node",
                   "record",
                   "schema.format",
                   "model.*")
