@@ -262,6 +262,9 @@ public final class StoredPartitions {
     if (loss.isPresent()) {
       copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
+      if (partition.leader().isPresent() && !partition.leaderUnclean()) {
+        kept.deleteRepairs(id); // Or each restart during a long copy would keep one more.
+      }
       // Compaction may have removed tombstones for these records while the replica did not count.
       copyAnew(
           id,

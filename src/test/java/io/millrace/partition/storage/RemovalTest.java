@@ -222,6 +222,20 @@ final class RemovalTest {
   }
 
   @Test
+  void shouldKeepOneFormerCopyHoweverOftenItRestartsWhileItIsAdded() throws IOException {
+    // given
+    node.stop();
+    append(node.start(ADDING), 5, EPOCH);
+    node.stop();
+
+    // when
+    node.start(ADDING);
+
+    // then
+    assertThat(node.disk.list(ROOT.resolve("repair"))).hasSize(1);
+  }
+
+  @Test
   void shouldNotBringBackADirectoryForAReplicaThatIsBeingAdded() throws IOException {
     // given
     node.remove(movedAway(EPOCH));
