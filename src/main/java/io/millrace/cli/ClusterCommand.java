@@ -1,8 +1,13 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.RemovalReport;
+import io.millrace.model.StreamException;
 import io.millrace.model.access.Acl;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
@@ -20,7 +25,7 @@ import picocli.CommandLine.Spec;
 /** The {@code cluster} command, with a method for each of its subcommands. */
 @Command(
     name = "cluster",
-    description = "Look at the cluster and its nodes, empty a node, spread the load.",
+    description = "Look at the cluster and its nodes, remove a node, spread the load.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = ClusterRecoverCommand.class,
     sortOptions = false)
@@ -31,7 +36,7 @@ final class ClusterCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "cluster needs a command: status, nodes, drain, rebalance, recover, require-login or"
+        "cluster needs a command: status, nodes, drain, forget, rebalance, recover, require-login or"
             + " renew-ticket-key");
   }
 
@@ -90,16 +95,66 @@ final class ClusterCommand implements Runnable {
   int drain(
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "NODE", description = "Its number.") int node,
-      @Option(names = "--cancel", description = "Let it have replicas again.") boolean cancel)
+      @Option(names = "--cancel", description = "Let it have replicas again.") boolean cancel,
+      @Option(names = "--dry-run", description = "Say what it would do, and change nothing.")
+          boolean dryRun)
       throws InterruptedException {
+    if (cancel && dryRun) {
+      throw new ParameterException(
+          spec.subcommands().get("drain"), "give --cancel or --dry-run, not both");
+    }
     try (AdminSession session = new AdminSession(client)) {
       if (cancel) {
         AdminSession.await(session.admin().cancelDrain(node));
         print("node " + node + " may have replicas again");
       } else {
-        int replicas = AdminSession.await(session.admin().drainNode(node));
-        print("node " + node + " is being drained, replicas that it has: " + replicas);
+        print(
+            "node " + node + (dryRun ? " would be" : " is being") + " drained",
+            AdminSession.await(drain(session.admin(), node, dryRun)));
       }
+    }
+    return ExitCode.OK;
+  }
+
+  private static Future<RemovalReport> drain(Admin admin, int node, boolean dryRun) {
+    return admin
+        .cluster()
+        .drain(node, dryRun)
+        .recover(
+            error ->
+                !dryRun
+                        && error instanceof StreamException known
+                        && known.code() == ErrorCode.UNSUPPORTED_VERSION
+                    ? admin
+                        .drainNode(node)
+                        .map(
+                            replicas ->
+                                new RemovalReport(
+                                    replicas,
+                                    0,
+                                    List.of(),
+                                    List.of(
+                                        "The broker runs an earlier release, which does not say whether replicas or voters are lost.")))
+                    : Future.failedFuture(error));
+  }
+
+  @Command(
+      name = "forget",
+      description = {
+        "Remove a stopped node from the cluster for good.",
+        "Its replicas and its vote pass to the others, as in a drain."
+      },
+      sortOptions = false)
+  int forget(
+      @Mixin ClientOptions client,
+      @Parameters(paramLabel = "NODE", description = "Its number.") int node,
+      @Option(names = "--dry-run", description = "Say what it would do, and change nothing.")
+          boolean dryRun)
+      throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      print(
+          "node " + node + (dryRun ? " would be" : " is") + " forgotten",
+          AdminSession.await(session.admin().cluster().forget(node, dryRun)));
     }
     return ExitCode.OK;
   }
@@ -160,6 +215,11 @@ final class ClusterCommand implements Runnable {
     }
     print("renewed; old tickets " + (seconds == 0 ? "have ended" : "end within " + seconds + " s"));
     return ExitCode.OK;
+  }
+
+  private void print(String outcome, RemovalReport report) {
+    print(outcome + ", replicas that it has: " + report.replicas());
+    report.warnings().forEach(warning -> print("warning: " + warning));
   }
 
   private void print(String line) {

@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonArray;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -174,7 +175,7 @@ final class TopicCommand implements Runnable {
 
   @Command(
       name = "alter",
-      description = "Change a topic's settings, or add partitions.",
+      description = "Change a topic's settings or replication factor, or add partitions.",
       sortOptions = false)
   int alter(
       @Mixin ClientOptions client,
@@ -189,18 +190,30 @@ final class TopicCommand implements Runnable {
               paramLabel = "N",
               defaultValue = "0",
               description = "How many there shall be; keys may move to other partitions.")
-          int partitions)
+          int partitions,
+      @Option(
+              names = "--replication-factor",
+              paramLabel = "N",
+              description =
+                  "How many nodes shall have each partition; copies beyond that are deleted.")
+          Optional<Integer> replicationFactor)
       throws InterruptedException {
     Map<String, String> changes = settings == null ? Map.of() : new LinkedHashMap<>(settings);
-    if (changes.isEmpty() && partitions == 0) {
+    if (changes.isEmpty() && partitions == 0 && replicationFactor.isEmpty()) {
       throw new ParameterException(
-          spec.subcommands().get("alter"), "nothing to change: give --config or --partitions");
+          spec.subcommands().get("alter"),
+          "nothing to change: give --config or --partitions, or --replication-factor");
     }
     try (AdminSession session = new AdminSession(client)) {
       TopicName name = new TopicName(topic);
       if (!changes.isEmpty()) {
         AdminSession.await(session.admin().alterTopic(name, changes));
         print("changed: " + topic + " " + changes);
+      }
+      if (replicationFactor.isPresent()) {
+        AdminSession.await(
+            session.admin().cluster().alterReplicationFactor(name, replicationFactor.get()));
+        print(topic + " has replication factor " + replicationFactor.get());
       }
       if (partitions != 0) {
         print(

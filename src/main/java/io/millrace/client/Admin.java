@@ -14,7 +14,6 @@ import io.millrace.model.quota.Quota;
 import io.millrace.model.transaction.BlockingTransaction;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AlterTopic;
-import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
@@ -259,19 +258,9 @@ public final class Admin {
                         id -> new ListBlockingTransactions(id, topic.value()),
                         true,
                         BlockingTransactionsListed.class,
-                        listed -> listed.getPartitions().stream().map(Admin::blocking).toList())
+                        listed ->
+                            listed.getPartitions().stream().map(AdminRequests::blocking).toList())
                     : Future.succeededFuture(List.of()));
-  }
-
-  private static BlockingTransaction blocking(BlockedPartition blocked) {
-    return new BlockingTransaction(
-        blocked.getPartition(),
-        blocked.getLastStableOffset(),
-        blocked.getHighWatermark(),
-        blocked.getProducerId(),
-        blocked.getTransactionalId(),
-        blocked.getAgeMs(),
-        blocked.getCoordinator());
   }
 
   /**
@@ -287,6 +276,11 @@ public final class Admin {
         beforeOffset >= 0,
         RecordsDeleted.class,
         RecordsDeleted::getLogStartOffset);
+  }
+
+  /** The requests that remove nodes and change replication factors. */
+  public ClusterAdmin cluster() {
+    return new ClusterAdmin(requests);
   }
 
   /** The cluster and its nodes, as the node that answers knows them. */

@@ -4,6 +4,8 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.transaction.BlockingTransaction;
+import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -133,5 +135,16 @@ final class AdminRequests {
           done.complete();
         });
     return done.future();
+  }
+
+  static BlockingTransaction blocking(BlockedPartition blocked) {
+    return new BlockingTransaction(
+        blocked.getPartition(),
+        blocked.getLastStableOffset(),
+        blocked.getHighWatermark(),
+        blocked.getProducerId(),
+        blocked.getTransactionalId(),
+        blocked.getAgeMs(),
+        blocked.getCoordinator());
   }
 }

@@ -4,17 +4,23 @@ import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.ALTER_CONFIGS;
 import static io.millrace.model.access.Operation.CREATE;
 import static io.millrace.model.access.Operation.DELETE;
+import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.Operation.IDEMPOTENT_WRITE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.CommandClient;
+import io.millrace.model.NodeId;
+import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeRemoval;
+import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 
 /**
@@ -46,6 +52,48 @@ public final class ControllerAccess implements CommandClient {
     return control.metadata().execute(command).onSuccess(done -> access.auditChange(command, true));
   }
 
+  /**
+   * Drains or forgets a node.
+   *
+   * @param dryRun whether to only check it, against this node's image
+   * @return the consequences, as they were before the change
+   */
+  public Future<RemovalReport> removeNode(NodeId node, boolean forget, boolean dryRun) {
+    access.require(ALTER);
+    ClusterImage image = control.image();
+    NodeRemoval removal = new NodeRemoval(image, node);
+    RemovalReport report = removal.report(topic -> access.allows(DESCRIBE, TOPIC, topic.value()));
+    // A controller of an earlier release could not even read the command to forget.
+    if (dryRun || (forget && !image.hasSafeOperations())) {
+      return (forget ? removal.forgetRefusal() : removal.drainRefusal())
+          .map(Future::<RemovalReport>failedFuture)
+          .orElseGet(() -> Future.succeededFuture(report));
+    }
+    return execute(
+            forget
+                ? new ControllerCommand.ForgetBroker(node)
+                : new ControllerCommand.DrainBroker(node, true))
+        .map(report);
+  }
+
+  /**
+   * Checks a new replication factor against this node's image.
+   *
+   * @throws StreamException the refusal
+   */
+  public void checkReplicationFactor(TopicName name, int factor) {
+    access.requireTopic(ALTER, name.value()).checkReplicationFactor(factor, control.image());
+  }
+
+  /** Changes the replication factor of a topic; its replicas are added and removed afterwards. */
+  public Future<TopicImage> alterReplicationFactor(TopicName name, int factor) {
+    TopicImage before = access.requireTopic(ALTER, name.value());
+    return control.image().hasSafeOperations()
+        ? execute(new ControllerCommand.AlterReplicationFactor(name, factor))
+            .map(done -> control.image().topic(name).orElse(before))
+        : Future.failedFuture(ClusterImage.noSafeOperations("change a replication factor"));
+  }
+
   private void require(ControllerCommand command) {
     if (command instanceof ControllerCommand.CreateTopic create) {
       if (!access.mayCreate(create.name().value())) {
@@ -57,6 +105,8 @@ public final class ControllerAccess implements CommandClient {
       access.require(ALTER_CONFIGS, TOPIC, alter.name().value());
     } else if (command instanceof ControllerCommand.CreatePartitions create) {
       access.require(ALTER, TOPIC, create.name().value());
+    } else if (command instanceof ControllerCommand.AlterReplicationFactor alter) {
+      access.require(ALTER, TOPIC, alter.name().value());
     } else if (command instanceof ControllerCommand.AlterGroup alter) {
       access.require(ALTER_CONFIGS, GROUP, alter.groupId());
     } else if (!(command instanceof ControllerCommand.ReassignPartitions

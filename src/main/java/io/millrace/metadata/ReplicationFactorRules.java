@@ -27,10 +27,6 @@ final class ReplicationFactorRules {
 
   /** Sets the factor, and begins to remove the replicas beyond it. */
   static RuleResult<TopicImage> alter(ClusterImage image, TopicName name, int factor) {
-    if (!image.hasSafeOperations()) {
-      StreamException tooEarly = ClusterImage.noSafeOperations("change a replication factor");
-      return new Deny<>(tooEarly.code(), String.valueOf(tooEarly.getMessage()));
-    }
     Optional<TopicImage> found = image.topic(name);
     if (found.isEmpty()) {
       return new Deny<>(
@@ -39,11 +35,10 @@ final class ReplicationFactorRules {
     }
     TopicImage topic = found.get();
     long brokers = image.brokers().stream().filter(BrokerImage::isStaying).count();
-    if (factor < 1 || factor > Math.max(brokers, topic.replicationFactor())) {
-      return new Deny<>(
-          ErrorCode.INVALID_REPLICATION_FACTOR,
-          "the replication factor is %s, expected 1 to %s (the number of brokers that are not drained)"
-              .formatted(factor, brokers));
+    try {
+      topic.checkReplicationFactor(factor, image);
+    } catch (StreamException e) {
+      return new Deny<>(e.code(), String.valueOf(e.getMessage()));
     }
     // The server's own topics were only fitted to a smaller cluster, and grow with it again.
     boolean grows = name.isInternal() && topic.replicationGrows() && factor >= brokers;

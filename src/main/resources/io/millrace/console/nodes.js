@@ -7,24 +7,53 @@ import {UNKNOWN, ago, bytes, count, duration, percent, plural, short} from './fo
 const PERCENT_FULL = 0.85;
 const MOVED_PER_SECOND = 200e6;
 const drainPath = (node) => `v1/cluster/brokers/${node}/drain`;
+/** @param {number} node */
+const forgetPath = (node) => `v1/cluster/brokers/${node}/forget`;
+
+/**
+ * The losses of safety that the server expects of a node's removal.
+ * @param {{report?: {warnings: string[], voters: number}}} props
+ */
+const Consequences = ({report}) => report && (report.warnings.length ? report.warnings.map((warning) => html`<p class="note">${warning}</p>`)
+  : html`<p>No topic loses a replica. ${plural(report.voters, 'voter remains', 'voters remain')}.</p>`);
+
+/**
+ * Says what forgetting a stopped node would mean, then does it.
+ * @param {{node: {nodeId: number}, close: () => void}} props
+ */
+function Forget({node, close}) {
+  const {answer: report, error: refusal} = useAnswer(forgetPath(node.nodeId));
+  const {submit, error} = useSubmit(async () => {
+    await request('POST', forgetPath(node.nodeId));
+    say(`Node ${node.nodeId} is forgotten.`);
+    close();
+  });
+  return html`<${Dialog} title=${`Forget node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
+    <p>It would leave the list of nodes. If it is started again, it joins anew.</p>
+    <${Consequences} report=${report} /><${Failed} error=${error || refusal} />
+    <p class="actions"><button class="main danger" disabled=${!report}>Forget node ${node.nodeId}</button></p></form><//>`;
+}
 
 /** Says what moving a node's replicas away would mean, then does it. */
 function Drain({node, all, close}) {
   const others = all.filter((n) => n !== node && !n.fenced && !n.draining);
   const sizes = others.every((n) => n.diskBytes) && node.recordsBytes !== undefined;
   const [full, fullest] = sizes && others.length ? others.map((n) => [(Number(n.usedBytes) + node.recordsBytes / others.length) / n.diskBytes, n.nodeId]).sort((a, b) => b[0] - a[0])[0] : [0];
-  const fits = others.length > 0 && full < 0.95;
+  const {answer: report, error: refusal} = useAnswer(drainPath(node.nodeId));
+  const drops = report?.reducedTopics.length > 0;
+  const fits = full < 0.95;
   const {submit, error} = useSubmit(async () => {
     await request('POST', drainPath(node.nodeId));
     say(`Node ${node.nodeId} is being drained.`);
     close();
   });
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
-    <p>Others would lead its ${plural(node.leads, 'partition')} at once. Its ${plural(node.replicas, 'replica')}${sizes && `, ${bytes(node.recordsBytes)},`} would move to ${plural(others.length, 'node')}. Then it can be stopped for good.</p>
-    ${sizes && html`<dl class="facts"><div><dt>Time at 200 MB/s</dt><dd>${duration(node.recordsBytes / MOVED_PER_SECOND * 1000)}</dd></div><div><dt>Fullest disk afterwards</dt><dd class=${fits ? '' : 'warn'}>node ${fullest}, ${percent(full)}</dd></div></dl>`}
-    ${!fits && html`<p class="note">${others.length ? `It does not fit: free the disk of node ${fullest} first.` : 'No other node is there to take them.'}</p>`}
-    <${Failed} error=${error} />
-    <p class="actions"><button class="main" disabled=${!fits}>Drain node ${node.nodeId}</button></p></form><//>`;
+    <p>Others would lead its ${plural(node.leads, 'partition')} at once. It would give up its ${plural(node.replicas, 'replica')}${sizes && `, ${bytes(node.recordsBytes)}`}. Then it can be stopped for good.</p>
+    <${Consequences} report=${report} />
+    ${sizes && report && !drops && html`<dl class="facts"><div><dt>Time at 200 MB/s</dt><dd>${duration(node.recordsBytes / MOVED_PER_SECOND * 1000)}</dd></div><div><dt>Fullest disk afterwards</dt><dd class=${fits ? '' : 'warn'}>node ${fullest}, ${percent(full)}</dd></div></dl>`}
+    ${!fits && html`<p class="note">It may not fit: free the disk of node ${fullest} first.</p>`}
+    <${Failed} error=${error || refusal} />
+    <p class="actions"><button class="main ${report?.warnings.length ? 'danger' : ''}" disabled=${!fits || !report}>Drain node ${node.nodeId}</button></p></form><//>`;
 }
 
 const stateOf = (node) => node.fenced ? 'away' : node.draining ? (node.replicas > 0 ? 'draining' : 'drained') : node.outOfSync > 0 ? 'catching up' : 'ready';
@@ -32,6 +61,7 @@ const stateOf = (node) => node.fenced ? 'away' : node.draining ? (node.replicas 
 export default function Nodes() {
   const {answer, error, again} = useAnswer('v1/cluster', 5000);
   const [drain, setDrain] = useState(null);
+  const [forget, setForget] = useState(null);
   const nodes = answer?.brokers || [];
   if (!answer && !error) return html`<${Awaited} title="Nodes" />`;
   const away = nodes.filter((b) => b.fenced);
@@ -56,7 +86,8 @@ export default function Nodes() {
     ['CPU', 'num p2', (b) => percent(b.cpu)],
     ['Disk', 'w12', (b) => b.diskBytes === undefined ? UNKNOWN : html`<${Disk} node=${b} />`],
     ['Up for', 'num p4', (b) => ago(b.startedMs)],
-    ['', 'num w8 p2', (b) => nodes.length === 1 ? UNKNOWN : b.draining ? html`<button class="quiet" onClick=${() => stay(b)}>Keep<span class="hidden"> node ${b.nodeId}</span></button>`
+    ['', 'num w8 p2', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && b.draining && b.replicas === 0 ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
+      : b.draining ? html`<button class="quiet" onClick=${() => stay(b)}>Keep<span class="hidden"> node ${b.nodeId}</span></button>`
       : html`<button class="quiet" onClick=${() => setDrain(b)}>Drain…<span class="hidden"> node ${b.nodeId}</span></button>`],
   ];
   return html`
@@ -64,6 +95,7 @@ export default function Nodes() {
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="What changed" kind="node" /></div>
+    ${forget && html`<${Forget} node=${forget} close=${() => { setForget(null); again(); }} />`}
     ${drain && html`<${Drain} node=${drain} all=${nodes} close=${() => { setDrain(null); again(); }} />`}`;
 }
 

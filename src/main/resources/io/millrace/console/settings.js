@@ -13,6 +13,7 @@ export function Settings({topic, groups, again}) {
   const {answer, error} = useAnswer('v1/settings');
   const [change, setChange] = useState(null);
   const [remove, setRemove] = useState(null);
+  const [replicate, setReplicate] = useState(false);
   if (!answer) return html`<${Failed} error=${error} />`;
   const settings = answer.settings.filter((s) => topic.settings[s.name]).map((s) => ({...s, value: topic.settings[s.name].value, isDefault: topic.settings[s.name].default}));
   const areas = [...new Set([...AREAS, ...settings.map((s) => s.area)])].filter((area) => settings.some((s) => s.area === area));
@@ -20,10 +21,34 @@ export function Settings({topic, groups, again}) {
       <code>${s.name}</code><b>${inWords(s)}${!s.isDefault && html`<small>default: ${inWords({...s, value: s.default})}</small>`}</b><p>${s.text}</p>
       <button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button></div>`)}</section>`)}
       <section><h2>Records and topic</h2>
+        <div class="setting act"><p>Keeps ${plural(topic.replicationFactor, 'replica')} of each partition.</p><button onClick=${() => setReplicate(true)}>Change the replication factor…</button></div>
         <div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>
         <div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div></section></div>
     ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => setRemove(null)} />`}
+    ${replicate && html`<${Replicate} topic=${topic} close=${() => { setReplicate(false); again(); }} />`}
     ${change && html`<${Change} topic=${topic} setting=${change} close=${() => { setChange(null); again(); }} />`}`;
+}
+
+/**
+ * Changes the number of replicas, after saying which copies that makes or deletes.
+ * @param {{topic: {name: string, replicationFactor: number}, close: () => void}} props
+ */
+function Replicate({topic, close}) {
+  const [typed, setTyped] = useState(String(topic.replicationFactor));
+  const factor = Number(typed);
+  const more = factor >= 1 ? factor - topic.replicationFactor : 0;
+  const {submit, error} = useSubmit(async () => {
+    await request('PATCH', topicPath(topic.name), {replicationFactor: factor});
+    say(`${topic.name} is to have ${plural(factor, 'replica')}.`);
+    close();
+  });
+  const said = more > 0 ? `Copies each partition to ${plural(more, 'more node')}.`
+    : more < 0 ? `Deletes the copies beyond ${factor} of each partition.${factor === 1 ? ' A lost disk then loses records.' : ''}` : ' ';
+  return html`<${Dialog} title="Replication factor" close=${close}><form class="stack" onSubmit=${submit}>
+    <label><span>Nodes that have each partition</span><input type="number" min="1" required value=${typed} onInput=${(e) => setTyped(e.target.value)} autofocus /></label>
+    <p class="effect ${more < 0 ? 'warn' : ''}" role="status">${said}</p>
+    <${Failed} error=${error} />
+    <p class="actions"><button class="main ${more < 0 ? 'danger' : ''}" disabled=${more === 0}>Change</button></p></form><//>`;
 }
 
 function Remove({topic, groups, what, close}) {

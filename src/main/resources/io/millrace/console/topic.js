@@ -21,7 +21,7 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const [like, setLike] = useState(null);
   const crumb = html`<p class="crumb"><a href="#/topics">Topics</a></p>`;
   if (!t) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again}>${error?.status === 404 && html`<${Near} name=${name} />`}<//>`;
-  const replicas = t.partitions[0]?.replicas.length;
+  const replicas = t.replicationFactor;
   const tabs = [['records', 'Records', ''], ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><button onClick=${() => setLike({})}>Write a record</button></div>
@@ -50,11 +50,11 @@ function useRates(topic) {
 function Partitions({topic}) {
   const {partitions} = topic;
   const rates = useRates(topic);
-  const missing = partitions.filter((p) => p.inSyncReplicas.length < p.replicas.length);
+  const missing = partitions.filter((p) => p.inSyncReplicas.length < Math.max(p.replicas.length, topic.replicationFactor));
   const away = missing[0]?.replicas.find((n) => !missing[0].inSyncReplicas.includes(n));
   const blocked = partitions.filter((p) => p.blockingTransaction);
   return html`<${Chart} title="Records per second" of="topic:${topic.name}" format=${short} height=${120} />
-    <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} short of a replica. <a href="#/why?about=node+${away}">Why</a>` : 'Every replica is in sync.'}</p>
+    <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} short of a replica. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : 'Every replica is in sync.'}</p>
     ${blocked.map((p) => html`<p class="note">Readers of committed records wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}.</p>`)}
     <${Table} rows=${partitions} id=${(p) => p.partition} columns=${[
       ['Partition', 'w6', (p) => p.partition],

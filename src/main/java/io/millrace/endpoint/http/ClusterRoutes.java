@@ -65,13 +65,25 @@ final class ClusterRoutes implements HttpRoutes {
     resources
         .at("/v1/cluster/brokers/:node/drain")
         .on(
+            HttpMethod.GET,
+            Needs.to(ALTER, CLUSTER),
+            (context, access) -> remove(context, access, false))
+        .on(
             HttpMethod.POST,
             Needs.to(ALTER, CLUSTER),
-            (context, access) -> drain(context, access, true))
+            (context, access) -> remove(context, access, false))
+        .on(HttpMethod.DELETE, Needs.to(ALTER, CLUSTER), this::cancelDrain)
+        .end();
+    resources
+        .at("/v1/cluster/brokers/:node/forget")
         .on(
-            HttpMethod.DELETE,
+            HttpMethod.GET,
             Needs.to(ALTER, CLUSTER),
-            (context, access) -> drain(context, access, false))
+            (context, access) -> remove(context, access, true))
+        .on(
+            HttpMethod.POST,
+            Needs.to(ALTER, CLUSTER),
+            (context, access) -> remove(context, access, true))
         .end();
   }
 
@@ -88,11 +100,40 @@ final class ClusterRoutes implements HttpRoutes {
         .onFailure(context::fail);
   }
 
-  private void drain(RoutingContext context, ClientAccess access, boolean draining) {
+  /** Drains or forgets a broker; any request but a POST only tells what that would do. */
+  private void remove(RoutingContext context, ClientAccess access, boolean forget) {
+    NodeId node = node(context);
+    boolean dryRun = !context.request().method().equals(HttpMethod.POST);
+    access
+        .controller()
+        .removeNode(node, forget, dryRun)
+        .onSuccess(
+            report ->
+                JsonReply.send(
+                    context,
+                    200,
+                    new JsonObject()
+                        .put("nodeId", node.value())
+                        .put(
+                            forget ? "forgotten" : "draining",
+                            !dryRun
+                                || metadata
+                                    .image()
+                                    .broker(node)
+                                    .filter(broker -> !forget && broker.draining())
+                                    .isPresent())
+                        .put("replicas", report.replicas())
+                        .put("voters", report.voters())
+                        .put("reducedTopics", new JsonArray(report.reducedTopics()))
+                        .put("warnings", new JsonArray(report.warnings()))))
+        .onFailure(context::fail);
+  }
+
+  private void cancelDrain(RoutingContext context, ClientAccess access) {
     NodeId node = node(context);
     access
         .controller()
-        .execute(new ControllerCommand.DrainBroker(node, draining))
+        .execute(new ControllerCommand.DrainBroker(node, false))
         .onSuccess(
             done ->
                 JsonReply.send(
@@ -100,7 +141,7 @@ final class ClusterRoutes implements HttpRoutes {
                     200,
                     new JsonObject()
                         .put("nodeId", node.value())
-                        .put("draining", draining)
+                        .put("draining", false)
                         .put(
                             "replicas",
                             ReplicationSummary.of(metadata.image()).of(node).replicas())))

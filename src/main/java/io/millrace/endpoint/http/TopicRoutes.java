@@ -18,6 +18,8 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -135,11 +137,16 @@ final class TopicRoutes implements HttpRoutes {
     TopicName name = topicName(context);
     JsonMembers body = JsonMembers.of(context);
     int partitions = body.integer("partitions", -1);
+    int factor = body.integer("replicationFactor", -1);
     Map<String, String> settings = body.texts("settings");
     boolean validateOnly = body.bool("validateOnly", false);
     body.refuseOthers();
     Future<TopicImage> created =
-        access.controller().createTopic(name, partitions, settings, validateOnly);
+        access
+            .controller()
+            .execute(
+                new ControllerCommand.CreateTopic(name, partitions, factor, settings, validateOnly))
+            .map(result -> ((ControllerResult.TopicChanged) result).topic());
     if (validateOnly) {
       created
           .onSuccess(topic -> JsonReply.send(context, 200, TopicDescriptions.summary(topic)))
@@ -153,29 +160,37 @@ final class TopicRoutes implements HttpRoutes {
     TopicName name = topicName(context);
     JsonMembers body = JsonMembers.of(context);
     int partitions = body.integer("partitions", -1);
+    int factor = body.integer("replicationFactor", -1);
     Map<String, String> settings = body.texts("settings");
     boolean validateOnly = body.bool("validateOnly", false);
     body.refuseOthers();
-    if (partitions < 0 && settings.isEmpty()) {
+    if (partitions < 0 && factor == -1 && settings.isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "nothing to change: expected \"settings\", \"partitions\" or both");
+          "nothing to change: expected \"settings\", \"replicationFactor\" or \"partitions\"");
     }
     if (!settings.isEmpty()) {
       access.require(ALTER_CONFIGS, TOPIC, name.value());
     }
-    if (partitions >= 0) {
+    if (partitions >= 0 || factor != -1) {
       access.require(ALTER, TOPIC, name.value());
     }
     if (validateOnly) {
+      if (factor != -1) {
+        access.controller().checkReplicationFactor(name, factor);
+      }
       validate(context, topic(context, DESCRIBE, access), settings, partitions);
       return;
     }
     // Settings first: unlike new partitions they can be reverted if the second step is refused.
-    Future<TopicImage> altered =
+    Future<TopicImage> configured =
         settings.isEmpty()
             ? Future.succeededFuture(topic(context, ALTER, access))
             : access.controller().alterTopic(name, settings);
+    Future<TopicImage> altered =
+        factor == -1
+            ? configured
+            : configured.compose(topic -> access.controller().alterReplicationFactor(name, factor));
     answerWith(
         context,
         access,

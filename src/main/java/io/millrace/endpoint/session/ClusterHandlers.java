@@ -18,7 +18,9 @@ import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeDescription;
+import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.RebalanceCluster;
+import io.millrace.protocol.stream.message.RemoveNode;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;
@@ -33,11 +35,7 @@ final class ClusterHandlers {
   /** Moves the replicas of a node to other nodes. */
   static void drainNode(
       StreamSession session, DrainNode message, ByteBuf frame, ClientAccess access) {
-    if (message.getNodeId() < 0) {
-      throw new StreamException(
-          ErrorCode.INVALID_REQUEST, "nodeId is " + message.getNodeId() + ", expected 0 or larger");
-    }
-    NodeId node = new NodeId(message.getNodeId());
+    NodeId node = node(message.getNodeId());
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
         access.controller().execute(new ControllerCommand.DrainBroker(node, message.getDraining())),
@@ -47,6 +45,31 @@ final class ClusterHandlers {
                 message.getNodeId(),
                 message.getDraining(),
                 ReplicationSummary.of(session.loop().image()).of(node).replicas()));
+  }
+
+  /** Drains or forgets a node, and tells the consequences. */
+  static void removeNode(
+      StreamSession session, RemoveNode message, ByteBuf frame, ClientAccess access) {
+    NodeId node = node(message.getNodeId());
+    access.require(Operation.ALTER);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().removeNode(node, message.getForget(), message.getDryRun()),
+        report ->
+            new NodeRemovalDescribed(
+                message.getRequestId(),
+                report.replicas(),
+                report.voters(),
+                report.reducedTopics(),
+                report.warnings()));
+  }
+
+  private static NodeId node(int id) {
+    if (id < 0) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "nodeId is " + id + ", expected 0 or larger");
+    }
+    return new NodeId(id);
   }
 
   /** Distributes replicas and leaders evenly over the brokers. */

@@ -76,6 +76,7 @@ final class ConnectionHandlers {
                 Features.TRANSACTIONS,
                 Features.ACCESS,
                 Features.PROBLEMS,
+                Features.SAFE_OPERATIONS,
                 Features.AUTH)));
   }
 }

@@ -18,6 +18,7 @@ import io.millrace.endpoint.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.MessageType;
+import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.ChangeAcls;
@@ -56,6 +57,7 @@ import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Released;
+import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.Resume;
@@ -139,6 +141,10 @@ final class MessageHandlers {
 
   private void addTopics() {
     add(AlterTopic.class, Needs.to(ALTER_CONFIGS, TOPIC), TopicHandlers::alterTopic);
+    add(
+        AlterReplicationFactor.class,
+        Needs.to(ALTER, TOPIC),
+        TopicHandlers::alterReplicationFactor);
     add(CreatePartitions.class, Needs.to(ALTER, TOPIC), TopicHandlers::createPartitions);
     add(
         CreateReplicatedTopic.class,
@@ -158,6 +164,7 @@ final class MessageHandlers {
             .and(DESCRIBE, TRANSACTIONAL_ID),
         new DescribeProblemsHandler());
     add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
+    add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
   }
 

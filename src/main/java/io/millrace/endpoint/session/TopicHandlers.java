@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.DELETE;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
@@ -10,6 +11,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.BlockingTransactionsListed;
@@ -98,6 +100,16 @@ final class TopicHandlers {
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
         access.controller().alterTopic(name, message.getSettings()),
+        topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
+  }
+
+  /** Changes the replication factor of a topic. */
+  static void alterReplicationFactor(
+      StreamSession session, AlterReplicationFactor message, ByteBuf frame, ClientAccess access) {
+    TopicName name = access.requireTopic(ALTER, message.getTopic()).name();
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().alterReplicationFactor(name, message.getReplicationFactor()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
   }
 

@@ -1,6 +1,8 @@
 package io.millrace.model.image;
 
+import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
@@ -48,6 +50,24 @@ public record TopicImage(
   public int missingReplicas(PartitionImage partition) {
     return Math.max(
         0, replicationFactor - partition.replicas().size() + partition.removingReplicas().size());
+  }
+
+  /**
+   * Checks that this may become the topic's replication factor.
+   *
+   * @throws StreamException INVALID_REPLICATION_FACTOR or UNSUPPORTED_VERSION
+   */
+  public void checkReplicationFactor(int factor, ClusterImage cluster) {
+    if (!cluster.hasSafeOperations()) {
+      throw ClusterImage.noSafeOperations("change a replication factor");
+    }
+    long brokers = cluster.brokers().stream().filter(BrokerImage::isStaying).count();
+    if (factor < 1 || factor > Math.max(brokers, replicationFactor)) {
+      throw new StreamException(
+          ErrorCode.INVALID_REPLICATION_FACTOR,
+          "the replication factor is %s, expected 1 to %s (the number of brokers that are not drained)"
+              .formatted(factor, brokers));
+    }
   }
 
   public PartitionId partitionId(int partition) {

@@ -3,6 +3,7 @@ package io.millrace.protocol.stream;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
 import io.millrace.protocol.stream.message.AccessExplained;
+import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Authenticate;
@@ -47,6 +48,7 @@ import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.NodeChanged;
+import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.OffsetsDeleted;
 import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
@@ -66,6 +68,7 @@ import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.RecordsDeleted;
 import io.millrace.protocol.stream.message.Released;
+import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.Resume;
@@ -137,6 +140,7 @@ public enum MessageType {
   TOPIC_LOADS_DESCRIBED(TopicLoadsDescribed::new),
   DELETE_TOPIC(DeleteTopic::new),
   ALTER_TOPIC(AlterTopic::new),
+  ALTER_REPLICATION_FACTOR(AlterReplicationFactor::new),
   CREATE_PARTITIONS(CreatePartitions::new),
   TOPIC_CHANGED(TopicChanged::new),
   DELETE_RECORDS(DeleteRecords::new),
@@ -162,6 +166,8 @@ public enum MessageType {
   CLUSTER_DESCRIBED(ClusterDescribed::new),
   DRAIN_NODE(DrainNode::new),
   NODE_CHANGED(NodeChanged::new),
+  REMOVE_NODE(RemoveNode::new),
+  NODE_REMOVAL_DESCRIBED(NodeRemovalDescribed::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
   DESCRIBE_ACCESS(DescribeAccess::new),

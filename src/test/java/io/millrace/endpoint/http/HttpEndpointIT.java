@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -268,8 +269,9 @@ class HttpEndpointIT {
     HttpResponse<String> balanced = server.send("POST", "/v1/cluster/rebalance", "");
 
     // then
-    assertThat(json(drained))
-        .isEqualTo(new JsonObject().put("nodeId", 0).put("draining", true).put("replicas", 0));
+    assertThat(json(drained).getMap())
+        .containsAllEntriesOf(Map.of("nodeId", 0, "draining", true, "replicas", 0))
+        .containsKeys("voters", "reducedTopics", "warnings");
     assertThat(json(described).getJsonArray("brokers").getJsonObject(0).getBoolean("draining"))
         .isTrue();
     assertThat(json(back).getBoolean("draining")).isFalse();

@@ -29,6 +29,7 @@ class AccessControlTest {
   /** The question mark is the name of a topic. */
   static final List<String> REQUESTS =
       List.of(
+          "'type':'alterReplicationFactor','topic':'?','replicationFactor':1",
           "'type':'alterTopic','topic':'?','settings':{'retention.ms':'1'}",
           "'type':'changeAcls','acls':[],'delete':false",
           "'type':'changeQuotas','quotas':[]",
@@ -59,6 +60,7 @@ class AccessControlTest {
           "'type':'produceRecords','topic':'?','records':[{'value':'v'}]",
           "'type':'produceTransaction','topics':[{'topic':'?','records':[{'value':'v'}]}]",
           "'type':'rebalanceCluster'",
+          "'type':'removeNode','nodeId':1,'forget':true,'dryRun':true",
           "'type':'renewTicketKey'",
           "'type':'resetOffsets','group':'g','offsets':[{'topic':'?','partition':0,'offset':'0'}]",
           "'type':'storeUser','name':'ann','verifiers':[],'onlyNew':true",

@@ -1,0 +1,91 @@
+package io.millrace.client;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.RemovalReport;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.NodeRemovalDescribed;
+import io.millrace.protocol.stream.message.RemoveNode;
+import io.millrace.protocol.stream.message.TopicChanged;
+import io.vertx.core.Future;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.apache.avro.specific.SpecificRecord;
+
+/**
+ * The requests of an {@link Admin} that change which nodes hold the data. All are safe to repeat,
+ * and fail with UNSUPPORTED_VERSION if the broker runs an earlier release.
+ *
+ * <p>Threading: as the admin client.
+ */
+public final class ClusterAdmin {
+  private final AdminRequests requests;
+
+  ClusterAdmin(AdminRequests requests) {
+    this.requests = requests;
+  }
+
+  /**
+   * Drains a node as {@link Admin#drainNode} does, and tells the consequences.
+   *
+   * @param dryRun only tells, and changes nothing
+   * @return fails with BROKER_NOT_FOUND, or with POLICY_VIOLATION if no other node or no majority
+   *     of the voters would run
+   */
+  public Future<RemovalReport> drain(int nodeId, boolean dryRun) {
+    return remove(nodeId, false, dryRun);
+  }
+
+  /**
+   * Removes a stopped node from the cluster; its replicas and its vote pass to others.
+   *
+   * @param dryRun only tells, and changes nothing
+   * @return fails as {@link #drain} does, and with POLICY_VIOLATION if the node runs or may hold
+   *     the last copy of a partition
+   */
+  public Future<RemovalReport> forget(int nodeId, boolean dryRun) {
+    return remove(nodeId, true, dryRun);
+  }
+
+  private Future<RemovalReport> remove(int nodeId, boolean forget, boolean dryRun) {
+    return ask(
+        id -> new RemoveNode(id, nodeId, forget, dryRun),
+        NodeRemovalDescribed.class,
+        reply ->
+            new RemovalReport(
+                reply.getReplicas(),
+                reply.getVoters(),
+                reply.getReducedTopics(),
+                reply.getWarnings()));
+  }
+
+  /**
+   * Changes the number of replicas of each partition of a topic.
+   *
+   * @return completes before replicas are added or removed; fails with INVALID_REPLICATION_FACTOR
+   *     if there are too few nodes
+   */
+  public Future<Void> alterReplicationFactor(TopicName topic, int replicationFactor) {
+    return ask(
+            id -> new AlterReplicationFactor(id, topic.value(), replicationFactor),
+            TopicChanged.class,
+            TopicChanged::getTopic)
+        .mapEmpty();
+  }
+
+  private <R extends SpecificRecord, T> Future<T> ask(
+      LongFunction<SpecificRecord> message, Class<R> expected, Function<R, T> result) {
+    return requests
+        .isSupported(Features.SAFE_OPERATIONS)
+        .compose(
+            supported ->
+                supported
+                    ? requests.ask(message, true, expected, result)
+                    : Future.failedFuture(
+                        new StreamException(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "the broker runs a release without this request; upgrade it")));
+  }
+}
