@@ -3,6 +3,8 @@ package io.millrace.schema;
 import static io.millrace.model.StateMemory.bytesOf;
 
 import io.millrace.model.schema.SchemaContent;
+import io.millrace.model.schema.SchemaReference;
+import io.millrace.model.schema.SubjectName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,10 +22,19 @@ import java.util.UUID;
  * @param schemas by id
  * @param ids by content
  * @param highest by context
+ * @param referrers the number of versions that refer to a subject, by its name
  */
-record SchemaIds(TextMap<UsedSchema> schemas, TextMap<Integer> ids, Map<String, Integer> highest) {
+record SchemaIds(
+    TextMap<UsedSchema> schemas,
+    TextMap<Integer> ids,
+    Map<String, Integer> highest,
+    TextMap<Integer> referrers) {
   static final SchemaIds NONE =
-      new SchemaIds(TextMap.empty(UsedSchema::sizeBytes), TextMap.empty(id -> 0), Map.of());
+      new SchemaIds(
+          TextMap.empty(UsedSchema::sizeBytes),
+          TextMap.empty(id -> 0),
+          Map.of(),
+          TextMap.empty(count -> 0));
 
   private static final long OBJECT_BYTES = 100;
 
@@ -42,7 +53,10 @@ record SchemaIds(TextMap<UsedSchema> schemas, TextMap<Integer> ids, Map<String, 
   }
 
   long sizeBytes() {
-    return schemas.sizeBytes() + ids.sizeBytes() + 4 * OBJECT_BYTES * highest.size();
+    return schemas.sizeBytes()
+        + ids.sizeBytes()
+        + referrers.sizeBytes()
+        + 4 * OBJECT_BYTES * highest.size();
   }
 
   Optional<SchemaContent> schema(String context, int id) {
@@ -78,13 +92,17 @@ record SchemaIds(TextMap<UsedSchema> schemas, TextMap<Integer> ids, Map<String, 
     UsedSchema used = schemas.get(key).orElse(null);
     if (used != null) {
       return new SchemaIds(
-          schemas.with(key, new UsedSchema(used.content(), used.versions() + 1)), ids, highest);
+          schemas.with(key, new UsedSchema(used.content(), used.versions() + 1)),
+          ids,
+          highest,
+          referrers);
     }
     String contentKey = contentKey(SchemaGuid.of(content), content.type(), context);
     return new SchemaIds(
             schemas.with(key, new UsedSchema(content, 1)),
             ids.get(contentKey).isPresent() ? ids : ids.with(contentKey, id),
-            highest)
+            highest,
+            referrers)
         .withHighest(Map.of(context, id));
   }
 
@@ -94,19 +112,33 @@ record SchemaIds(TextMap<UsedSchema> schemas, TextMap<Integer> ids, Map<String, 
     UsedSchema used = schemas.get(key).orElseThrow();
     if (used.versions() > 1) {
       return new SchemaIds(
-          schemas.with(key, new UsedSchema(used.content(), used.versions() - 1)), ids, highest);
+          schemas.with(key, new UsedSchema(used.content(), used.versions() - 1)),
+          ids,
+          highest,
+          referrers);
     }
     SchemaContent content = used.content();
     String contentKey = contentKey(SchemaGuid.of(content), content.type(), context);
     boolean known = ids.get(contentKey).filter(one -> one == id).isPresent();
     return new SchemaIds(
-        schemas.with(key, null), known ? ids.with(contentKey, null) : ids, highest);
+        schemas.with(key, null), known ? ids.with(contentKey, null) : ids, highest, referrers);
+  }
+
+  /** A copy after a version with this content has come (1) or gone (-1). */
+  SchemaIds withReferrer(String context, SchemaContent content, int change) {
+    TextMap<Integer> next = referrers;
+    for (SchemaReference reference : content.references()) {
+      String subject = SubjectName.in(context, reference.subject()).toString();
+      int count = next.get(subject).orElse(0) + change;
+      next = next.with(subject, count == 0 ? null : count);
+    }
+    return new SchemaIds(schemas, ids, highest, next);
   }
 
   SchemaIds withHighest(Map<String, Integer> atLeast) {
     Map<String, Integer> raised = new TreeMap<>(highest);
     atLeast.forEach((context, id) -> raised.merge(context, id, Math::max));
-    return raised.equals(highest) ? this : new SchemaIds(schemas, ids, raised);
+    return raised.equals(highest) ? this : new SchemaIds(schemas, ids, raised, referrers);
   }
 
   private static String idKey(String context, int id) {

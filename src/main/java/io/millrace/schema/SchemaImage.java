@@ -111,6 +111,9 @@ public final class SchemaImage {
 
   /** The versions whose schemas refer to this one; those that are deleted are among them. */
   public List<SchemaVersion> referencesTo(SchemaVersion target) {
+    if (ids.referrers().get(target.subject()).isEmpty()) {
+      return List.of();
+    }
     return subjects.values().stream()
         .flatMap(List::stream)
         .filter(version -> refersTo(version, target))
@@ -260,13 +263,14 @@ public final class SchemaImage {
     SchemaIds used = version == null ? ids : ids.withUse(context, version.id(), version.content());
     for (SchemaVersion other : versions(subject)) {
       if (other.version() == number) {
-        used = used.withoutUse(context, other.id());
+        used = used.withoutUse(context, other.id()).withReferrer(context, other.content(), -1);
       } else {
         versions.add(other);
       }
     }
     if (version != null) {
       versions.add(version);
+      used = used.withReferrer(context, version.content(), 1);
     }
     versions.sort(Comparator.comparingInt(SchemaVersion::version));
     return new SchemaImage(
