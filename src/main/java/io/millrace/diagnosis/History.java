@@ -16,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 public final class History {
   private static final long SPAN_SECONDS = TimeUnit.HOURS.toSeconds(1);
 
+  /** Series that get no more values, as those of deleted topics, are in no budget. */
+  private static final int MAX_ENDED_SERIES = 2_000;
+
   private final int stepSeconds;
   private final int steps;
   private final Map<Series, double[]> values = new HashMap<>();
@@ -49,6 +52,9 @@ public final class History {
         (series, value) ->
             values.computeIfAbsent(series, first -> empty())[(int) (step % steps)] = value);
     values.values().removeIf(ring -> Arrays.stream(ring).allMatch(Double::isNaN));
+    if (values.size() > now.size() + MAX_ENDED_SERIES) {
+      values.keySet().retainAll(now.keySet());
+    }
   }
 
   private double[] empty() {

@@ -3,6 +3,7 @@ package io.millrace.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.TrafficHistory.Counts;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +45,24 @@ class TrafficHistoryTest {
     // then
     assertThat(history.of("records").get("written")).hasSize(180);
     assertThat(history.of("topic:a").get("written")).hasSize(60);
+  }
+
+  @Test
+  void shouldForgetDeletedTopicsIfThereAreMany() {
+    // given
+    TrafficHistory traffic = new TrafficHistory();
+    Map<String, TrafficHistory.Counts> topics = new HashMap<>();
+    for (int i = 0; i < 2_000; i++) {
+      topics.put("t" + i, new TrafficHistory.Counts(1, 1, 1, 1));
+    }
+    traffic.add(60_000, topics);
+    traffic.add(120_000, topics);
+
+    // when
+    traffic.add(180_000, Map.of("t0", new TrafficHistory.Counts(1, 1, 1, 1)));
+
+    // then
+    assertThat(traffic.of("topic:t0").get("written")).hasSize(2);
+    assertThat(traffic.of("topic:t1")).isEmpty();
   }
 }
