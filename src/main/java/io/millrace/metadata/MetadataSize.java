@@ -22,8 +22,11 @@ import java.util.function.ToLongFunction;
 record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   static final MetadataSize EMPTY = new MetadataSize(ClusterImage.empty(), 0, 0);
 
-  private static final long TOPIC_BYTES = 7_000;
-  private static final long PARTITION_BYTES = 7_000;
+  private static final long TOPIC_BYTES = 3_000;
+
+  /** A partition that is written to: its window of recent batches and its buffers for indexes. */
+  private static final long PARTITION_BYTES = 16_500;
+
   private static final long ENTRY_BYTES = 400;
 
   /** The name of a topic is in the paths of each partition's files. */

@@ -28,7 +28,7 @@ class MetadataBudgetTest {
   @Test
   void shouldRefuseTopicsAndPartitionsUntilOthersAreDeleted() {
     // given
-    Controller controller = start(1_000_000);
+    Controller controller = start(2_000_000);
     rules.take(controller.createTopic(FIRST, 100, 1, Map.of(), false));
 
     // when // then
