@@ -1,15 +1,21 @@
 package io.millrace.verticle.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.mutation.Mutant;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -22,28 +28,8 @@ class ClusterMutationSimulationTest {
   private static final boolean SEARCH = Boolean.getBoolean("millrace.cluster.mutant.search");
 
   /**
-   * No mistakes: who is waited for, and who is to vote. The rarest mistakes were found once in a
-   * hundred thousand courses, and only with these does a seed still take the same one.
-   */
-  private static final List<Mutant> SEARCHED_WITH =
-      List.of(
-          new Mutant(
-              "the high watermark waits for nobody out of sync",
-              "replication/LeaderReplica",
-              "    for (NodeId replica : followers.joining()) {",
-              "    for (NodeId replica : Set.<NodeId>of()) {"),
-          new Mutant(
-              "absent nodes count though they do not vote",
-              "metadata/VoterPlan",
-              "    int wanted = wanted(candidates.size());",
-              "    image.brokers().stream()"
-                  + ".filter(broker -> !broker.draining() && !broker.endpoints().isEmpty())"
-                  + ".map(BrokerImage::id).forEach(candidates::add);\n"
-                  + "    int wanted = wanted(candidates.size());"));
-
-  /**
-   * No mistake either: the seeds were searched for when the controller did not make keys, which
-   * comes between its other decisions.
+   * No mistake: the seeds were searched for when the controller did not make keys, which comes
+   * between its other decisions.
    */
   static final Mutant WITHOUT_KEYS =
       new Mutant(
@@ -122,62 +108,36 @@ class ClusterMutationSimulationTest {
             "replication/LeaderReplica",
             "    if (inSync.isPending() && !refused) {\n      return Optional.empty();\n    }",
             "    onInSyncReplicas(InSyncReplicas.of(inSync.committed()));",
-            39),
+            43),
         known(
             "the partition epoch is not looked at",
             "metadata/IsrRules",
             "change.partitionEpoch() != partition.partitionEpoch()",
             "change.partitionEpoch() > partition.partitionEpoch()",
-            6),
+            3),
         known(
             "a proposal counts whatever it was decided from",
             "metadata/ImageApplier",
             "return isOfTerm && proposal.previousProposal() == state.lastProposal();",
             "return isOfTerm;",
-            30),
-        known(
-            "what is decided goes on while the fate of a lost proposal is not known",
-            "metadata/LostProposals",
-            "return state == State.BARRIER_PENDING;",
-            "return false;",
-            2645),
+            1),
         known(
             "a round serves who came after it began",
             "metadata/LeadershipConfirmation",
             "    waiting = new ArrayList<>();\n    underWay = round;",
             "    underWay = round;",
-            72));
+            80));
   }
 
   private static Stream<Known> inElections() {
     return Stream.of(
         known(
-                "an answer rests on what the log has not taken",
-                "metadata/ControllerDriver",
-                " || state.lastProposal() < restsOn",
-                "",
-                121772)
-            .with(SEARCHED_WITH),
-        known(
-                "nobody who is out of sync is eligible to lead",
-                "metadata/PartitionDraft",
-                "if (mayCommit || newHistory) {",
-                "if (true) {",
-                144579)
-            .with(SEARCHED_WITH),
-        known(
                 "who is out of sync stays eligible when enough are in sync again",
                 "metadata/PartitionDraft",
                 "if (mayCommit || newHistory) {",
                 "if (newHistory) {",
-                4)
-            .with(List.of(TRUSTING)),
-        known(
-            "who lost records stays eligible",
-            "metadata/PartitionDraft",
-            "    lost.add(node);",
-            "",
-            2931));
+                6)
+            .with(List.of(TRUSTING)));
   }
 
   private static Stream<Known> inLives() {
@@ -185,33 +145,33 @@ class ClusterMutationSimulationTest {
         known(
             "a member's life is not looked at",
             "metadata/IsrRules",
-            "broker.get().incarnation() == member.incarnation() && !broker.get().draining()",
-            "!broker.get().draining()",
-            361),
+            "enters ? broker.get().incarnation() == member.incarnation() : isSameLife",
+            "enters || isSameLife",
+            49),
         known(
             "a late copy of a registration makes another life",
             "metadata/RegistrationRules",
             "        registration.life());\n  }",
             "        ProcessIncarnation.UNKNOWN);\n  }",
-            0),
+            4),
         known(
             "a registration of an ended life counts",
             "metadata/RegistrationRules",
             "registration.life().isSupersededBy(known.life())",
             "false",
-            695),
+            49),
         known(
             "a leader asks again for whatever life fetched last",
             "partition/LeaderRole",
             "replica.pending().isPresent() ? Optional.ofNullable(lastProposal) : Optional.empty()",
             "replica.pending().map(this::proposal)",
-            361),
+            49),
         known(
             "a registration does not end what the former life led",
             "metadata/RegistrationRules",
-            "records.addAll(endFormerLife(state.cluster().withBroker(broker), broker.id(), lost));",
-            "endFormerLife(state.cluster().withBroker(broker), broker.id(), lost);",
-            4));
+            "partition.mayLead(node)",
+            "false",
+            49));
   }
 
   private static Stream<Known> inLeases() {
@@ -221,33 +181,100 @@ class ClusterMutationSimulationTest {
             "metadata/BrokerSupervisor",
             "rounds.confirm(nowNanos)",
             "CompletableFuture.<Void>completedFuture(null)",
-            250),
-        known(
-                "a broker that is about to be fenced is given a lease",
-                "metadata/BrokerSupervisor",
-                "broker.fenced() || driver.read(controller ->"
-                    + " controller.brokers().isEnding(broker))",
-                "broker.fenced()",
-                1486)
-            .with(SEARCHED_WITH),
+            117),
         known(
             "the lease is not asked for",
             "partition/Partition",
             "return environment.lease().isValid();",
             "return true;",
-            0),
+            14),
         known(
             "the lease counts from the answer",
             "verticle/controller/BrokerLifecycle",
             "lease.grant(sentAtNanos,",
             "lease.grant(time.monotonicNanos(),",
-            50),
+            26),
         known(
             "the lease holds whatever image is followed",
             "verticle/controller/BrokerLease",
             "\n        && followedVersion >= now.imageVersion()",
             "",
-            46));
+            22));
+  }
+
+  /**
+   * The mistakes that show in one of thousands of courses, or of a hundred thousand. Any new
+   * message changes the course of a seed, so each is held by the test of its rule.
+   */
+  static Stream<Arguments> rareMutants() {
+    return Stream.of(
+        Arguments.of(
+            new Mutant(
+                "what is decided goes on while the fate of a lost proposal is not known",
+                "metadata/LostProposals",
+                "return state == State.BARRIER_PENDING;",
+                "return false;"),
+            "ControllerDriverTest",
+            "shouldDecideNothingBeforeItKnowsWhatBecameOfALostProposal"),
+        Arguments.of(
+            new Mutant(
+                "an answer rests on what the log has not taken",
+                "metadata/ControllerDriver",
+                " || state.lastProposal() < restsOn",
+                ""),
+            "ControllerDriverTest",
+            "shouldNotAnswerWithAChangeThatTheLogHasNotTaken"),
+        Arguments.of(
+            new Mutant(
+                "nobody who is out of sync is eligible to lead",
+                "metadata/PartitionDraft",
+                "if (mayCommit || newHistory) {",
+                "if (true) {"),
+            "BrokerRulesTest",
+            "shouldHaveAnEligibleReplicaLeadWhileTheLastInSyncIsAway"),
+        Arguments.of(
+            new Mutant(
+                "who lost records stays eligible",
+                "metadata/PartitionDraft",
+                "    lost.add(node);",
+                ""),
+            "BrokerRulesTest",
+            "shouldCountOnNobodyWhoLostRecordsOrLacksThem"),
+        Arguments.of(
+            new Mutant(
+                "a broker that is about to be fenced is given a lease",
+                "metadata/BrokerSupervisor",
+                "broker.fenced() || driver.read(controller -> controller.brokers().isEnding(broker))",
+                "broker.fenced()"),
+            "BrokerSupervisorTest",
+            "shouldGrantNoSessionToABrokerThatItIsAboutToFence"));
+  }
+
+  @ParameterizedTest(name = "{2}")
+  @MethodSource("rareMutants")
+  void shouldFindTheRareMistake(Mutant mutant, String testClass, String method) throws Exception {
+    // given
+    String name = "io.millrace.metadata." + testClass;
+    runTest(Mutant.unchanged().loadClass(name), method);
+    Class<?> mutated = mutant.load().loadClass(name);
+
+    // when // then
+    assertThatThrownBy(() -> runTest(mutated, method))
+        .as(mutant.name())
+        .isInstanceOf(InvocationTargetException.class);
+  }
+
+  private static void runTest(Class<?> type, String name) throws ReflectiveOperationException {
+    Constructor<?> constructor = type.getDeclaredConstructor();
+    constructor.setAccessible(true);
+    Object test = constructor.newInstance();
+    Stream<Method> setUp =
+        Stream.of(type.getDeclaredMethods())
+            .filter(each -> each.isAnnotationPresent(BeforeEach.class));
+    for (Method method : Stream.concat(setUp, Stream.of(type.getDeclaredMethod(name))).toList()) {
+      method.setAccessible(true);
+      method.invoke(test);
+    }
   }
 
   @Test
@@ -257,7 +284,7 @@ class ClusterMutationSimulationTest {
             Mutant.firstSeedThatFails(
                 TRUSTING.loadWith(List.of(WITHOUT_KEYS)),
                 LenientClusterWorld.class,
-                LongStream.concat(LongStream.of(16), LongStream.range(0, 20))))
+                LongStream.concat(LongStream.of(49), LongStream.range(0, SEEDS))))
         .isPresent();
   }
 
@@ -268,7 +295,7 @@ class ClusterMutationSimulationTest {
     ClassLoader loader = known.load();
     LongStream all = LongStream.range(0, SEEDS);
     LongStream pinned = LongStream.of(known.seed());
-    // A search is for a lower one; some mistakes show only once in a hundred thousand courses.
+    // A search is for a lower one.
     LongStream seeds = SEARCH ? LongStream.concat(all, pinned) : LongStream.concat(pinned, all);
 
     // when
