@@ -127,7 +127,7 @@ final class BrokerRules {
         PartitionChanges.of(
                 image,
                 partition -> fenced.stream().anyMatch(partition.inSyncReplicas()::contains),
-                election::ensureLeader)
+                (topic, draft) -> election.ensureLeader(draft))
             .records());
     return new Grant<>(records, next -> fenced.size());
   }

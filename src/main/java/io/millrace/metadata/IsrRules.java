@@ -123,7 +123,7 @@ final class IsrRules {
     change.lacking().forEach(draft::markIncomplete);
     draft.requireNewPartitionEpoch();
     if (resigns(sender, change)) {
-      election.ensureLeader(topic, draft);
+      election.ensureLeader(draft);
     }
     Reassignment.completeIfDone(topic, draft, election);
     return new PartitionDecision.Changed(draft.finished());

@@ -2,7 +2,6 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
-import io.millrace.model.image.TopicImage;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
@@ -40,7 +39,7 @@ final class LeaderElection {
   }
 
   /** Keeps the leader if it still can lead, otherwise elects its successor if there is one. */
-  void ensureLeader(TopicImage topic, PartitionDraft draft) {
+  void ensureLeader(PartitionDraft draft) {
     Optional<NodeId> leader = draft.leader();
     if (leader.isEmpty()) {
       return;

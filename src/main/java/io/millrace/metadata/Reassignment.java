@@ -64,7 +64,7 @@ final class Reassignment {
     }
     draft.setInSync(inSync);
     draft.setReplicas(stay, List.of(), List.of());
-    election.ensureLeader(topic, draft);
+    election.ensureLeader(draft);
   }
 
   /**

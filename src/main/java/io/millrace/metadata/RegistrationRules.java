@@ -79,7 +79,7 @@ final class RegistrationRules {
               if (lost) {
                 draft.markIncomplete(node);
               }
-              election.ensureLeader(topic, draft);
+              election.ensureLeader(draft);
               if (lost && draft.leader().isEmpty()) {
                 draft.rememberLastKnownInSync();
               }
