@@ -278,7 +278,7 @@ public final class Admin {
         RecordsDeleted::getLogStartOffset);
   }
 
-  /** The requests that remove nodes and change replication factors. */
+  /** The requests that remove nodes, change replication factors and accept losses. */
   public ClusterAdmin cluster() {
     return new ClusterAdmin(requests);
   }

@@ -1,22 +1,26 @@
 package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.LossReport;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
- * The requests of an {@link Admin} that change which nodes hold the data. All are safe to repeat,
- * and fail with UNSUPPORTED_VERSION if the broker runs an earlier release.
+ * The requests of an {@link Admin} that change which nodes hold the data. They fail with
+ * UNSUPPORTED_VERSION if the broker runs an earlier release.
  *
  * <p>Threading: as the admin client.
  */
@@ -52,6 +56,7 @@ public final class ClusterAdmin {
   private Future<RemovalReport> remove(int nodeId, boolean forget, boolean dryRun) {
     return ask(
         id -> new RemoveNode(id, nodeId, forget, dryRun),
+        true,
         NodeRemovalDescribed.class,
         reply ->
             new RemovalReport(
@@ -70,19 +75,52 @@ public final class ClusterAdmin {
   public Future<Void> alterReplicationFactor(TopicName topic, int replicationFactor) {
     return ask(
             id -> new AlterReplicationFactor(id, topic.value(), replicationFactor),
+            true,
             TopicChanged.class,
             TopicChanged::getTopic)
         .mapEmpty();
   }
 
+  /**
+   * Lets partitions continue without the records that they have lost: the replica with the most
+   * records leads.
+   *
+   * @param partitions empty for all that have lost records; one that only waits for a node must be
+   *     named
+   * @param dryRun only tells, and changes nothing
+   * @return what is lost, for the named partitions or else those that were not served; fails with
+   *     UNKNOWN_OUTCOME if the connection broke
+   */
+  public Future<List<LossReport>> acceptLoss(
+      TopicName topic, List<Integer> partitions, boolean dryRun) {
+    List<Integer> named = List.copyOf(partitions);
+    return ask(
+        id -> new AcceptLoss(id, topic.value(), named, dryRun),
+        dryRun,
+        LossAccepted.class,
+        reply ->
+            reply.getPartitions().stream()
+                .map(
+                    each ->
+                        new LossReport(
+                            each.getPartition(),
+                            each.getAccepted(),
+                            each.getServed(),
+                            each.getText()))
+                .toList());
+  }
+
   private <R extends SpecificRecord, T> Future<T> ask(
-      LongFunction<SpecificRecord> message, Class<R> expected, Function<R, T> result) {
+      LongFunction<SpecificRecord> message,
+      boolean repeatable,
+      Class<R> expected,
+      Function<R, T> result) {
     return requests
         .isSupported(Features.SAFE_OPERATIONS)
         .compose(
             supported ->
                 supported
-                    ? requests.ask(message, true, expected, result)
+                    ? requests.ask(message, repeatable, expected, result)
                     : Future.failedFuture(
                         new StreamException(
                             ErrorCode.UNSUPPORTED_VERSION,

@@ -11,6 +11,8 @@ import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.CommandClient;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.LossReport;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
@@ -18,10 +20,12 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.PartitionResult;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRemoval;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
+import java.util.List;
 
 /**
  * A client's access to the controller: the commands that it may give, within its quota of changed
@@ -92,6 +96,29 @@ public final class ControllerAccess implements CommandClient {
         ? execute(new ControllerCommand.AlterReplicationFactor(name, factor))
             .map(done -> control.image().topic(name).orElse(before))
         : Future.failedFuture(ClusterImage.noSafeOperations("change a replication factor"));
+  }
+
+  /** Lets partitions continue without lost records; see {@link ControllerCommand.AcceptLoss}. */
+  public Future<List<LossReport>> acceptLoss(
+      TopicName name, List<Integer> partitions, boolean dryRun) {
+    if (access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME)
+        && !control.image().hasSafeOperations()) {
+      return Future.failedFuture(ClusterImage.noSafeOperations("accept a loss"));
+    }
+    return execute(new ControllerCommand.AcceptLoss(name, partitions, dryRun))
+        .map(
+            done ->
+                ((ControllerResult.PartitionsDone) done)
+                    .results().stream().map(ControllerAccess::report).toList());
+  }
+
+  private static LossReport report(PartitionResult result) {
+    boolean accepted = result.error() == ErrorCode.NONE;
+    return new LossReport(
+        result.partition().partition(),
+        accepted,
+        accepted || result.error() == ErrorCode.ELECTION_NOT_NEEDED,
+        result.reason());
   }
 
   private void require(ControllerCommand command) {

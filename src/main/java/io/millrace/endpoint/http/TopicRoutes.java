@@ -15,6 +15,7 @@ import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.LossReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
@@ -86,6 +87,14 @@ final class TopicRoutes implements HttpRoutes {
             bodies.reader(List.of(MediaTypes.JSON), LIMIT),
             this::alter)
         .on(HttpMethod.DELETE, Needs.to(DELETE, TOPIC), this::delete)
+        .end();
+    resources
+        .at("/v1/topics/:topic/accept-loss")
+        .on(
+            HttpMethod.POST,
+            Needs.to(ALTER, CLUSTER),
+            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
+            this::acceptLoss)
         .end();
   }
 
@@ -233,6 +242,36 @@ final class TopicRoutes implements HttpRoutes {
                         .put("topicId", topic.id().toString())
                         .put("deleted", true)))
         .onFailure(context::fail);
+  }
+
+  private void acceptLoss(RoutingContext context, ClientAccess access) {
+    TopicName name = topicName(context);
+    JsonMembers body = JsonMembers.of(context);
+    int partition = body.integer("partition", Integer.MIN_VALUE);
+    boolean dryRun = body.bool("dryRun", false);
+    body.refuseOthers();
+    access
+        .controller()
+        .acceptLoss(name, partition == Integer.MIN_VALUE ? List.of() : List.of(partition), dryRun)
+        .map(reports -> reports.stream().map(TopicRoutes::json).toList())
+        .onSuccess(
+            reports ->
+                JsonReply.send(
+                    context,
+                    200,
+                    new JsonObject()
+                        .put("name", name.value())
+                        .put("dryRun", dryRun)
+                        .put("partitions", new JsonArray(reports))))
+        .onFailure(context::fail);
+  }
+
+  private static JsonObject json(LossReport report) {
+    return new JsonObject()
+        .put("partition", report.partition())
+        .put("accepted", report.accepted())
+        .put("served", report.served())
+        .put("text", report.text());
   }
 
   private void answerWith(

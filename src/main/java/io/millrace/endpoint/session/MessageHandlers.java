@@ -18,6 +18,7 @@ import io.millrace.endpoint.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.MessageType;
+import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Authenticate;
@@ -165,6 +166,7 @@ final class MessageHandlers {
         new DescribeProblemsHandler());
     add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
     add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
+    add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
   }
 

@@ -11,6 +11,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.BlockedPartition;
@@ -22,7 +23,9 @@ import io.millrace.protocol.stream.message.DeleteTopic;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
+import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
+import io.millrace.protocol.stream.message.PartitionLoss;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
@@ -121,6 +124,24 @@ final class TopicHandlers {
     request.answer(
         access.controller().createPartitions(name, message.getTotalPartitions()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
+  }
+
+  /** Lets partitions continue without the records that they have lost. */
+  static void acceptLoss(
+      StreamSession session, AcceptLoss message, ByteBuf frame, ClientAccess access) {
+    TopicName name = new TopicName(message.getTopic());
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().acceptLoss(name, message.getPartitions(), message.getDryRun()),
+        reports ->
+            new LossAccepted(
+                message.getRequestId(),
+                reports.stream()
+                    .map(
+                        each ->
+                            new PartitionLoss(
+                                each.partition(), each.accepted(), each.served(), each.text()))
+                    .toList()));
   }
 
   /** Deletes a topic. */

@@ -29,7 +29,9 @@ public final class Features {
   /** The server can say what is wrong in the cluster, and why. */
   public static final String PROBLEMS = "problems";
 
-  /** The server knows the messages that remove nodes and change replication factors. */
+  /**
+   * The server knows the messages that remove nodes, change replication factors and accept losses.
+   */
   public static final String SAFE_OPERATIONS = "safeOperations";
 
   /** The client logs in before it is welcomed. */

@@ -1,5 +1,6 @@
 package io.millrace.protocol.stream;
 
+import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
 import io.millrace.protocol.stream.message.AccessExplained;
@@ -46,6 +47,7 @@ import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
@@ -168,6 +170,8 @@ public enum MessageType {
   NODE_CHANGED(NodeChanged::new),
   REMOVE_NODE(RemoveNode::new),
   NODE_REMOVAL_DESCRIBED(NodeRemovalDescribed::new),
+  ACCEPT_LOSS(AcceptLoss::new),
+  LOSS_ACCEPTED(LossAccepted::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
   DESCRIBE_ACCESS(DescribeAccess::new),

@@ -9,6 +9,7 @@ import io.millrace.protocol.stream.message.ListedGroup;
 import io.millrace.protocol.stream.message.ListedOffset;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.PartitionDescription;
+import io.millrace.protocol.stream.message.PartitionLoss;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.Position;
@@ -40,6 +41,7 @@ final class NestedRecords {
               AclEntry::new,
               BlockedPartition::new,
               CommitPosition::new,
+              PartitionLoss::new,
               CommittedPosition::new,
               GroupMember::new,
               ListedGroup::new,

@@ -60,6 +60,7 @@ class AccessControlTest {
           "'type':'produceRecords','topic':'?','records':[{'value':'v'}]",
           "'type':'produceTransaction','topics':[{'topic':'?','records':[{'value':'v'}]}]",
           "'type':'rebalanceCluster'",
+          "'type':'acceptLoss','topic':'?','dryRun':true",
           "'type':'removeNode','nodeId':1,'forget':true,'dryRun':true",
           "'type':'renewTicketKey'",
           "'type':'resetOffsets','group':'g','offsets':[{'topic':'?','partition':0,'offset':'0'}]",
