@@ -10,7 +10,7 @@ import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.NodeId;
-import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ReplicationSummary;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -71,7 +71,9 @@ final class HealthRoutes implements HttpRoutes {
   private void caughtUp(RoutingContext context) {
     NodeId self = new NodeId(services.nodeId().getAsInt());
     if (state.hasCaughtUp(
-        () -> services.lease().isValid() && isInSync(services.metadata().image(), self))) {
+        () ->
+            services.lease().isValid()
+                && ReplicationSummary.isInSync(services.metadata().image(), self))) {
       JsonReply.send(context, 200, new JsonObject().put("status", "caught-up"));
     } else {
       JsonReply.send(
@@ -79,20 +81,6 @@ final class HealthRoutes implements HttpRoutes {
           503,
           new JsonObject().put("status", state.isReady() ? "catching-up" : state.toString()));
     }
-  }
-
-  /**
-   * Whether the node is in sync wherever it can be. A replica that is being added does not count:
-   * nothing depends on it yet, and a move can take hours.
-   */
-  static boolean isInSync(ClusterImage image, NodeId node) {
-    return image.topics().stream()
-        .flatMap(topic -> topic.partitions().stream())
-        .filter(partition -> partition.leader().isPresent() && partition.replicas().contains(node))
-        .allMatch(
-            partition ->
-                partition.inSyncReplicas().contains(node)
-                    || partition.addingReplicas().contains(node));
   }
 
   /** Runs on a worker thread: there are many gauges, and no event loop should wait for them. */

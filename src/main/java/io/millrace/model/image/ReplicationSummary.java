@@ -68,6 +68,20 @@ public record ReplicationSummary(int offline, int underReplicated, Map<NodeId, N
         || !partition.inSyncReplicas().containsAll(partition.replicas());
   }
 
+  /**
+   * Whether the node is in sync wherever it can be. A replica that is being added does not count:
+   * nothing depends on it yet, and a move can take hours.
+   */
+  public static boolean isInSync(ClusterImage image, NodeId node) {
+    return image.topics().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .filter(partition -> partition.leader().isPresent() && partition.replicas().contains(node))
+        .allMatch(
+            partition ->
+                partition.inSyncReplicas().contains(node)
+                    || partition.addingReplicas().contains(node));
+  }
+
   private static NodeShare share(PartitionImage partition, NodeId node) {
     boolean leads = partition.leader().filter(node::equals).isPresent();
     return new NodeShare(leads ? 1 : 0, 1, partition.inSyncReplicas().contains(node) ? 0 : 1);

@@ -2,7 +2,6 @@ package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchRequest;
-import io.millrace.model.TimeSource;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -32,7 +31,7 @@ final class BacklogTimes {
   private static final int MAX_POSITIONS = 50_000;
 
   private final PartitionClient partitions;
-  private final TimeSource time;
+
   private final Map<String, Map<Position, Arrival>> arrivals = new LinkedHashMap<>(16, 0.75f, true);
   private int count;
 
@@ -41,10 +40,14 @@ final class BacklogTimes {
    *
    * @param recordMs the timestamp of the record there; {@link Long#MAX_VALUE} if unknown
    */
-  record Arrival(long seenMs, long recordMs) {}
+  record Arrival(long seenMs, long recordMs) {
+    /** For how long the group has been there; 0 in the examination that found it. */
+    long standstillMs(long nowMs) {
+      return Math.max(0, nowMs - seenMs);
+    }
+  }
 
-  BacklogTimes(PartitionClient partitions, TimeSource time) {
-    this.time = time;
+  BacklogTimes(PartitionClient partitions) {
     this.partitions = partitions;
   }
 
@@ -68,8 +71,12 @@ final class BacklogTimes {
         .forEach(id -> retain(id, Set.of()));
   }
 
-  /** When the group was first found at this position. */
-  Arrival arrivalAt(Position position) {
+  /**
+   * When the group was first found at this position.
+   *
+   * @param nowMs the beginning of the group's examination
+   */
+  Arrival arrivalAt(Position position, long nowMs) {
     Arrival known = arrivals.getOrDefault(position.groupId(), Map.of()).get(position);
     if (known != null) {
       return known;
@@ -77,22 +84,18 @@ final class BacklogTimes {
     while (count >= MAX_POSITIONS) {
       retain(arrivals.keySet().iterator().next(), Set.of());
     }
-    Arrival arrival = new Arrival(time.wallClockMs(), Long.MAX_VALUE);
+    Arrival arrival = new Arrival(nowMs, Long.MAX_VALUE);
     arrivals.computeIfAbsent(position.groupId(), id -> new HashMap<>()).put(position, arrival);
     count++;
     return arrival;
   }
 
-  /** For how long the group has been there. */
-  long standstillMs(Arrival arrival) {
-    return time.wallClockMs() - arrival.seenMs();
-  }
-
   /** Finds out the time of the first unread records, where there are the most. */
-  Future<List<Backlog>> readTimes(List<Backlog> backlogs, long imageVersion, long deadlineNanos) {
+  Future<List<Backlog>> readTimes(
+      List<Backlog> backlogs, long imageVersion, long nowMs, long deadlineNanos) {
     List<Backlog> timed =
         backlogs.stream()
-            .filter(backlog -> arrivalAt(backlog.position()).recordMs() == Long.MAX_VALUE)
+            .filter(backlog -> arrivalAt(backlog.position(), nowMs).recordMs() == Long.MAX_VALUE)
             .sorted(Comparator.comparingLong(Backlog::records).reversed())
             .limit(TIMED_PARTITIONS)
             .toList();

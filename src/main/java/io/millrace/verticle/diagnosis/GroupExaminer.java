@@ -53,7 +53,7 @@ final class GroupExaminer {
   GroupExaminer(DiagnosisEnvironment node) {
     this.node = node;
     this.defaults = TopicDefaults.of(node.settings());
-    this.times = new BacklogTimes(node.partitions(), node.time());
+    this.times = new BacklogTimes(node.partitions());
   }
 
   /**
@@ -127,6 +127,7 @@ final class GroupExaminer {
   }
 
   private Future<GroupStatus> examine(String groupId, long deadlineNanos) {
+    long nowMs = node.time().wallClockMs();
     GroupRequest.FetchOffsets positions =
         new GroupRequest.FetchOffsets(groupId, null, GroupRequest.NO_GENERATION, null, false);
     return node.groups()
@@ -138,14 +139,15 @@ final class GroupExaminer {
               boolean hasNoPositions = fetched.offsets().isEmpty();
               Set<String> topics = new HashSet<>();
               fetched.offsets().forEach(each -> topics.add(each.partition().topic().value()));
-              return backlogs(groupId, fetched.offsets(), deadlineNanos)
+              return backlogs(groupId, fetched.offsets(), nowMs, deadlineNanos)
                   .compose(
-                      backlogs -> status(groupId, topics, backlogs, hasNoPositions, deadlineNanos));
+                      backlogs ->
+                          status(groupId, topics, backlogs, hasNoPositions, nowMs, deadlineNanos));
             });
   }
 
   private Future<List<Backlog>> backlogs(
-      String groupId, List<CommittedOffset> offsets, long deadlineNanos) {
+      String groupId, List<CommittedOffset> offsets, long nowMs, long deadlineNanos) {
     ClusterImage image = node.metadata().image();
     Isolation isolation = image.hasTransactions() ? Isolation.COMMITTED : Isolation.UNCOMMITTED;
     List<OffsetsRequest.Entry> entries = new ArrayList<>();
@@ -176,7 +178,7 @@ final class GroupExaminer {
                   backlogs.add(new Backlog(position, topics.get(i), end));
                 }
               }
-              return times.readTimes(backlogs, image.version(), deadlineNanos);
+              return times.readTimes(backlogs, image.version(), nowMs, deadlineNanos);
             });
   }
 
@@ -192,6 +194,7 @@ final class GroupExaminer {
       Set<String> topics,
       List<Backlog> backlogs,
       boolean hasNoPositions,
+      long nowMs,
       long deadlineNanos) {
     Future<Described> described =
         node.groups().ask(new GroupRequest.Describe(groupId), deadlineNanos).answer();
@@ -204,7 +207,8 @@ final class GroupExaminer {
     return Future.all(described, blocked)
         .map(
             known ->
-                status(described.result(), topics, backlogs, hasNoPositions, blocked.result()));
+                status(
+                    described.result(), topics, backlogs, hasNoPositions, blocked.result(), nowMs));
   }
 
   private Future<Optional<Blocked>> blocked(Backlog backlog, long deadlineNanos) {
@@ -227,7 +231,8 @@ final class GroupExaminer {
       Set<String> topics,
       List<Backlog> backlogs,
       boolean hasNoPositions,
-      Optional<Blocked> blocked) {
+      Optional<Blocked> blocked,
+      long nowMs) {
     Map<TopicPartition, String> readers = new HashMap<>();
     List<Member> members = new ArrayList<>();
     for (DescribedMember member : group.members()) {
@@ -251,11 +256,11 @@ final class GroupExaminer {
           .forEach(partition -> positions.add(new Position(group.groupId(), partition, -1)));
       readers.forEach(
           (partition, memberId) ->
-              unread.add(withoutPosition(group.groupId(), partition, memberId)));
+              unread.add(withoutPosition(group.groupId(), partition, memberId, nowMs)));
     }
     for (Backlog one : backlogs) {
       TopicPartition partition = one.position().partition();
-      Arrival arrival = times.arrivalAt(one.position());
+      Arrival arrival = times.arrivalAt(one.position(), nowMs);
       unread.add(
           new Unread(
               partition,
@@ -265,7 +270,7 @@ final class GroupExaminer {
               one.deleted(),
               one.isReadable(),
               arrival.recordMs(),
-              times.standstillMs(arrival),
+              arrival.standstillMs(nowMs),
               retentionMs(one.topic()),
               Optional.empty()));
     }
@@ -282,8 +287,9 @@ final class GroupExaminer {
   }
 
   /** A partition that is read, and of which the group has committed nothing. */
-  private Unread withoutPosition(String groupId, TopicPartition partition, String memberId) {
-    Arrival arrival = times.arrivalAt(new Position(groupId, partition, -1));
+  private Unread withoutPosition(
+      String groupId, TopicPartition partition, String memberId, long nowMs) {
+    Arrival arrival = times.arrivalAt(new Position(groupId, partition, -1), nowMs);
     return new Unread(
         partition,
         memberId,
@@ -292,7 +298,7 @@ final class GroupExaminer {
         0,
         true,
         Long.MAX_VALUE,
-        times.standstillMs(arrival),
+        arrival.standstillMs(nowMs),
         -1,
         Optional.empty());
   }

@@ -8,6 +8,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.TopicImage;
 import io.millrace.testing.TestImage;
 import java.util.List;
@@ -32,7 +33,7 @@ class CaughtUpTest {
             List.of(partition),
             TopicSettings.of(Map.of()),
             false);
-    return HealthRoutes.isInSync(TestImage.of(1, "c", List.of(), List.of(topic)), SELF);
+    return ReplicationSummary.isInSync(TestImage.of(1, "c", List.of(), List.of(topic)), SELF);
   }
 
   @Test

@@ -52,12 +52,13 @@ class GroupExaminerTest {
   private final ClusterImage image =
       TestImage.of(1, "c", List.of(), List.of(topic(1, TOPIC), topic(2, InternalTopics.OFFSETS)));
   private long nowNanos;
+  private long clockReads;
   private OffsetResult end = new OffsetResult(ErrorCode.NONE, "", 100, -1, 1, 0, 100);
   private final TimeSource time =
       new TimeSource() {
         @Override
         public long wallClockMs() {
-          return nowNanos / 1_000_000;
+          return nowNanos / 1_000_000 + ++clockReads;
         }
 
         @Override
@@ -166,7 +167,7 @@ class GroupExaminerTest {
   void shouldRememberSinceWhenAGroupStandsStillAcrossRoundsThatMissIt() {
     // given
     GroupExaminer examiner = examinerOn(SELF);
-    examiner.examineOne("g499", TIME_FOR_A_FIFTH);
+    Examined first = examiner.examineOne("g499", TIME_FOR_A_FIFTH).result();
 
     // when
     examiner.examineAll(nowNanos + TIME_FOR_A_FIFTH);
@@ -174,7 +175,8 @@ class GroupExaminerTest {
     Examined again = examiner.examineOne("g499", nowNanos + TIME_FOR_A_FIFTH).result();
 
     // then
-    assertThat(again.statuses().get(0).unread().get(0).unmovedMs()).isEqualTo(201);
+    assertThat(first.statuses().get(0).unread().get(0).unmovedMs()).isZero();
+    assertThat(again.statuses().get(0).unread().get(0).unmovedMs()).isGreaterThan(200);
   }
 
   @Test
