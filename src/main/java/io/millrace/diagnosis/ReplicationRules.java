@@ -124,8 +124,12 @@ public final class ReplicationRules {
         "can be neither read nor written: its leader cannot use its log.",
         "Node %s leads it, and no other node can; the log cannot be opened, or its disk failed."
             .formatted(partition.leader().map(NodeId::toString).orElse("?")),
-        "Repair the disk of that node, then restart it. 'millrace why node %s' has the error."
-            .formatted(partition.leader().map(NodeId::toString).orElse("?")));
+        ("Repair the disk of that node, then restart it. 'millrace why node %s' has the error. If files are lost or damaged for good,"
+                + " 'millrace topic accept-loss %s --partition %s' goes on without their records.")
+            .formatted(
+                partition.leader().map(NodeId::toString).orElse("?"),
+                topic.name(),
+                partition.partition()));
   }
 
   private Problem withoutLeader(TopicImage topic, PartitionImage partition) {
@@ -136,13 +140,16 @@ public final class ReplicationRules {
     String acceptLoss =
         "'millrace topic accept-loss %s --partition %s'"
             .formatted(topic.name(), partition.partition());
-    if (able.isEmpty()) {
+    if (partition.awaitsAcceptedLoss()) {
       return problem(
           Kind.NO_LEADER,
           topic,
           partition,
           "has no leader: nobody can read or write it.",
-          "No replica is known to have all of its acknowledged records.",
+          able.isEmpty()
+              ? "No replica is known to have all of its acknowledged records."
+              : "All of its records were only on %s, and the data directory there is another one now."
+                  .formatted(nodes(able)),
           "If a disk that has them can be brought back, do that first. Otherwise %s goes on without them; --dry-run tells what is lost."
               .formatted(acceptLoss));
     }

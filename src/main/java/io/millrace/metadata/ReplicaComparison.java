@@ -108,7 +108,7 @@ final class ReplicaComparison {
   /** The last known in-sync replicas whose logs cannot be compared yet. */
   List<NodeId> awaited() {
     return draft.lastKnownInSync().stream()
-        .filter(node -> !election.isActive(node) || !(isWhole(node) || loss(node).isPresent()))
+        .filter(node -> !election.isActive(node) || !isKnown(node))
         .toList();
   }
 
@@ -116,7 +116,7 @@ final class ReplicaComparison {
     ReplicaPosition position = position(longest);
     return awaited().isEmpty()
         && position.endOffset() >= committedOffset
-        && (position.endOffset() > 0 || positions.keySet().containsAll(draft.replicas()))
+        && (position.endOffset() > 0 || draft.replicas().stream().allMatch(this::isKnown))
         && draft.lastKnownInSync().stream().anyMatch(node -> covers(position, node));
   }
 
@@ -169,6 +169,11 @@ final class ReplicaComparison {
     draft.setInSync(List.of(replica));
   }
 
+  /** Whether the replica has told what it has, or what it has lost. */
+  private boolean isKnown(NodeId node) {
+    return isWhole(node) || loss(node).isPresent();
+  }
+
   private boolean isWhole(NodeId node) {
     return positions.containsKey(node) && position(node).isWhole();
   }
@@ -207,8 +212,7 @@ final class ReplicaComparison {
           "Whatever was acknowledged from offset %s on is lost; no running node knows how much that is."
               .formatted(Math.max(end, reached)));
     }
-    List<NodeId> unasked =
-        draft.replicas().stream().filter(node -> !isWhole(node) && loss(node).isEmpty()).toList();
+    List<NodeId> unasked = draft.replicas().stream().filter(node -> !isKnown(node)).toList();
     if (!unasked.isEmpty()) {
       sentences.add("The replicas on nodes %s are offline and may have more.".formatted(unasked));
     }

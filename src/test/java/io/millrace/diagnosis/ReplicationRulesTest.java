@@ -83,6 +83,45 @@ class ReplicationRulesTest {
   }
 
   @Test
+  void shouldNameTheCommandForAPartitionThatHasLostRecords() {
+    // given
+    List<NodeId> none = List.of();
+    PartitionImage emptied =
+        new PartitionImage(
+            0,
+            Optional.empty(),
+            1,
+            1,
+            List.of(ONE),
+            none,
+            none,
+            none,
+            List.of(ONE),
+            false,
+            none,
+            List.of(ONE),
+            -1);
+    TopicImage topic =
+        new TopicImage(
+            TOPIC, new TopicName("t"), List.of(emptied), TopicSettings.of(Map.of()), false);
+    ClusterImage image =
+        TestImage.of(3, "c", List.of(TestImage.broker(ONE, 1, false)), List.of(topic));
+
+    // when
+    Problem ofEmptied =
+        new ReplicationRules(image, Set.of(), TopicDefaults.of(BrokerSettings.of(Map.of())), 50)
+            .examine("")
+            .get(0);
+    Problem ofUnserved = examine(false, "partition t 0", new PartitionId(TOPIC, 0)).get(0);
+
+    // then
+    assertThat(ofEmptied.cause())
+        .contains("only on node 1, and the data directory there is another");
+    assertThat(List.of(ofEmptied.todo(), ofUnserved.todo()))
+        .allSatisfy(todo -> assertThat(todo).contains("topic accept-loss t --partition 0"));
+  }
+
+  @Test
   void shouldAdviseNoDrainForANodeThatIsAwayAndLeaveALossToTheOperator() {
     // when
     List<Problem> problems = examine(true, "");

@@ -130,8 +130,11 @@ class ReplicaComparisonTest {
 
     // when
     report(ONE, 0, 0);
-    Optional<NodeId> early = rules.partition().leader();
     start(TWO, true);
+    rules.tellPosition(
+        TWO, ReplicaPosition.offline(rules.partition().leaderEpoch(), Optional.empty()));
+    rules.elect();
+    Optional<NodeId> early = rules.partition().leader();
     report(TWO, 0, 0);
 
     // then
