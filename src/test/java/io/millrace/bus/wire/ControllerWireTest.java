@@ -61,6 +61,10 @@ class ControllerWireTest {
   private final BusCodec codec = new BusCodec(STANDING);
 
   static Stream<ControllerCommand> asks() {
+    return Stream.concat(ofBrokers(), ofClients());
+  }
+
+  private static Stream<ControllerCommand> ofBrokers() {
     return Stream.of(
         new ControllerCommand.AllocateNodeId("cluster", "disk", -1),
         new ControllerCommand.RegisterBroker(
@@ -99,7 +103,11 @@ class ControllerWireTest {
                     7,
                     List.of(new IsrChange.Member(NODE, 5)),
                     List.of(new NodeId(2))))),
-        new ControllerCommand.AllocateProducerIds(NODE),
+        new ControllerCommand.AllocateProducerIds(NODE));
+  }
+
+  private static Stream<ControllerCommand> ofClients() {
+    return Stream.of(
         new ControllerCommand.CreateTopic(TOPIC, -1, 3, Map.of("retention.ms", "1"), true),
         new ControllerCommand.DeleteTopic(TOPIC),
         new ControllerCommand.AlterTopic(TOPIC, Map.of("retention.ms", "")),

@@ -59,23 +59,10 @@ class MetadataRecordCodecTest {
   private final MetadataRecordCodec codec = new MetadataRecordCodec();
 
   static Stream<MetadataRecord> records() {
-    PartitionImage led =
-        new PartitionImage(0, Optional.of(NODE), 4, 9, List.of(NODE, new NodeId(1)), List.of(NODE));
-    PartitionImage leaderless =
-        new PartitionImage(
-            1,
-            Optional.empty(),
-            4,
-            9,
-            List.of(NODE),
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(NODE),
-            false,
-            List.of(),
-            List.of(NODE),
-            3);
+    return Stream.concat(ofBrokers(), ofTopicsAndAccess());
+  }
+
+  private static Stream<MetadataRecord> ofBrokers() {
     return Stream.of(
         new MetadataRecord.ClusterFounded("cluster", 1),
         new MetadataRecord.ControllerElected(NODE),
@@ -97,7 +84,28 @@ class MetadataRecordCodecTest {
         new MetadataRecord.VotersChanged(List.of(NODE, new NodeId(1)), List.of(new NodeId(4))),
         new MetadataRecord.MetadataVersionRaised(2),
         new MetadataRecord.RetentionDeclared(
-            NODE, new NodeRetention(Map.of("offsets.retention.minutes", "5"), true)),
+            NODE, new NodeRetention(Map.of("offsets.retention.minutes", "5"), true)));
+  }
+
+  private static Stream<MetadataRecord> ofTopicsAndAccess() {
+    PartitionImage led =
+        new PartitionImage(0, Optional.of(NODE), 4, 9, List.of(NODE, new NodeId(1)), List.of(NODE));
+    PartitionImage leaderless =
+        new PartitionImage(
+            1,
+            Optional.empty(),
+            4,
+            9,
+            List.of(NODE),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(NODE),
+            false,
+            List.of(),
+            List.of(NODE),
+            3);
+    return Stream.of(
         new MetadataRecord.TopicCreated(
             TOPIC, new TopicName("t"), List.of(led, leaderless), Map.of("retention.ms", "1"), true),
         new MetadataRecord.TopicDeleted(TOPIC),
