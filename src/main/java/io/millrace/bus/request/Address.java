@@ -9,6 +9,17 @@ package io.millrace.bus.request;
  */
 public record Address<M>(String value, Scope scope, Class<M> messageType) {
   @Override
+  public boolean equals(Object other) {
+    return other instanceof Address<?> address && value.equals(address.value);
+  }
+
+  /** By the name alone, so that maps of addresses have the same order in every process. */
+  @Override
+  public int hashCode() {
+    return value.hashCode();
+  }
+
+  @Override
   public String toString() {
     return value;
   }

@@ -18,7 +18,7 @@ import io.millrace.model.config.RaftSettings;
 import io.millrace.model.config.ServerSettings;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +53,7 @@ public final class RaftMetadataLog implements MetadataLog {
   private final OwnerInbox inbox;
   private final Fuse fuse;
   private final int maxPending;
-  private final Set<Request<?>> pending = new HashSet<>();
+  private final Set<Request<?>> pending = new LinkedHashSet<>();
   private CompletionStage<?> lastChange = CompletableFuture.completedFuture(null);
   private @Nullable StreamException ended;
   private @Nullable CompletableFuture<Void> closing;

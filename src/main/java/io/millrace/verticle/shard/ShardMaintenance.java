@@ -12,7 +12,7 @@ import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +46,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private final Map<PartitionId, HostedPartition> hosted = new HashMap<>();
   private final Map<PartitionId, PartitionLogs.Progress> checkpointed = new HashMap<>();
   private final ArrayDeque<Runnable> afterCheckpoint = new ArrayDeque<>();
-  private final Set<HostedPartition> retentionAfterFlush = new HashSet<>();
+  private final Set<HostedPartition> retentionAfterFlush = new LinkedHashSet<>();
   private boolean checkpointing;
   private boolean checkpointWaits;
   private long lastCheckpointNanos;
