@@ -54,7 +54,7 @@ public record Mutant(String name, String source, String original, String mutated
 
   /** The real program, loaded in the same way. */
   public static ClassLoader unchanged() {
-    return new Loader(Map.of());
+    return new Loader(Map.of(), RELOADED);
   }
 
   public ClassLoader load() throws IOException {
@@ -67,7 +67,16 @@ public record Mutant(String name, String source, String original, String mutated
     for (Mutant other : others) {
       all.putAll(other.compile());
     }
-    return new Loader(all);
+    return new Loader(all, RELOADED);
+  }
+
+  /** These mistakes together, for a simulation that runs the whole program. */
+  public static ClassLoader loadEverything(List<Mutant> mistakes) throws IOException {
+    Map<String, byte[]> all = new HashMap<>();
+    for (Mutant mistake : mistakes) {
+      all.putAll(mistake.compile());
+    }
+    return new Loader(all, List.of("io.millrace."));
   }
 
   private Map<String, byte[]> compile() throws IOException {
@@ -80,13 +89,18 @@ public record Mutant(String name, String source, String original, String mutated
   }
 
   private Map<String, byte[]> compiled() throws IOException {
+    return compile(mutatedSource());
+  }
+
+  /** The text of the file with the mistake; fails if the mutant is out of date. */
+  public String mutatedSource() throws IOException {
     String text = Files.readString(ROOT.resolve(source + ".java"));
     int at = text.indexOf(original);
     if (at < 0 || text.indexOf(original, at + 1) >= 0) {
       throw new AssertionError(
           "mutant '" + name + "': its piece of " + source + " must be there exactly once");
     }
-    return compile(text.replace(original, mutated));
+    return text.replace(original, mutated);
   }
 
   /** The first seed with which the simulation finds something wrong, of so many from 0 on. */
@@ -152,17 +166,19 @@ public record Mutant(String name, String source, String original, String mutated
   /** Defines these packages anew, so that what is mutated and what uses it meet. */
   private static final class Loader extends ClassLoader {
     private final Map<String, byte[]> mutated;
+    private final List<String> packages;
 
-    Loader(Map<String, byte[]> mutated) {
+    Loader(Map<String, byte[]> mutated, List<String> packages) {
       super(Mutant.class.getClassLoader());
       this.mutated = mutated;
+      this.packages = packages;
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
       synchronized (getClassLoadingLock(name)) {
         Class<?> loaded = findLoadedClass(name);
-        if (loaded == null && RELOADED.stream().anyMatch(name::startsWith)) {
+        if (loaded == null && packages.stream().anyMatch(name::startsWith)) {
           byte[] bytes = mutated.containsKey(name) ? mutated.get(name) : bytesOf(name);
           loaded = defineClass(name, bytes, 0, bytes.length);
         }

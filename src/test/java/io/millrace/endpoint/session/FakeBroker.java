@@ -406,6 +406,11 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     throw new UnsupportedOperationException("sessions do not describe logs");
   }
 
+  /** Shows this image in place of its own. */
+  void show(ClusterImage other) {
+    image = other;
+  }
+
   @Override
   public ClusterImage image() {
     return image;

@@ -94,6 +94,25 @@ public final class SimulatedDisk implements Disk {
     fileAt(file).flip(position);
   }
 
+  /** All files below a directory, in the order of their names; none if it is missing. */
+  public synchronized List<Path> files(Path directory) {
+    List<Path> files = new ArrayList<>();
+    SimulatedNode at = root;
+    for (Path part : directory) {
+      at = at instanceof SimulatedDirectory parent ? parent.get(part.toString()) : null;
+    }
+    collect(at, directory, files);
+    return files;
+  }
+
+  private static void collect(SimulatedNode node, Path path, List<Path> files) {
+    if (node instanceof SimulatedDirectory directory) {
+      directory.names().forEach(name -> collect(directory.get(name), path.resolve(name), files));
+    } else if (node != null) {
+      files.add(path);
+    }
+  }
+
   /** A file's present bytes. */
   public synchronized byte[] bytes(Path file) throws IOException {
     return fileAt(file).presentBytes();

@@ -1,0 +1,359 @@
+package io.millrace.server;
+
+import io.millrace.log.simulation.Loss;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.record.BatchHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/**
+ * The harm that lasts: lost machines and disks, restored copies, and lost or damaged files. It may
+ * destroy the last copy of a record, which the {@link Ledger} then excuses. It leaves a majority of
+ * the voters, or keeps the files that the operator can put back.
+ */
+final class Accidents {
+  private static final Path METADATA = OperatedNode.DATA.resolve("metadata");
+
+  /** A copy of a node's disk, and the node's registration when it was taken. */
+  private record Backup(SimulatedDisk disk, String directoryId, long brokerEpoch) {}
+
+  private final OperatorWorld world;
+  private final Operator operator;
+  private final Random random;
+  private final Map<NodeId, Backup> backups = new HashMap<>();
+
+  Accidents(OperatorWorld world, Operator operator) {
+    this.world = world;
+    this.operator = operator;
+    this.random = world.random();
+  }
+
+  void happen(OperatorAction accident) {
+    switch (accident) {
+      case REPLACE_DISK -> strike(this::replaceDisk);
+      case RESTORE_BACKUP -> strike(this::restoreBackup);
+      case LOSE_MACHINE -> loseMachine();
+      case LOSE_MAJORITY -> loseMajority();
+      case LOSE_FOLDER, LOSE_SEGMENT, LOSE_CHECKPOINTS ->
+          strike(node -> damagePartition(node, accident));
+      case ROT -> rot();
+      case CUT_METADATA, LOSE_METADATA -> strike(node -> damageMetadata(node, accident));
+      default -> throw new IllegalArgumentException(accident + " is no accident");
+    }
+  }
+
+  /** Copies the disks of some running nodes, as snapshots of their volumes do. */
+  void takeBackups() {
+    for (OperatedNode node : operator.serving()) {
+      if (!backups.containsKey(node.id()) || random.nextInt(3) == 0) {
+        world
+            .image()
+            .broker(node.id())
+            .ifPresent(
+                broker ->
+                    backups.put(
+                        node.id(),
+                        new Backup(copy(node.disk()), broker.directoryId(), broker.incarnation())));
+      }
+    }
+  }
+
+  private static SimulatedDisk copy(SimulatedDisk disk) {
+    return disk.afterPowerLoss(Loss.NOTHING_LOST, 0);
+  }
+
+  /** Harms a node while it alone is stopped, or while all are and it was the last to stop. */
+  private void strike(Consumer<OperatedNode> harm) {
+    OperatedNode victim = world.pick(world.nodes());
+    if (victim.serving().isEmpty()) {
+      return;
+    }
+    boolean stopsAll = random.nextBoolean();
+    if (stopsAll) {
+      operator.shuffled(world.others(victim)).forEach(operator::stop);
+    }
+    if (random.nextInt(3) == 0) {
+      victim.disable();
+      world.outages().kill(victim);
+    } else {
+      operator.stop(victim);
+    }
+    world.pass(random.nextInt(1_000));
+    harm.accept(victim);
+    if (random.nextBoolean()) {
+      victim.enable();
+      world.pass(random.nextInt(6_000));
+    }
+    operator.startAll();
+  }
+
+  private void replaceDisk(OperatedNode node) {
+    if (world.history().canLose(node)) {
+      world.note("accident: node %s gets an empty disk", node.id());
+      wipe(node);
+    }
+  }
+
+  private void wipe(OperatedNode node) {
+    node.onAccident();
+    world.history().onLost(node);
+    world.ledger().harm(node, Ledger.Cause.EVIDENT, () -> node.mount(new SimulatedDisk()));
+    node.keepUndamaged(null);
+  }
+
+  private void loseMachine() {
+    OperatedNode node = world.pick(world.nodes());
+    if (node.serving().isPresent() && world.history().canLose(node)) {
+      world.note("accident: node %s is gone for good", node.id());
+      node.kill();
+      wipe(node);
+      node.retire();
+      world.pass(random.nextInt(8_000));
+      if (random.nextBoolean()) {
+        operator.command(new ControllerCommand.DrainBroker(node.id(), true));
+      }
+    }
+  }
+
+  /** Loses the disks of most other nodes, and goes on from one voter. */
+  private void loseMajority() {
+    List<OperatedNode> voters =
+        operator.serving().stream()
+            .filter(
+                node ->
+                    node.serving()
+                        .flatMap(NodeProcess::member)
+                        .filter(world.history().voters()::contains)
+                        .isPresent())
+            .toList();
+    if (operator.isAlone()
+        || voters.isEmpty()
+        || operator.serving().size() < world.nodes().size()
+        || random.nextBoolean()) {
+      return;
+    }
+    OperatedNode survivor = world.pick(voters);
+    world.note("accident: only node %s is sure to survive", survivor.id());
+    List<OperatedNode> others = world.others(survivor);
+    others.forEach(OperatedNode::disable);
+    others.forEach(OperatedNode::kill);
+    world.pass(random.nextInt(15_000));
+    operator.stop(survivor);
+    for (OperatedNode node : others) {
+      node.onAccident();
+      if (random.nextInt(3) == 0) {
+        operator.remedies().rejoin(node);
+      } else {
+        wipe(node);
+      }
+    }
+    world.check(
+        operator.remedies().recover(survivor),
+        "Heals: voter %s cannot be recovered",
+        survivor.id());
+    operator.startAll();
+  }
+
+  /**
+   * Restores a whole disk. Raft assumes that members keep their votes and entries, and a copy of
+   * the present broker epoch cannot be told from a true disk, so the other voters must have them
+   * all.
+   */
+  private void restoreBackup(OperatedNode node) {
+    Backup backup = backups.get(node.id());
+    BrokerImage broker = world.image().broker(node.id()).orElse(null);
+    if (backup == null
+        || broker == null
+        || !broker.directoryId().equals(backup.directoryId())
+        || !world.history().canLose(node)) {
+      return;
+    }
+    boolean isKnownToBeOld = backup.brokerEpoch() < broker.incarnation();
+    if (world.history().isSafeOnOthers(node)) {
+      world.note(
+          "accident: node %s is restored from broker epoch %s", node.id(), backup.brokerEpoch());
+      node.onAccident();
+      world.history().onLost(node);
+      world
+          .ledger()
+          .harm(
+              node,
+              isKnownToBeOld ? Ledger.Cause.POSSIBLE : Ledger.Cause.SILENT,
+              () -> node.mount(copy(backup.disk())));
+      node.keepUndamaged(null);
+    }
+  }
+
+  private List<Path> segments(OperatedNode node, PartitionId id) {
+    Path folder = OperatedNode.folder(world.name(id));
+    return node.disk().files(OperatedNode.DATA).stream()
+        .filter(file -> file.getParent().equals(folder) && file.toString().endsWith(".log"))
+        .toList();
+  }
+
+  private void damagePartition(OperatedNode node, OperatorAction accident) {
+    List<PartitionId> held =
+        world.partitions().stream().filter(id -> !segments(node, id).isEmpty()).toList();
+    if (held.isEmpty() || node.undamaged().isPresent()) {
+      return;
+    }
+    PartitionId id = world.pick(held);
+    List<Path> segments = segments(node, id);
+    Path last = segments.get(segments.size() - 1);
+    Path checkpoints = OperatedNode.DATA.resolve("checkpoints");
+    if (accident == OperatorAction.LOSE_FOLDER) {
+      loseRecords(node, id, () -> remove(node, last.getParent()));
+    } else if (accident == OperatorAction.LOSE_SEGMENT) {
+      Runnable loss =
+          world.pick(
+              List.of(
+                  () -> remove(node, segments.get(0)),
+                  () -> remove(node, world.pick(segments)),
+                  () -> cut(node, last)));
+      loseRecords(node, id, loss);
+    } else if (random.nextBoolean()) {
+      world
+          .ledger()
+          .harm(
+              node,
+              Ledger.Cause.POSSIBLE,
+              () -> List.of(checkpoints, last).forEach(file -> remove(node, file)));
+    } else {
+      world.outages().losePower(node);
+      remove(node, checkpoints);
+      rot(node, segments.get(0));
+    }
+  }
+
+  /** A node can tell that it has lost records only below its checkpoint. */
+  private void loseRecords(OperatedNode node, PartitionId id, Runnable loss) {
+    node.mount(copy(node.disk()));
+    world.ledger().harm(node, id, node.checkpointOf(id).recoveryPoint(), loss);
+  }
+
+  /** Changes a bit of an old record on some replicas, whether their nodes run or not. */
+  private void rot() {
+    for (PartitionId id : operator.somePartition()) {
+      for (OperatedNode node : world.nodes()) {
+        List<Path> segments = segments(node, id);
+        if (segments.size() > 2 && node.undamaged().isEmpty() && random.nextInt(3) > 0) {
+          rot(node, world.pick(segments.subList(0, segments.size() - 2)));
+        }
+      }
+    }
+  }
+
+  private void rot(OperatedNode node, Path segment) {
+    List<Integer> batches =
+        node.disk().files(OperatedNode.DATA).contains(segment)
+            ? StoredRecords.batches(ByteBuffer.wrap(OperatedNode.bytes(node.disk(), segment)))
+            : List.of();
+    if (!batches.isEmpty()) {
+      int position = world.pick(batches) + BatchHeader.SIZE_BYTES + 1;
+      world.ledger().harm(node, Ledger.Cause.EVIDENT, () -> flip(node, segment, position));
+    }
+  }
+
+  /** After a power loss the manifest may lag, so that a cut journal passes for a torn write. */
+  private void damageMetadata(OperatedNode node, OperatorAction accident) {
+    List<Path> logs =
+        node.disk().files(OperatedNode.DATA).stream()
+            .filter(
+                file ->
+                    file.getParent().equals(METADATA) && file.toString().matches(".*\\.(log|raft)"))
+            .toList();
+    if (node.hasRebooted() || node.undamaged().isPresent()) {
+      return;
+    }
+    node.mount(copy(node.disk()));
+    node.keepUndamaged(copy(node.disk()));
+    Path newest =
+        logs.isEmpty() ? OperatedNode.DATA.resolve("manifest") : logs.get(logs.size() - 1);
+    Path identity =
+        OperatedNode.DATA.resolve(
+            world.pick(List.of("manifest", "meta.properties", "cluster.properties")));
+    switch (random.nextInt(4) + (accident == OperatorAction.CUT_METADATA ? 0 : 4)) {
+      case 0, 1 -> cut(node, newest);
+      case 2 ->
+          flip(
+              node, newest, OperatedNode.bytes(node.disk(), newest).length - 1 - random.nextInt(8));
+      case 3 -> restoreMetadata(node);
+      case 4, 5 -> remove(node, newest);
+      case 6 -> remove(node, identity);
+      default -> {
+        remove(node, METADATA);
+        remove(node, OperatedNode.DATA.resolve("cluster.properties"));
+      }
+    }
+  }
+
+  private void restoreMetadata(OperatedNode node) {
+    Backup backup = backups.get(node.id());
+    if (backup != null) {
+      remove(node, METADATA);
+      change(
+          node,
+          "gets back an older",
+          METADATA,
+          disk -> {
+            disk.createDirectories(METADATA);
+            for (Path file : backup.disk().files(OperatedNode.DATA)) {
+              if (file.getParent().equals(METADATA)) {
+                disk.open(file, true).write(ByteBuffer.wrap(backup.disk().bytes(file)), 0);
+              }
+            }
+          });
+    }
+  }
+
+  private void remove(OperatedNode node, Path path) {
+    change(node, "loses", path, disk -> disk.delete(path));
+  }
+
+  private void cut(OperatedNode node, Path file) {
+    change(
+        node,
+        "loses the end of",
+        file,
+        disk ->
+            disk.open(file, true).truncate(random.nextInt(Math.max(1, disk.bytes(file).length))));
+  }
+
+  private void flip(OperatedNode node, Path file, int position) {
+    change(
+        node,
+        "has a changed bit in",
+        file,
+        disk -> {
+          if (position >= 0) {
+            disk.flipByte(file, position);
+          }
+        });
+  }
+
+  private interface Change {
+    void apply(SimulatedDisk disk) throws IOException;
+  }
+
+  private void change(OperatedNode node, String what, Path path, Change change) {
+    world.note("accident: node %s %s %s", node.id(), what, path);
+    node.onAccident();
+    try {
+      change.apply(node.disk());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    node.mount(node.process().isPresent() ? node.disk() : copy(node.disk()));
+  }
+}

@@ -1,0 +1,371 @@
+package io.millrace.server;
+
+import io.millrace.log.simulation.Loss;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.ToIntFunction;
+
+/**
+ * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept
+ * and LeaderHasAll. A record is excused only by what the world itself did to its copies, and that
+ * is decided when the world does it, so a deletion never excuses itself.
+ */
+final class Ledger {
+  /** The ways in which a node loses records, by what it can know of that. */
+  enum Cause {
+    /** Its files show that something is missing. */
+    EVIDENT,
+    /** It knows that it may have lost its newest records, but not whether it has. */
+    POSSIBLE,
+    /** Its disk looks as if it had never had them. */
+    SILENT
+  }
+
+  /**
+   * An acknowledged record.
+   *
+   * @param leaderEpoch the epoch in which it was appended
+   */
+  record Entry(int number, long offset, int leaderEpoch) {}
+
+  /** The records of one partition, as sets of their numbers. */
+  private static final class Account {
+    final TopicPartition name;
+    final Map<Integer, Entry> entries = new HashMap<>();
+    final BitSet owed = new BitSet();
+
+    /** Records of which the world has destroyed a copy. */
+    final BitSet harmed = new BitSet();
+
+    /** Harmed records that no replica has any more. */
+    final BitSet destroyed = new BitSet();
+
+    /** Records that a leader may lack without anybody knowing. */
+    final BitSet unknowable = new BitSet();
+
+    /** Records that an operator has given up. */
+    final BitSet accepted = new BitSet();
+
+    /**
+     * The value that each tombstone deletes. Compaction may remove a tombstone once that is gone.
+     */
+    final Map<Integer, Integer> tombstones = new HashMap<>();
+
+    final Set<NodeId> harmedNodes = new HashSet<>();
+    final Map<NodeId, BitSet> possiblyLost = new HashMap<>();
+    final Map<NodeId, BitSet> silentlyLost = new HashMap<>();
+
+    boolean hasRotted;
+
+    Account(TopicPartition name) {
+      this.name = name;
+    }
+
+    /** The records that a log with these records lacks. */
+    BitSet missingFrom(BitSet held) {
+      BitSet missing = without(owed, held);
+      tombstones.forEach(
+          (tombstone, value) -> missing.set(tombstone, missing.get(tombstone) && held.get(value)));
+      return missing;
+    }
+
+    BitSet owedValues() {
+      return missingFrom(new BitSet());
+    }
+  }
+
+  private final OperatorWorld world;
+  private final Map<PartitionId, Account> accounts = new LinkedHashMap<>();
+  private final Set<TopicId> deleted = new HashSet<>();
+
+  /** Records that were not synced at a power loss, and that the node's recovery may cut off. */
+  private final Map<NodeId, BitSet> torn = new HashMap<>();
+
+  private int acknowledged;
+  private int newest = -1;
+
+  Ledger(OperatorWorld world) {
+    this.world = world;
+  }
+
+  int acknowledged() {
+    return acknowledged;
+  }
+
+  /** The highest number of an acknowledged record. */
+  int newest() {
+    return newest;
+  }
+
+  void onAcknowledged(PartitionId id, TopicPartition name, Entry entry) {
+    if (!deleted.contains(id.topicId())) {
+      Account account = accounts.computeIfAbsent(id, none -> new Account(name));
+      account.entries.put(entry.number(), entry);
+      account.owed.set(entry.number());
+      acknowledged++;
+      newest = Math.max(newest, entry.number());
+    }
+  }
+
+  /** Notes that an operator has asked for the deletion of a topic. */
+  void onDeleting(TopicId topic) {
+    deleted.add(topic);
+    accounts.keySet().removeIf(id -> id.topicId().equals(topic));
+  }
+
+  /** Notes that a tombstone is about to be sent for a value, which compaction may then remove. */
+  void onDeletingKey(PartitionId id, int tombstone, int value) {
+    Account account = accounts.get(id);
+    if (account != null) {
+      account.owed.clear(value);
+      account.tombstones.put(tombstone, value);
+    }
+  }
+
+  /** The records that the partition must serve, in the order of their offsets. */
+  List<Entry> owed(PartitionId id) {
+    Account account = accounts.get(id);
+    return account == null ? List.of() : entries(account, account.owedValues());
+  }
+
+  private static List<Entry> entries(Account account, BitSet numbers) {
+    return numbers.stream()
+        .mapToObj(account.entries::get)
+        .sorted(Comparator.comparingLong(Entry::offset))
+        .toList();
+  }
+
+  /** Changes the disk of a stopped node, and notes which records it loses by that. */
+  void harm(OperatedNode node, Cause cause, Runnable change) {
+    harm(node, (id, lost) -> cause, change);
+  }
+
+  /** The same for a loss that the node can tell only if it begins below this offset. */
+  void harm(OperatedNode node, PartitionId partition, long knownEndOffset, Runnable change) {
+    harm(
+        node,
+        (id, lost) ->
+            id.equals(partition) && lost.get(0).offset() < knownEndOffset
+                ? Cause.EVIDENT
+                : Cause.SILENT,
+        change);
+  }
+
+  private void harm(
+      OperatedNode node, BiFunction<PartitionId, List<Entry>, Cause> causes, Runnable change) {
+    requireLastCopies();
+    StoredRecords before = node.stored();
+    change.run();
+    accounts.forEach(
+        (id, account) -> {
+          account.harmed.or(
+              only(without(before.anywhere(), node.stored().anywhere()), account.owed));
+          BitSet lost =
+              only(without(before.intact(account.name), copies(node, account)), account.owed);
+          account.harmed.or(lost);
+          account.hasRotted |=
+              only(
+                              lost,
+                              without(
+                                  node.stored().present(account.name),
+                                  node.stored().intact(account.name)))
+                          .length()
+                      > 0
+                  && node.hadAccident();
+          if (!lost.isEmpty()) {
+            account.harmedNodes.add(node.id());
+          }
+          Cause cause = lost.isEmpty() ? Cause.EVIDENT : causes.apply(id, entries(account, lost));
+          if (cause != Cause.EVIDENT) {
+            (cause == Cause.SILENT ? account.silentlyLost : account.possiblyLost)
+                .computeIfAbsent(node.id(), none -> new BitSet())
+                .or(lost);
+          }
+        });
+    onImage(world.image());
+  }
+
+  /** Cuts the power of a stopped node. */
+  void losePower(OperatedNode node, Loss loss) {
+    harm(
+        node,
+        Cause.POSSIBLE,
+        () -> {
+          BitSet synced =
+              new StoredRecords(node.disk().afterPowerLoss(Loss.BYTES_DROPPED, 0)).anywhere();
+          torn.computeIfAbsent(node.id(), none -> new BitSet())
+              .or(without(node.stored().anywhere(), synced));
+          node.reboot(loss);
+        });
+  }
+
+  void onRecovered(OperatedNode node) {
+    torn.remove(node.id());
+  }
+
+  private BitSet copies(OperatedNode node, Account account) {
+    return without(node.stored().intact(account.name), torn.getOrDefault(node.id(), new BitSet()));
+  }
+
+  private BitSet copies(Collection<NodeId> nodes, Account account) {
+    BitSet all = new BitSet();
+    nodes.forEach(node -> all.or(copies(world.node(node), account)));
+    return all;
+  }
+
+  /** Decides which of the harmed records are excused now. */
+  void onImage(ClusterImage image) {
+    accounts.forEach(
+        (id, account) -> {
+          PartitionImage partition = image.partition(id).orElse(null);
+          if (partition != null && account.harmed.intersects(account.owed)) {
+            excuse(account, partition);
+          }
+        });
+  }
+
+  private void excuse(Account account, PartitionImage partition) {
+    account.destroyed.or(without(account.harmed, copies(partition.replicas(), account)));
+    List<NodeId> trusted = partition.replicas().stream().filter(partition::mayLead).toList();
+    BitSet safe = copies(trusted, account);
+    account.possiblyLost.forEach(
+        (node, lost) -> {
+          lost.andNot(copies(world.node(node), account));
+          account.unknowable.or(without(lost, safe));
+        });
+    account.silentlyLost.forEach(
+        (node, lost) -> {
+          lost.andNot(copies(world.node(node), account));
+          if (trusted.contains(node)) {
+            account.unknowable.or(lost);
+          }
+        });
+  }
+
+  void requireLastCopies() {
+    BitSet anywhere = new BitSet();
+    world.nodes().forEach(node -> anywhere.or(node.stored().anywhere()));
+    for (Account account : accounts.values()) {
+      BitSet gone =
+          without(
+              account.owedValues(),
+              anywhere,
+              account.destroyed,
+              account.unknowable,
+              account.accepted);
+      if (!gone.isEmpty()) {
+        world.fail("LastCopyIsKept: no disk has %s", describe(account, gone));
+      }
+    }
+  }
+
+  /** Checks a node that has just answered as the leader of this epoch. */
+  void onServed(OperatedNode leader, PartitionId id, int leaderEpoch) {
+    Account account = accounts.get(id);
+    if (account == null) {
+      return;
+    }
+    BitSet missing = account.missingFrom(leader.stored().present(account.name));
+    entries(account, missing).stream()
+        .filter(entry -> entry.leaderEpoch() > leaderEpoch)
+        .forEach(entry -> missing.clear(entry.number()));
+    if (missing.isEmpty()) {
+      return;
+    }
+    BitSet lost = without(missing, account.unknowable, account.accepted);
+    world.check(
+        lost.isEmpty(),
+        "LeaderHasAll: node %s leads in epoch %s without %s",
+        leader.id(),
+        leaderEpoch,
+        describe(account, lost));
+    world.note("excused: node %s leads without %s", leader.id(), describe(account, missing));
+    account.owed.andNot(missing);
+  }
+
+  /** Whether a node lacks, without an excuse, a record up to this number. */
+  boolean lacksUpTo(OperatedNode node, PartitionId id, int number) {
+    Account account = accounts.get(id);
+    return account != null
+        && without(
+                    account.missingFrom(node.stored().present(account.name)),
+                    account.unknowable,
+                    account.accepted)
+                .previousSetBit(number)
+            >= 0;
+  }
+
+  /** Whether records have rotted in their place, and no replica is left without such damage. */
+  boolean hasRottedEverywhere(PartitionId id) {
+    Account account = accounts.get(id);
+    return account != null
+        && account.hasRotted
+        && !hasIntactCopy(id, world.operator().partition(id).replicas());
+  }
+
+  /** The replicas that may fairly lead after a loss: the fullest, and those with holes. */
+  List<NodeId> candidates(PartitionId id, List<NodeId> running) {
+    Account account = accounts.getOrDefault(id, new Account(world.name(id)));
+    ToIntFunction<NodeId> newest =
+        node -> only(world.node(node).stored().present(account.name), account.owed).length();
+    int most = running.stream().mapToInt(newest).max().orElseThrow();
+    return running.stream()
+        .filter(
+            node ->
+                newest.applyAsInt(node) == most
+                    || (account.harmedNodes.contains(node) && newest.applyAsInt(node) > 0))
+        .toList();
+  }
+
+  /** Whether one of these nodes has all records of the partition. */
+  boolean hasIntactCopy(PartitionId id, Collection<NodeId> nodes) {
+    Account account = accounts.get(id);
+    return account == null
+        || nodes.stream()
+            .anyMatch(node -> account.missingFrom(copies(world.node(node), account)).isEmpty());
+  }
+
+  /** Gives up the records that one of these candidates lacks. */
+  void acceptLoss(PartitionId id, Collection<NodeId> candidates) {
+    Account account = accounts.get(id);
+    if (account != null) {
+      candidates.forEach(
+          node -> account.accepted.or(without(account.owed, copies(world.node(node), account))));
+    }
+  }
+
+  private static String describe(Account account, BitSet numbers) {
+    List<Entry> all = entries(account, numbers);
+    return all.isEmpty()
+        ? ""
+        : "%s records of %s, offsets %s to %s"
+            .formatted(
+                all.size(), account.name, all.get(0).offset(), all.get(all.size() - 1).offset());
+  }
+
+  private static BitSet without(BitSet all, BitSet... others) {
+    BitSet rest = (BitSet) all.clone();
+    for (BitSet other : others) {
+      rest.andNot(other);
+    }
+    return rest;
+  }
+
+  private static BitSet only(BitSet all, BitSet wanted) {
+    return without(all, without(all, wanted));
+  }
+}

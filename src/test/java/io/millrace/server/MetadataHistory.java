@@ -1,0 +1,293 @@
+package io.millrace.server;
+
+import io.millrace.metadata.LogMembers;
+import io.millrace.metadata.MemberId;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.MetadataState;
+import io.millrace.model.NodeId;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Everything that the nodes of an {@link OperatorWorld} take for committed metadata, and the
+ * invariants on it: OneHistory, ProducerIdsOnce, VotersKeepAMajority and SafetyFallsOnRequest.
+ */
+final class MetadataHistory {
+  /** A member that has been down for so long is known to be silent. */
+  private static final long SILENT_MS = 5_000;
+
+  private final OperatorWorld world;
+  private final Map<String, Map<Long, List<Object>>> statesByCluster = new HashMap<>();
+  private final Set<Long> producerIds = new HashSet<>();
+  private final Map<NodeId, Long> applied = new HashMap<>();
+  private final Set<MemberId> lostMembers = new HashSet<>();
+  private ClusterImage committed = ClusterImage.empty();
+  private Set<MemberId> voters = Set.of();
+  private long newestTerm;
+  private boolean recovered;
+
+  MetadataHistory(OperatorWorld world) {
+    this.world = world;
+  }
+
+  /** The newest image that any node has seen. */
+  ClusterImage committed() {
+    return committed;
+  }
+
+  /** The voters according to the newest leader of the log; empty on a single node. */
+  Set<MemberId> voters() {
+    return voters;
+  }
+
+  /** The log, with this history listening in. */
+  MetadataLog watch(MetadataLog log, OperatedNode node, NodeProcess process) {
+    return intercept(
+        MetadataLog.class,
+        log,
+        (method, arguments) -> {
+          if (method.equals("subscribe")) {
+            Witness witness = new Witness(node);
+            arguments[0] =
+                intercept(
+                    MetadataLog.Listener.class,
+                    (MetadataLog.Listener) arguments[0],
+                    (event, values) -> {
+                      if (!process.loop().hasEnded()) {
+                        witness.on(event, values);
+                      }
+                    });
+          }
+        });
+  }
+
+  private static <T> T intercept(Class<T> type, T target, BiConsumer<String, Object[]> before) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> {
+              before.accept(method.getName(), arguments);
+              try {
+                return method.invoke(target, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+
+  /** The events of the log in one process. */
+  private final class Witness {
+    private final OperatedNode node;
+    private Set<MemberId> known = Set.of();
+    private long term = -1;
+
+    Witness(OperatedNode node) {
+      this.node = node;
+    }
+
+    void on(String event, Object[] values) {
+      switch (event) {
+        case "onState" -> onState(node, (MetadataState) values[0]);
+        case "onMembers" -> known = ((LogMembers) values[0]).voters();
+        case "onElected" -> term = (long) values[0];
+        case "onDeposed" -> term = -1;
+        default -> {}
+      }
+      if (term >= newestTerm && !known.isEmpty()) {
+        newestTerm = term;
+        onVoters(known);
+      }
+    }
+  }
+
+  private void onState(OperatedNode node, MetadataState state) {
+    ClusterImage image = state.cluster();
+    if (!state.isInitialized()) {
+      return;
+    }
+    applied.put(node.id(), state.index());
+    List<Object> content =
+        List.of(
+            state.controllerTerm(),
+            state.lastProposal(),
+            state.nextProducerId(),
+            image.topics().stream()
+                .collect(Collectors.toMap(TopicImage::id, TopicImage::partitions)),
+            List.copyOf(image.brokers()));
+    List<Object> first =
+        statesByCluster
+            .computeIfAbsent(image.clusterId(), none -> new HashMap<>())
+            .putIfAbsent(state.index(), content);
+    world.check(
+        first == null || first.equals(content),
+        "OneHistory: entry %s is %s on node %s, and was %s",
+        state.index(),
+        content,
+        node.id(),
+        first);
+    if (image.version() > committed.version()) {
+      ClusterImage before = committed;
+      committed = image;
+      compare(before, image);
+      world.ledger().onImage(image);
+    }
+  }
+
+  void onProducerId(long id) {
+    world.check(producerIds.add(id), "ProducerIdsOnce: %s is given again", id);
+  }
+
+  private void onVoters(Set<MemberId> now) {
+    if (!now.equals(voters)) {
+      world.note("the voters are %s", now);
+      world.check(
+          !isMajority(voters, this::answers) || isMajority(now, this::answers),
+          "VotersKeepAMajority: %s became %s, with %s",
+          voters,
+          now,
+          world.nodes());
+      voters = now;
+    }
+  }
+
+  private boolean answers(MemberId member) {
+    return !lostMembers.contains(member) && world.node(member.nodeId()).downForMs() < SILENT_MS;
+  }
+
+  private static boolean isMajority(Set<MemberId> voters, Predicate<MemberId> counts) {
+    return 2 * voters.stream().filter(counts).count() > voters.size();
+  }
+
+  /** Whether the voters are those that the controller wants. */
+  boolean areVotersSettled() {
+    return voters.stream()
+            .map(MemberId::nodeId)
+            .collect(Collectors.toSet())
+            .equals(committed.voters())
+        && voters.size() == committed.voters().size();
+  }
+
+  /** Whether a majority of the voters is left if this node never votes again. */
+  boolean canLose(OperatedNode node) {
+    return !voters.isEmpty()
+        && areVotersSettled()
+        && isMajority(
+            voters, member -> !lostMembers.contains(member) && !member.nodeId().equals(node.id()));
+  }
+
+  /** Whether all voters but this one have everything that is committed. */
+  boolean isSafeOnOthers(OperatedNode node) {
+    return voters.stream()
+        .map(MemberId::nodeId)
+        .allMatch(
+            id -> id.equals(node.id()) || applied.getOrDefault(id, 0L) == committed.version());
+  }
+
+  /** Notes that the node may never vote again under its present name. */
+  void onLost(OperatedNode node) {
+    committed
+        .broker(node.id())
+        .filter(broker -> !broker.directoryId().isEmpty())
+        .ifPresent(broker -> lostMembers.add(new MemberId(node.id(), broker.directoryId())));
+  }
+
+  void onServing(MemberId member) {
+    lostMembers.remove(member);
+  }
+
+  /** Notes that an operator has forced a new cluster out of one disk. */
+  void onRecovered() {
+    recovered = true;
+    voters = Set.of();
+    newestTerm = 0;
+  }
+
+  boolean wasRecovered() {
+    return recovered;
+  }
+
+  private void compare(ClusterImage before, ClusterImage now) {
+    for (BrokerImage broker : now.brokers()) {
+      if (!before.broker(broker.id()).equals(Optional.of(broker))) {
+        world.note(
+            "  broker %s epoch=%s fenced=%s draining=%s",
+            broker.id(), broker.incarnation(), broker.fenced(), broker.draining());
+      }
+    }
+    for (TopicImage topic : world.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        PartitionImage earlier =
+            before.partition(topic.partitionId(partition.partition())).orElse(null);
+        if (!partition.equals(earlier)) {
+          world.note("  %s-%s", topic.name(), describe(partition));
+          if (earlier != null && before.clusterId().equals(now.clusterId())) {
+            requireNoLessSafe(topic, earlier, partition);
+          }
+        }
+      }
+    }
+  }
+
+  static String describe(PartitionImage partition) {
+    return "%s leader=%s epoch=%s replicas=%s +%s -%s isr=%s eligible=%s last=%s%s"
+        .formatted(
+            partition.partition(),
+            partition.leader().map(NodeId::toString).orElse("none"),
+            partition.leaderEpoch(),
+            partition.replicas(),
+            partition.addingReplicas(),
+            partition.removingReplicas(),
+            partition.inSyncReplicas(),
+            partition.eligibleLeaderReplicas(),
+            partition.lastKnownInSync(),
+            partition.leaderUnclean() ? " unclean" : "");
+  }
+
+  private void requireNoLessSafe(TopicImage topic, PartitionImage before, PartitionImage now) {
+    long staying = committed.brokers().stream().filter(broker -> !broker.draining()).count();
+    world.check(
+        now.targetReplicas().size()
+                >= Math.min(
+                    Math.min(before.settledReplicas(), before.targetReplicas().size()),
+                    Math.min(topic.replicationFactor(), staying))
+            || world
+                .operator()
+                .hasAskedFor(topic.partitionId(now.partition()), now.targetReplicas()),
+        "SafetyFallsOnRequest: %s-%s became %s",
+        topic.name(),
+        describe(before),
+        describe(now));
+    // A node may skip an image, and then this is more than one change.
+    boolean dropsInSync =
+        now.partitionEpoch() == before.partitionEpoch() + 1
+            && !now.replicas().containsAll(before.inSyncReplicas());
+    world.check(
+        !dropsInSync
+            || now.inSyncReplicas().size()
+                >= Math.min(now.replicas().size(), minInSync(topic, before)),
+        "SafetyFallsOnRequest: a move left too few in sync: %s-%s became %s",
+        topic.name(),
+        describe(before),
+        describe(now));
+  }
+
+  static int minInSync(TopicImage topic, PartitionImage partition) {
+    return Math.min(
+        partition.settledReplicas(),
+        Integer.parseInt(topic.settings().given().get("min.insync.replicas")));
+  }
+}

@@ -1,0 +1,445 @@
+package io.millrace.server;
+
+import io.millrace.bus.Admission;
+import io.millrace.bus.BusLimits;
+import io.millrace.bus.LatestImage;
+import io.millrace.bus.LoopBus;
+import io.millrace.bus.Peers;
+import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.BusMetadataClient;
+import io.millrace.bus.client.BusPartitionClient;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.Addresses;
+import io.millrace.cluster.ClusterConfig;
+import io.millrace.diagnosis.Problem;
+import io.millrace.diagnosis.ReplicationRules;
+import io.millrace.diagnosis.UnleasedLeader;
+import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.segment.LogLimits;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.metadata.LogMembers;
+import io.millrace.metadata.MemberId;
+import io.millrace.metadata.Membership;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.MetadataState;
+import io.millrace.metadata.RegistrationRecord;
+import io.millrace.metadata.file.FileMetadataLog;
+import io.millrace.metadata.raft.ClusterMetadataLog;
+import io.millrace.metadata.raft.ObserverMetadataLog;
+import io.millrace.metadata.raft.RaftConfig;
+import io.millrace.metadata.raft.SimulatedLogs;
+import io.millrace.model.Lease;
+import io.millrace.model.Metrics;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ClusterSettings;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.control.BrokerRegistration;
+import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.image.BrokerEndpoint;
+import io.millrace.model.image.BrokerListener;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.UnservedPartitions;
+import io.millrace.node.ClusterStart;
+import io.millrace.node.NodeFiles;
+import io.millrace.partition.PartitionLogs;
+import io.millrace.partition.SimulatedTime;
+import io.millrace.partition.storage.DirectoryLogs;
+import io.millrace.partition.storage.StoredPartitions;
+import io.millrace.verticle.HelloVerticle;
+import io.millrace.verticle.controller.ClusterEnvironment;
+import io.millrace.verticle.controller.ClusterMetadataVerticle;
+import io.millrace.verticle.controller.MetadataEnvironment;
+import io.millrace.verticle.controller.MetadataLinks;
+import io.millrace.verticle.controller.MetadataVerticle;
+import io.millrace.verticle.shard.BatchCheck;
+import io.millrace.verticle.shard.LogVerticle;
+import io.millrace.verticle.shard.ReplicationEnvironment;
+import io.millrace.verticle.shard.ReplicationVerticle;
+import io.millrace.verticle.shard.ShardEnvironment;
+import io.millrace.verticle.shard.TopicMeters;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a broker on an {@link OperatedNode}: the parts of {@link Server} that keep records and
+ * metadata, started and stopped in its order. Its steps block, so here they are chained instead.
+ */
+final class NodeProcess implements ObserverMetadataLog.OwnerThread {
+  private static final long MANIFEST_SYNC_MS = 5_000;
+  private static final long RESERVE_BYTES = 16 * 1024;
+  private static final long HAND_OVER_MS = 8_000;
+  private static final int REQUEST_TIMEOUT_MS = 5_000;
+
+  private final OperatorWorld world;
+  private final OperatedNode node;
+  private final SimulatedDisk disk;
+  private final SettingValues settings;
+  private final BusLimits limits;
+  private final boolean clustered;
+  private final SimulatedVertx loop;
+  private final LatestImage latest = new LatestImage();
+  private final UnservedPartitions unserved = new UnservedPartitions();
+  private final Gauges gauges = new Gauges();
+  private final List<Admission> admissions;
+  private final ArrayDeque<VerticleBase> deployed = new ArrayDeque<>();
+
+  private TypedBus bus;
+  private LoopBus calls;
+  private NodeFiles files;
+  private StoredPartitions stored;
+  private @Nullable SimulatedJoin joining;
+  private @Nullable ClusterMetadataVerticle clusterMetadata;
+  private MetadataClient metadata;
+  private PartitionClient partitions;
+  private boolean ready;
+
+  NodeProcess(OperatorWorld world, OperatedNode node) {
+    this.world = world;
+    this.node = node;
+    this.disk = node.disk();
+    this.settings = BrokerSettings.of(node.settings());
+    this.limits = BusLimits.of(settings);
+    this.clustered = ClusterConfig.isWanted(settings);
+    this.admissions =
+        Stream.generate(limits::newAdmission)
+            .limit(settings.get(ServerSettings.LOG_SHARDS))
+            .toList();
+    this.loop =
+        new SimulatedVertx(
+            world.time(),
+            (address, frame) -> world.send(node, address, frame),
+            event -> world.runOn(node, event));
+  }
+
+  SimulatedVertx loop() {
+    return loop;
+  }
+
+  boolean isReady() {
+    return ready;
+  }
+
+  /** The image that the shards have applied. */
+  ClusterImage image() {
+    return latest.get();
+  }
+
+  MetadataClient metadata() {
+    return metadata;
+  }
+
+  /** The client of the partitions that this node leads. */
+  PartitionClient partitions() {
+    return partitions;
+  }
+
+  Lease lease() {
+    return clusterMetadata == null ? Lease.ALWAYS : clusterMetadata.replication().lease();
+  }
+
+  /** The problems of nodes and partitions in this node's report for {@code why}. */
+  List<Problem> problems() {
+    List<Problem> problems =
+        new ArrayList<>(new UnleasedLeader(node.id(), lease()).problems(image()));
+    problems.addAll(
+        new ReplicationRules(image(), unserved.all(), TopicDefaults.of(settings), 50).examine(""));
+    return problems;
+  }
+
+  /** Whether {@code why} reports an unusable replica here, for which it advises a restart. */
+  boolean hasOfflineReplica() {
+    return unserved.offline().values().stream().anyMatch(reason -> !reason.contains("accept-loss"));
+  }
+
+  double gauge(String name) {
+    return gauges.value(name);
+  }
+
+  /** Its name in the metadata log of a cluster. */
+  Optional<MemberId> member() {
+    return joining().flatMap(SimulatedJoin::identity).map(ClusterIdentity::self);
+  }
+
+  Optional<SimulatedJoin> joining() {
+    return Optional.ofNullable(joining);
+  }
+
+  long deadline(long ms) {
+    return node.monotonicNanos() + ms * SimulatedTime.MS;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  @Override
+  public void after(long delayMs, Runnable task) {
+    loop.after(delayMs, task);
+  }
+
+  void start() {
+    execute(
+        () ->
+            step(this::openDirectory)
+                .compose(opened -> step(clustered ? this::startInCluster : this::startAlone))
+                .onFailure(this::giveUp)
+                .onSuccess(started -> execute(this::onStarted)));
+  }
+
+  private static Future<?> step(Callable<Future<?>> step) {
+    return SimulatedVertx.attempt(step).compose(done -> done);
+  }
+
+  private void giveUp(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (!(cause instanceof StreamException || cause instanceof IOException)) {
+      world.fail(
+          "NoUnexpectedError: node %s: %s at %s", node.id(), cause, List.of(cause.getStackTrace()));
+    }
+    execute(() -> node.onRefused(cause));
+  }
+
+  private Future<?> deploy(VerticleBase verticle) {
+    deployed.push(verticle);
+    return loop.deploy(verticle);
+  }
+
+  private Future<?> openDirectory() throws IOException {
+    DataDirectory directory = DataDirectory.open(disk, OperatedNode.DATA, node);
+    files = NodeFiles.open(node.place(), directory);
+    stored = StoredPartitions.check(directory, disk, RESERVE_BYTES);
+    return Future.succeededFuture();
+  }
+
+  private void openBus(TypedBus opened) {
+    bus = opened;
+    calls = LoopBus.open(loop.vertx(), bus, node, limits);
+    loop.vertx()
+        .setPeriodic(MANIFEST_SYNC_MS, timer -> step(this::syncManifest).onFailure(this::giveUp));
+  }
+
+  private Future<?> syncManifest() throws IOException {
+    files.sync();
+    return Future.succeededFuture();
+  }
+
+  /** Discovery is not simulated: every node has a route to every other. */
+  private record AllPeers(String selfKey) implements Peers {
+    @Override
+    public boolean hasRoute(String key) {
+      return true;
+    }
+  }
+
+  private Future<?> startAlone() throws IOException {
+    openBus(new TypedBus(loop.vertx()));
+    FileMetadataLog log = files.openAlone(settings, this::execute, this::execute);
+    Membership membership =
+        Membership.decide(
+            files.identity().map(known -> new Membership(known.clusterId(), known.nodeId())),
+            node.id().value(),
+            log.recovered(),
+            world.random());
+    startShards(ReplicationEnvironment.ALONE);
+    return deploy(new MetadataVerticle(environment(log, membership)))
+        .compose(
+            active ->
+                step(
+                    () -> {
+                      files.keepAlone(membership, world.random());
+                      return onRecovered();
+                    }));
+  }
+
+  private Future<?> startInCluster() throws IOException {
+    ClusterStart start = files.startInCluster(world.random());
+    String key = Addresses.keyOfDirectory(start.directoryId());
+    openBus(new TypedBus(loop.vertx(), new AllPeers(key), 1 << 20, Metrics.NONE));
+    joining =
+        new SimulatedJoin(
+            world, node, start, calls, settings.get(ClusterSettings.CLUSTER_BOOTSTRAP));
+    deploy(new HelloVerticle(bus, key, () -> joining.hello(image())));
+    return joining
+        .join()
+        .compose(joined -> step(() -> startAsMember(joined, start.registration(world.random()))));
+  }
+
+  private Future<?> startAsMember(ClusterIdentity joined, RegistrationRecord registration)
+      throws IOException {
+    stored.inUseBeforeRecovery();
+    MetadataLinks links =
+        new MetadataLinks(loop.vertx(), bus, limits, node, joined.self(), this::sources);
+    RaftConfig config =
+        new RaftConfig(
+            files.place().metadataPath(),
+            joined.self(),
+            new LogMembers(Set.of(joined.founder()), Set.of()),
+            settings);
+    ClusterMetadataLog log =
+        SimulatedLogs.open(
+            config,
+            files.metadata(),
+            links.transport(),
+            links.source(),
+            this,
+            world.time(),
+            node::addSpace);
+    links.serve(log.source());
+    clusterMetadata =
+        new ClusterMetadataVerticle(
+            environment(log, joined.membership()), clusterEnvironment(joined, registration));
+    startShards(clusterMetadata.replication());
+    return deploy(clusterMetadata)
+        .compose(active -> step(this::onRecovered))
+        .compose(recovered -> deploy(new ReplicationVerticle(bus, node.id(), admissions.size())));
+  }
+
+  /** The nodes that may have the metadata log, voters first. */
+  private Collection<NodeId> sources() {
+    Set<NodeId> sources = new LinkedHashSet<>(image().voters());
+    world.others(node).forEach(other -> sources.add(other.id()));
+    return sources;
+  }
+
+  private MetadataEnvironment environment(MetadataLog log, Membership membership) {
+    return new MetadataEnvironment(
+        world.history().watch(log, node, this),
+        membership,
+        bus,
+        limits,
+        latest,
+        admissions.size(),
+        settings,
+        node,
+        world.random(),
+        context -> {},
+        this::giveUp);
+  }
+
+  private ClusterEnvironment clusterEnvironment(
+      ClusterIdentity joined, RegistrationRecord registration) {
+    return new ClusterEnvironment(
+        new BrokerRegistration(
+            node.id(),
+            joined.self().directoryId(),
+            Optional.empty(),
+            List.of(new BrokerEndpoint(BrokerListener.BUS, node.id().toString(), 7801)),
+            MetadataState.SUPPORTED_VERSION,
+            stored.hasLostRecords(),
+            registration.own()),
+        registration,
+        joined.isFounder(),
+        probed ->
+            calls
+                .later(2)
+                .map(later -> world.refuses(node, new NodeId(Integer.parseInt(probed.host())))),
+        hints -> {},
+        gauges,
+        this::positions);
+  }
+
+  private Future<Map<PartitionId, ReplicaPosition>> positions(List<PartitionId> wanted) {
+    return new BusPartitionClient(calls, admissions, () -> 0)
+        .describeLogs(wanted, deadline(2_000))
+        .map(reply -> reply.positions(wanted));
+  }
+
+  private void startShards(ReplicationEnvironment replication) {
+    PartitionLogs logs = new DirectoryLogs(stored, node.id(), LogLimits.of(settings), node);
+    TopicMeters meters = new TopicMeters(Metrics.NONE);
+    NodeCompaction compaction =
+        new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
+    for (int shard = 0; shard < admissions.size(); shard++) {
+      deploy(
+              new LogVerticle(
+                  new ShardEnvironment(
+                      shard,
+                      admissions.size(),
+                      node.id(),
+                      bus,
+                      logs,
+                      settings,
+                      node,
+                      Metrics.NONE,
+                      meters,
+                      compaction,
+                      replication,
+                      () -> null,
+                      BatchCheck.NONE,
+                      unserved)))
+          .onFailure(this::giveUp);
+    }
+  }
+
+  private Future<?> onRecovered() throws IOException {
+    stored.recovered(image(), node.id());
+    return Future.succeededFuture();
+  }
+
+  private void onStarted() {
+    metadata = new BusMetadataClient(calls, latest, REQUEST_TIMEOUT_MS, unserved);
+    partitions =
+        clustered
+            ? BusPartitionClient.ofLeader(calls, admissions, node.id(), latest)
+            : new BusPartitionClient(calls, admissions, () -> image().version());
+    ready = true;
+    node.onReady();
+  }
+
+  /** Stops as at SIGTERM; a process that is still starting just ends. */
+  void stop() {
+    if (!ready) {
+      node.kill();
+      return;
+    }
+    ready = false;
+    execute(
+        () ->
+            Future.any(
+                    clusterMetadata == null ? Future.succeededFuture() : clusterMetadata.handOver(),
+                    calls.later(HAND_OVER_MS))
+                .transform(handedOver -> undeploy(true))
+                .compose(allClosed -> step(() -> closeDirectory(allClosed)))
+                .onComplete(closed -> execute(node::kill)));
+  }
+
+  /** Completes with whether every verticle stopped without a failure. */
+  private Future<Boolean> undeploy(boolean cleanSoFar) {
+    return deployed.isEmpty()
+        ? Future.succeededFuture(cleanSoFar)
+        : loop.undeploy(deployed.pop())
+            .transform(stopped -> undeploy(cleanSoFar && stopped.succeeded()));
+  }
+
+  private Future<?> closeDirectory(boolean allClosed) throws IOException {
+    files.close();
+    stored.close(allClosed);
+    return Future.succeededFuture();
+  }
+
+  void end() {
+    ready = false;
+    loop.end();
+  }
+}

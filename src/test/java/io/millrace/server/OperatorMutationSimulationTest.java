@@ -1,0 +1,299 @@
+package io.millrace.server;
+
+import static io.millrace.server.OperatorAction.CUT_METADATA;
+import static io.millrace.server.OperatorAction.DRAIN;
+import static io.millrace.server.OperatorAction.FILL_DISK;
+import static io.millrace.server.OperatorAction.LOSE_CHECKPOINTS;
+import static io.millrace.server.OperatorAction.LOSE_FOLDER;
+import static io.millrace.server.OperatorAction.LOSE_MACHINE;
+import static io.millrace.server.OperatorAction.LOSE_MAJORITY;
+import static io.millrace.server.OperatorAction.LOSE_METADATA;
+import static io.millrace.server.OperatorAction.LOSE_SEGMENT;
+import static io.millrace.server.OperatorAction.MISCONFIGURE;
+import static io.millrace.server.OperatorAction.MOVE_THERE_AND_BACK;
+import static io.millrace.server.OperatorAction.MOVE_WHILE_DOWN;
+import static io.millrace.server.OperatorAction.REPLACE_DISK;
+import static io.millrace.server.OperatorAction.RESTORE_BACKUP;
+import static io.millrace.server.OperatorAction.ROT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.mutation.Mutant;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The test of {@link OperatorWorld} itself: each of these mistakes, put into the program, must be
+ * found in a course that the real program passes. That takes minutes, so it is tried only in as
+ * many courses as {@code -Dmillrace.operator.mutant.seeds} says: by default in none, and then the
+ * mistakes only have to fit today's sources.
+ */
+class OperatorMutationSimulationTest {
+  private static final int SEEDS = Integer.getInteger("millrace.operator.mutant.seeds", 0);
+
+  /**
+   * A mistake, in all the places where the program guards against it.
+   *
+   * @param seed the last one known to find it; the search goes on with seeds of the same action,
+   *     since any change of the program may change the courses
+   */
+  record Mistake(String name, OperatorAction action, long seed, List<Mutant> pieces) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  private static final Mutant UNKNOWN_IS_DELETED =
+      piece(
+          "partition/storage/RemovalRule", "image.deletedTopics().contains(id.topicId())", "true");
+  private static final Mutant PEERS_ARE_NOT_ASKED =
+      piece("node/ClusterStart", "known.brokerEpoch() == Registrations.UNKNOWN_EPOCH", "true");
+  private static final Mutant REMOVAL_KEEPS_EPOCH =
+      piece("metadata/PartitionDraft", "!newReplicas.containsAll(replicas)", "false");
+  private static final Mutant OLD_FETCHES_COUNT =
+      piece(
+          "partition/ReturningReplicas",
+          "return !sinceNanos.containsKey(follower);",
+          "return true;");
+
+  private static Mutant piece(String source, String original, String mutated) {
+    return new Mutant(original, source, original, mutated);
+  }
+
+  private static Mistake mistake(String name, OperatorAction action, long seed, Mutant... pieces) {
+    return new Mistake(name, action, seed, List.of(pieces));
+  }
+
+  static Stream<Mistake> mistakes() {
+    return Stream.of(atStarts(), inPartitions(), inTheController(), inClaims())
+        .flatMap(some -> some);
+  }
+
+  private static Stream<Mistake> atStarts() {
+    return Stream.of(
+        mistake(
+            "a cut journal passes for a torn write",
+            CUT_METADATA,
+            -1,
+            piece(
+                "node/NodeDisk",
+                "intact >= synced.bytes()",
+                "intact >= synced.bytes() || name.endsWith(\".raft\")")),
+        mistake(
+            "a single node's cut metadata passes for a torn write",
+            CUT_METADATA,
+            -1,
+            piece(
+                "node/NodeDisk",
+                "intact >= synced.bytes()",
+                "intact >= synced.bytes() || name.endsWith(\".log\")")),
+        mistake(
+            "the loss of a single node's newest metadata file goes unnoticed",
+            LOSE_METADATA,
+            -1,
+            piece(
+                "node/NodeDisk",
+                "if (order < 0) {",
+                "if (order < 0 && name.endsWith(\".log\")) { return Optional.empty(); } else if (order < 0) {")),
+        mistake(
+            "a used directory without metadata founds an empty log",
+            LOSE_METADATA,
+            -1,
+            piece(
+                "node/NodeDisk",
+                "Optional.of(name + \" is missing\")",
+                "name.endsWith(\".raft\") ? Optional.empty() : Optional.of(name)"),
+            piece(
+                "node/ClusterStart",
+                "if (!mustHaveLog) {",
+                "if (place.newestLog().isEmpty()) { return self; } else if (!mustHaveLog) {")),
+        mistake(
+            "an older copy of a directory is accepted",
+            RESTORE_BACKUP,
+            -1,
+            PEERS_ARE_NOT_ASKED,
+            piece(
+                "metadata/RegistrationRules",
+                "registration.life().isSupersededBy(known.life())",
+                "false")),
+        mistake(
+            "a node votes before it has asked whether it is an older copy",
+            RESTORE_BACKUP,
+            -1,
+            PEERS_ARE_NOT_ASKED),
+        mistake(
+            "a forced recovery gives producer ids again",
+            LOSE_MAJORITY,
+            -1,
+            piece("metadata/SurvivorState", "last.nextProducerId() + STEP", "0")),
+        mistake(
+            "a start on a full disk keeps its reserve",
+            FILL_DISK,
+            -1,
+            piece(
+                "log/directory/ReserveFile",
+                "file.truncate(isFull ? 0 : size);",
+                "file.truncate(size);")));
+  }
+
+  private static Stream<Mistake> inPartitions() {
+    return Stream.of(
+        mistake(
+            "a folder that the metadata lacks is deleted", CUT_METADATA, -1, UNKNOWN_IS_DELETED),
+        mistake(
+            "a folder in the way of a new topic is deleted",
+            CUT_METADATA,
+            -1,
+            piece(
+                "partition/storage/StoredPartitions",
+                "Kept waiting = occupant == null &&",
+                "for (String shelved : disk.list(directory.path().resolve(\"stray\"))) { disk.delete(directory.path().resolve(\"stray\").resolve(shelved).resolve(name.toString())); } Kept waiting = occupant == null &&")),
+        mistake(
+            "a missing folder becomes an empty log",
+            LOSE_FOLDER,
+            -1,
+            piece("partition/storage/Losses", "if (known != null && (", "if (false && (")),
+        mistake(
+            "a missing first segment passes for retention",
+            LOSE_SEGMENT,
+            -1,
+            piece(
+                "partition/storage/Losses",
+                "entry.isPresent() && directory.areLogStartsExact()",
+                "false")),
+        mistake(
+            "a node without checkpoints takes itself for complete",
+            LOSE_CHECKPOINTS,
+            -1,
+            piece(
+                "partition/storage/StoredPartitions",
+                "|| checkpoints.wasIncomplete()\n            || losses.areCheckpointsOlder()",
+                "")),
+        mistake(
+            "a repair drops the segments after the damage",
+            ROT,
+            -1,
+            piece(
+                "partition/storage/DirectoryLogs",
+                "cut == Cut.DIVERGED ? null",
+                "cut != null ? null")),
+        mistake(
+            "a replica that is added again keeps its old files",
+            MOVE_WHILE_DOWN,
+            -1,
+            piece("partition/storage/StoredPartitions", "isAdded && hasRecords(id)", "false")),
+        mistake(
+            "a node deletes by its own settings and date",
+            MISCONFIGURE,
+            -1,
+            piece(
+                "model/image/ClusterRetention",
+                "isClockInDoubt ? defaults.withoutExpiry() : defaults",
+                "TopicDefaults.of(brokerSettings)")));
+  }
+
+  private static Stream<Mistake> inTheController() {
+    return Stream.of(
+        mistake(
+            "the leader trusts the position of a removed replica",
+            MOVE_THERE_AND_BACK,
+            -1,
+            REMOVAL_KEEPS_EPOCH,
+            piece(
+                "partition/ReturningReplicas",
+                "everAssigned.contains(node) && !next.mayLead(node)",
+                "false")),
+        mistake(
+            "the leader forgets a removed replica, but trusts its late fetch",
+            MOVE_THERE_AND_BACK,
+            -1,
+            REMOVAL_KEEPS_EPOCH,
+            OLD_FETCHES_COUNT),
+        mistake(
+            "an emptied replica leads",
+            REPLACE_DISK,
+            -1,
+            piece(
+                "metadata/ReplicaComparison",
+                "longestWhole().filter(this::hasAllThatSurvived)",
+                "best(node -> isWhole(node) && draft.lastKnownInSync().contains(node), Comparator.comparing(this::position))")),
+        mistake(
+            "voters are removed whether they answer or not",
+            LOSE_MACHINE,
+            -1,
+            piece(
+                "metadata/raft/MembershipPlan",
+                "|| !changesVoters(change, now)",
+                "|| change.mode() == MembershipChangeMode.REMOVE_MEMBER || !changesVoters(change, now)")),
+        mistake(
+            "the replication factor is not restored",
+            DRAIN,
+            -1,
+            piece(
+                "metadata/Balancer",
+                "image.hasSafeOperations() ? topic.replicationFactor() : 0",
+                "0")),
+        mistake(
+            "a move completes with too few replicas in sync",
+            DRAIN,
+            -1,
+            piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(topic, draft)", "false")));
+  }
+
+  private static Stream<Mistake> inClaims() {
+    return Stream.of(
+        mistake(
+            "a node without a lease trusts its image",
+            LOSE_MAJORITY,
+            -1,
+            piece(
+                "verticle/controller/BrokerLease",
+                "Math.max(0, (time.monotonicNanos() - heldUntilNanos) / NANOS_PER_MS)",
+                "0"),
+            piece(
+                "endpoint/session/DescribeProblemsHandler",
+                "problems.addAll(silentNodes(about, reports, loop))",
+                "{}")),
+        mistake(
+            "a node has caught up as soon as it is ready",
+            REPLACE_DISK,
+            -1,
+            piece(
+                "model/image/ReplicationSummary",
+                "|| partition.addingReplicas().contains(node)",
+                "|| true")),
+        mistake(
+            "a forgotten node stays a fenced broker",
+            LOSE_MACHINE,
+            -1,
+            piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("mistakes")
+  void shouldFindTheMistake(Mistake mistake) throws IOException {
+    // given
+    for (Mutant piece : mistake.pieces()) {
+      assertThat(piece.mutatedSource()).contains(piece.mutated());
+    }
+    if (SEEDS == 0) {
+      return;
+    }
+    LongStream seeds =
+        LongStream.concat(LongStream.of(mistake.seed()), mistake.action().seeds().limit(SEEDS));
+
+    // when
+    OptionalLong found =
+        Mutant.firstSeedThatFails(
+            Mutant.loadEverything(mistake.pieces()), OperatorWorld.class, seeds);
+
+    // then
+    assertThat(found).as(mistake + " was not found in " + SEEDS + " seeds").isPresent();
+    OperatorSimulationTest.run(found.getAsLong());
+  }
+}

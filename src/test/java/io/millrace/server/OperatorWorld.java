@@ -1,0 +1,271 @@
+package io.millrace.server;
+
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.partition.SimulatedNetwork;
+import io.millrace.partition.SimulatedTime;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One to five nodes in the hands of an {@link Operator}, between the faults of {@link Outages}.
+ * Each node runs the program's own verticles, controller, Raft log, data directory and segments, on
+ * a simulated Vert.x, disk and network. The same seed takes the same course.
+ */
+final class OperatorWorld {
+  static final int MAX_NODES = 5;
+  private static final int ACTIONS = 6;
+  private static final long STEP_MS = 50;
+
+  private final SimulatedTime time;
+  private final OperatorAction favoured;
+  private final long beganNanos;
+  private final Random random;
+  private final SimulatedNetwork network;
+  private final Transcript transcript;
+  private final Map<String, String> settings = new TreeMap<>();
+  private final List<OperatedNode> nodes = new ArrayList<>();
+  private final MetadataHistory history = new MetadataHistory(this);
+  private final Ledger ledger = new Ledger(this);
+  private final Claims claims = new Claims(this);
+  private final SimulatedClients clients;
+  private final Outages outages;
+  private final Operator operator;
+  private @Nullable AssertionError violation;
+
+  OperatorWorld(long seed) {
+    time = new SimulatedTime(seed);
+    favoured = OperatorAction.favouredBy(seed);
+    beganNanos = time.monotonicNanos();
+    random = time.random();
+    network = new SimulatedNetwork(time);
+    transcript = new Transcript(time, bug -> fail("NoUnexpectedError: %s", bug));
+    clients = new SimulatedClients(this);
+    outages = new Outages(this, network);
+    operator = new Operator(this);
+    settings.put("log.shards", pick(List.of("1", "1", "2")));
+    settings.put("log.checkpoint.interval.ms", pick(List.of("1000", "5000")));
+    settings.put("log.retention.check.interval.ms", "2000");
+    settings.put("log.cleaner.backoff.ms", "1000");
+    settings.put("log.cleaner.dedupe.buffer.size", "4096");
+    settings.put("log.hot.bytes", pick(List.of("0", "1000000")));
+    settings.put("replica.lag.time.max.ms", pick(List.of("2000", "10000")));
+    settings.put("metadata.snapshot.records", pick(List.of("10", "2000")));
+    settings.put("metadata.raft.snapshot.entries", pick(List.of("20", "2000")));
+    settings.put("metadata.raft.learner.timeout.ms", "5000");
+    settings.put("cluster.balance.enable", pick(List.of("true", "false")));
+    settings.put("topic.defaults.retention.ms", Long.toString(TimeUnit.DAYS.toMillis(100)));
+  }
+
+  void run() {
+    transcript.open();
+    try {
+      note("%s", settings);
+      operator.install(pick(favoured.sizes()));
+      clients.begin();
+      claims.begin();
+      every(250, ledger::requireLastCopies);
+      pass(2_000);
+      outages.begin();
+      for (int i = 0; i < ACTIONS; i++) {
+        operator.act(i % 3 == 1 ? favoured : pick(List.of(OperatorAction.values())));
+        pass(random.nextInt(3_000));
+      }
+      outages.end();
+      operator.remedies().restoreService();
+    } finally {
+      transcript.close();
+    }
+  }
+
+  SimulatedTime time() {
+    return time;
+  }
+
+  long elapsedMs() {
+    return (time.monotonicNanos() - beganNanos) / SimulatedTime.MS;
+  }
+
+  Random random() {
+    return random;
+  }
+
+  <T> T pick(List<T> some) {
+    return some.get(random.nextInt(some.size()));
+  }
+
+  MetadataHistory history() {
+    return history;
+  }
+
+  Ledger ledger() {
+    return ledger;
+  }
+
+  Claims claims() {
+    return claims;
+  }
+
+  SimulatedClients clients() {
+    return clients;
+  }
+
+  Outages outages() {
+    return outages;
+  }
+
+  Operator operator() {
+    return operator;
+  }
+
+  /** Differs between runs that took different courses. */
+  int digest() {
+    return 31 * transcript.digest() + random.nextInt();
+  }
+
+  /** The newest committed image. */
+  ClusterImage image() {
+    return history.committed();
+  }
+
+  List<TopicImage> topics() {
+    return image().topics().stream()
+        .sorted(Comparator.comparing(topic -> topic.name().value()))
+        .toList();
+  }
+
+  List<PartitionId> partitions() {
+    return topics().stream()
+        .flatMap(
+            topic -> IntStream.range(0, topic.partitions().size()).mapToObj(topic::partitionId))
+        .toList();
+  }
+
+  TopicPartition name(PartitionId id) {
+    return new TopicPartition(image().topic(id.topicId()).orElseThrow().name(), id.partition());
+  }
+
+  String describe(PartitionId id) {
+    return image()
+        .partition(id)
+        .map(partition -> name(id).topic() + "-" + MetadataHistory.describe(partition))
+        .orElse("a deleted partition");
+  }
+
+  /** The nodes that have not gone for good. */
+  List<OperatedNode> nodes() {
+    return nodes.stream().filter(node -> !node.isGone()).toList();
+  }
+
+  List<OperatedNode> others(OperatedNode self) {
+    return nodes().stream().filter(node -> node != self).toList();
+  }
+
+  OperatedNode node(NodeId id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+  }
+
+  /** A new machine under an id that was never used; its broker is not started yet. */
+  OperatedNode addNode() {
+    List<NodeId> free =
+        IntStream.range(0, nodes.size() + MAX_NODES)
+            .mapToObj(NodeId::new)
+            .filter(id -> nodes.stream().noneMatch(node -> node.id().equals(id)))
+            .toList();
+    OperatedNode node = new OperatedNode(this, pick(free), settings);
+    nodes.add(node);
+    return node;
+  }
+
+  /** Brings a frame to the process that consumes its address, if the network does. */
+  void send(OperatedNode from, String address, Buffer frame) {
+    for (OperatedNode to : nodes) {
+      SimulatedVertx loop = to.process().map(NodeProcess::loop).orElse(null);
+      if (loop != null && loop.consumes(address)) {
+        network.send(from.id().value(), to.id().value(), () -> loop.receive(address, frame));
+      }
+    }
+  }
+
+  /** Whether a connection is refused: the machine answers, and has no process. */
+  boolean refuses(OperatedNode from, NodeId to) {
+    return !node(to).isGone() && node(to).process().isEmpty() && areLinked(from, node(to));
+  }
+
+  boolean areLinked(OperatedNode one, OperatedNode other) {
+    return one == other
+        || !(network.isCut(one.id().value(), other.id().value())
+            || network.isCut(other.id().value(), one.id().value()));
+  }
+
+  void runOn(OperatedNode node, Runnable event) {
+    transcript.speaker(node.id());
+    event.run();
+  }
+
+  void every(long ms, Runnable task) {
+    after(
+        ms,
+        () -> {
+          task.run();
+          every(ms, task);
+        });
+  }
+
+  void after(long ms, Runnable task) {
+    time.after(ms * SimulatedTime.MS, task);
+  }
+
+  /** Lets time pass; throws the first violation, which a future may have swallowed. */
+  void pass(long ms) {
+    for (long left = ms; left > 0; left -= STEP_MS) {
+      time.run(Math.min(left, STEP_MS) * SimulatedTime.MS);
+      if (violation != null) {
+        throw violation;
+      }
+    }
+  }
+
+  /** Lets time pass until the condition holds, at most so long; returns whether it does. */
+  boolean await(BooleanSupplier condition, long atMostMs) {
+    for (long ms = 0; ms < atMostMs && !condition.getAsBoolean(); ms += STEP_MS) {
+      pass(STEP_MS);
+    }
+    return condition.getAsBoolean();
+  }
+
+  /** Returns whether the future has succeeded within this time. */
+  boolean await(Future<?> future, long atMostMs) {
+    return await(future::isComplete, atMostMs) && future.succeeded();
+  }
+
+  void note(String format, Object... values) {
+    transcript.add(format, values);
+  }
+
+  void check(boolean holds, String format, Object... values) {
+    if (!holds) {
+      fail(format, values);
+    }
+  }
+
+  void fail(String format, Object... values) {
+    if (violation == null) {
+      note("VIOLATED " + format, values);
+      violation = new AssertionError(format.formatted(values) + " (at " + elapsedMs() + " ms)");
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.millrace.server;
+
+import io.millrace.log.simulation.DiskOperation;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.TopicPartition;
+import io.millrace.record.BatchHeader;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The records on a simulated disk, read without the program's help. Each batch has one record,
+ * whose timestamp tells its number.
+ */
+final class StoredRecords {
+  /** The timestamp of record 0, a month before the simulation's present. */
+  static final long FIRST_TIMESTAMP_MS = 1_700_000_000_000L - TimeUnit.DAYS.toMillis(30);
+
+  private static final int MAX_RECORDS = 1 << 20;
+
+  private final Map<Path, BitSet> intactByFolder = new HashMap<>();
+  private final Map<Path, BitSet> presentByFolder = new HashMap<>();
+  private final BitSet anywhere = new BitSet();
+
+  StoredRecords(SimulatedDisk disk) {
+    for (Path file : disk.files(OperatedNode.DATA)) {
+      if (isSegment(file) && !file.getParent().toString().endsWith(".deleted")) {
+        read(file.getParent(), ByteBuffer.wrap(OperatedNode.bytes(disk, file)));
+      }
+    }
+  }
+
+  static boolean isSegment(Path file) {
+    String path = file.toString();
+    return (path.endsWith(".log") || path.endsWith(".log.swap")) && !path.contains("metadata");
+  }
+
+  /** Whether an operation can change the records on its disk. */
+  static boolean areChangedBy(DiskOperation operation) {
+    return switch (operation.kind()) {
+      case WRITE, TRUNCATE, DELETE -> isSegment(operation.path());
+      case RENAME -> !operation.path().toString().contains("checkpoints");
+      default -> false;
+    };
+  }
+
+  /** The positions of the whole batches of a segment. */
+  static List<Integer> batches(ByteBuffer segment) {
+    List<Integer> positions = new ArrayList<>();
+    int at = 0;
+    while (segment.limit() - at >= BatchHeader.SIZE_BYTES) {
+      int size = BatchHeader.LENGTH_PREFIX_BYTES + segment.getInt(at + Long.BYTES);
+      if (size < BatchHeader.SIZE_BYTES || size > segment.limit() - at) {
+        break;
+      }
+      positions.add(at);
+      at += size;
+    }
+    return positions;
+  }
+
+  /** The number of a batch's record; negative if it has none. */
+  static int number(ByteBuffer segment, int at) {
+    long number = BatchHeader.maxTimestampMs(segment, at) - FIRST_TIMESTAMP_MS;
+    return number < 0 || number >= MAX_RECORDS || BatchHeader.recordCount(segment, at) != 1
+        ? -1
+        : (int) number;
+  }
+
+  private void read(Path folder, ByteBuffer segment) {
+    BitSet intact = intactByFolder.computeIfAbsent(folder, none -> new BitSet());
+    BitSet present = presentByFolder.computeIfAbsent(folder, none -> new BitSet());
+    for (int at : batches(segment)) {
+      int number = number(segment, at);
+      if (number >= 0) {
+        present.set(number);
+        if (BatchHeader.crcMatches(segment, at)) {
+          intact.set(number);
+          anywhere.set(number);
+        }
+      }
+    }
+  }
+
+  /** The intact records in the partition's own folder. */
+  BitSet intact(TopicPartition partition) {
+    return in(intactByFolder, partition);
+  }
+
+  /** The records in the partition's own folder, including those that have rotted in their place. */
+  BitSet present(TopicPartition partition) {
+    return in(presentByFolder, partition);
+  }
+
+  /** The intact records in any folder, including those that were set aside. */
+  BitSet anywhere() {
+    return (BitSet) anywhere.clone();
+  }
+
+  private static BitSet in(Map<Path, BitSet> folders, TopicPartition partition) {
+    return (BitSet) folders.getOrDefault(OperatedNode.folder(partition), new BitSet()).clone();
+  }
+}
