@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -58,11 +59,27 @@ final class AbortedFile {
       return false;
     }
     count(bytes);
-    cutTail();
     while (bytes.hasRemaining()) {
       each.accept(AbortedEntry.readFrom(bytes));
     }
     return true;
+  }
+
+  /**
+   * The marker offset of the first entry behind those that count; {@link Long#MAX_VALUE} if there
+   * is no whole one, and empty if the file is as it should be.
+   */
+  OptionalLong firstUnconfirmedMarker() throws IOException {
+    try (DiskFile file = disk.open(path, false)) {
+      long tailBytes = file.size() - sizeBytes();
+      if (tailBytes == 0 && !isEmpty()) {
+        return OptionalLong.empty();
+      }
+      return OptionalLong.of(
+          tailBytes < AbortedEntry.BYTES
+              ? Long.MAX_VALUE
+              : Math.max(segmentBase, AbortedEntry.readFrom(read(file, count, 1)).lastOffset()));
+    }
   }
 
   /** Writes an entry, which counts once it is {@link #add added}. */

@@ -78,9 +78,7 @@ final class AbortedIndex {
     for (long base : found.logs()) {
       AbortedFile file = file(base);
       AbortedTable.Row row = table.rows().get(base);
-      if (row == null && indexes.contains(base)) {
-        file.cutTail(); // Never synced, and neither were the markers, which are read again.
-      } else if (row != null) {
+      if (row != null) {
         files.put(base, file);
         if (!indexes.contains(base) || !file.load(row, this::remember)) {
           files.remove(base);
@@ -88,13 +86,24 @@ final class AbortedIndex {
           return;
         }
       }
+      // Either a crash came before the flush, or the table is an older copy. The markers tell.
+      OptionalLong unconfirmed =
+          indexes.contains(base) ? file.firstUnconfirmedMarker() : OptionalLong.empty();
+      if (unconfirmed.isPresent()) {
+        rebuildFrom(unconfirmed.getAsLong());
+        tails.add(base);
+      }
     }
+  }
+
+  private void rebuildFrom(long offset) {
+    damagedFrom = OptionalLong.of(Math.min(offset, damagedFrom.orElse(Long.MAX_VALUE)));
   }
 
   private void damaged(long fromBase) {
     SegmentLogger.LOG.info(
         "{}: rebuilding the index of aborted transactions from offset {} on", directory, fromBase);
-    damagedFrom = OptionalLong.of(fromBase);
+    rebuildFrom(fromBase);
     tableChanged = true; // Also if no entry comes back.
   }
 
@@ -118,7 +127,7 @@ final class AbortedIndex {
     return new AbortedFile(disk, directory, segmentBase);
   }
 
-  /** The base offset of the first segment whose entries must be rebuilt, with all later ones. */
+  /** The offset from which on the entries must be rebuilt; empty if all files are as expected. */
   OptionalLong damagedFrom() {
     return damagedFrom;
   }

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -240,6 +241,32 @@ class TransactionLogTest {
     assertThat(log.damage()).isEmpty();
     assertThat(log.lastStableOffset(log.endOffset())).isEqualTo(open);
     assertManyAborted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CLEAN", "PROCESS_DIED", "MACHINE_DIED"})
+  void shouldKnowAbortedTransactionsThatAnOlderTableLacks(LastStop stop) throws IOException {
+    // given
+    Path table = directory.resolve("aborted");
+    List<byte[]> olderTables = new ArrayList<>();
+    for (int i = 0; i < MANY; i++) {
+      write(i, 0, 0, "aborted-" + i);
+      abort(i, 1);
+      Batches.run(log.close());
+      olderTables.add(Files.readAllBytes(table));
+      log = logs.open();
+    }
+
+    for (byte[] older : olderTables) {
+      Batches.run(log.close());
+      Files.write(table, older);
+
+      // when
+      log = logs.after(stop, 2 * MANY).open();
+
+      // then
+      assertManyAborted();
+    }
   }
 
   @Test
