@@ -15,6 +15,7 @@ public final class LatestSchemas {
   private volatile SchemaImage image = SchemaImage.EMPTY;
   private volatile Supplier<CompletableFuture<Long>> committedEnd =
       () -> CompletableFuture.completedFuture(0L);
+  private volatile boolean isLoaded;
   private long endOffset;
 
   private record Waiting(long endOffset, CompletableFuture<SchemaImage> future) {}
@@ -29,7 +30,19 @@ public final class LatestSchemas {
    * @return completed by any thread
    */
   public CompletableFuture<SchemaImage> newest() {
-    return committedEnd.get().thenCompose(this::at);
+    return committedEnd
+        .get()
+        .thenCompose(this::at)
+        .thenApply(
+            newest -> {
+              isLoaded = true;
+              return newest;
+            });
+  }
+
+  /** Whether the image has had all that was committed, at some moment since the node's start. */
+  public boolean isLoaded() {
+    return isLoaded;
   }
 
   /** Sets who asks the leader of the log for its committed end offset. */

@@ -84,8 +84,14 @@ final class RegistryReads {
     }
   }
 
-  /** Lists something: from the present image while there is no leader. */
+  /** Lists something: while there is no leader from the present image, if that was ever whole. */
   <T> Future<T> list(Function<SchemaImage, T> lookup) {
-    return newest().otherwise(failure -> image()).map(lookup);
+    return newest()
+        .recover(
+            failure ->
+                services.latest().isLoaded()
+                    ? Future.succeededFuture(image())
+                    : Future.failedFuture(failure))
+        .map(lookup);
   }
 }

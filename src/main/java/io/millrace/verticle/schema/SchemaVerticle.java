@@ -90,6 +90,10 @@ public final class SchemaVerticle extends VerticleBase {
             (coordinator, endOffset) -> {
               memory.set(StateMemory.Kind.SCHEMAS, coordinator.image().sizeBytes());
               latest.set(coordinator.image(), endOffset);
+              if (!latest.isLoaded()) {
+                // If the leader does not answer, the next part or the next request asks again.
+                CompletableFuture<?> unused = latest.newest();
+              }
             });
     return Future.succeededFuture();
   }

@@ -81,6 +81,24 @@ class SchemaRegistryIT {
   }
 
   @Test
+  void shouldNotListNothingWhileItsLogCannotBeRead() throws IOException {
+    // given
+    try (Server server = open()) {
+      String register = "POST /subjects/s/versions {\"schema\":\"\\\"int\\\"\"}";
+      assertThat(answer(server.port(Listener.SCHEMA_REGISTRY), register)).startsWith("200");
+    }
+    Files.write(data.resolve("_schemas-0/partition.meta"), new byte[0]);
+
+    try (Server server = open()) {
+      // when
+      String subjects = answer(server.port(Listener.SCHEMA_REGISTRY), "GET /subjects");
+
+      // then
+      assertThat(subjects).startsWith("500").contains("the leader of _schemas does not answer");
+    }
+  }
+
+  @Test
   void shouldAnswerAsTheContractSays() throws IOException {
     try (Server server = open()) {
       List<String> lines =
