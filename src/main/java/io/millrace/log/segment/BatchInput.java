@@ -102,7 +102,7 @@ public final class BatchInput implements Closeable {
       throw damaged("unexpected base offset " + base);
     }
     if (epoch != view.epochs().at(base)) {
-      throw damaged("leader epoch " + epoch + ", expected " + view.epochs().at(base));
+      throw damaged(view.epochs().mismatch(epoch, base));
     }
     return size;
   }

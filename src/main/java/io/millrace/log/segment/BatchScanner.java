@@ -121,7 +121,7 @@ final class BatchScanner {
     }
     int epoch = BatchHeader.leaderEpoch(header, 0);
     if (checkEpochs && epoch != epochs.at(base)) {
-      return "leader epoch " + epoch + ", expected " + epochs.at(base);
+      return epochs.mismatch(epoch, base);
     }
     return "";
   }

@@ -45,6 +45,11 @@ final class EpochTable {
     }
   }
 
+  /** The description of a batch whose epoch differs from the table's; either may be wrong. */
+  String mismatch(int epoch, long offset) {
+    return "leader epoch " + epoch + ", but the file " + FILE_NAME + " has " + at(offset);
+  }
+
   /** The newest epoch, -1 if there is none. */
   int latest() {
     return epochs.length == 0 ? NO_EPOCH : epochs[epochs.length - 1];

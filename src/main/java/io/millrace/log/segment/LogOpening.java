@@ -104,7 +104,7 @@ final class LogOpening {
     if (request.lastStop() == LastStop.CLEAN
         && epochs.isPresent()
         && aborted.damagedFrom().isEmpty()
-        && endsWhole(segments)) {
+        && endsWhole(segments, epochs.get())) {
       for (Segment segment : segments) {
         rebuildMissingIndexes(files, segment);
       }
@@ -168,10 +168,10 @@ final class LogOpening {
   /**
    * Determines the end of the last segment, starting at its last index entry.
    *
-   * @return false if the file does not end with a whole batch, or not at the recovery point: then
-   *     the log was not closed cleanly, whatever the marker says
+   * @return false if the file does not end with a whole batch of a known epoch, or not at the
+   *     recovery point: then the log was not closed cleanly, whatever the marker says
    */
-  private boolean endsWhole(List<Segment> segments) throws IOException {
+  private boolean endsWhole(List<Segment> segments, EpochTable epochs) throws IOException {
     Segment last = segments.get(segments.size() - 1);
     long end = last.baseOffset();
     if (last.sizeBytes() > 0) {
@@ -183,7 +183,8 @@ final class LogOpening {
       DiskFile file = last.log().acquire();
       try {
         BatchScanner scanner =
-            BatchScanner.headersOnly(file, place.position(), last.sizeBytes(), place.offset());
+            BatchScanner.headersOnly(file, place.position(), last.sizeBytes(), place.offset())
+                .withEpochs(epochs);
         Step step = scanner.next();
         while (step == Step.BATCH) {
           step = scanner.next();

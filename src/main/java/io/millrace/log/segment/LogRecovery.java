@@ -208,7 +208,7 @@ final class LogRecovery {
     boolean isNew = base >= recoveryPoint && epoch > written.latest();
     boolean wasNeverWritten = expected == EpochTable.NO_EPOCH && epoch >= 0;
     if (epoch != expected && !isNew && !wasNeverWritten) {
-      return "batch at offset " + base + " has leader epoch " + epoch + ", expected " + expected;
+      return "batch at offset " + base + " has " + written.mismatch(epoch, base);
     }
     boolean isKnown = base < recoveryPoint && epoch == expected;
     if (!isKnown && epoch < epochs.latest()) {

@@ -216,6 +216,21 @@ class DamageTest {
     assertThat(Batches.valuesFrom(log, 0)).hasSize(6);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void shouldNameAnOlderEpochFileAsItOpens(LastStop stop) throws IOException {
+    // given
+    SimulatedDisk disk = diskWithLog(true);
+    CheckedFile.replace(
+        disk, DIRECTORY.resolve(EpochTable.FILE_NAME), EpochTable.EMPTY.with(0, 0).toFile());
+
+    // when
+    SegmentedLog log = logs(disk).after(stop, 2 * BATCHES).open();
+
+    // then
+    assertThat(log.damage().toString()).contains("but the file leader-epoch has 0");
+  }
+
   @Test
   void shouldKeepTheEpochsOfWhatItKeeps() {
     // given
