@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CoordinatorFollower<C extends Coordinator<R, ?>, R> {
   private static final long DECOMPRESSION_BUDGET_BYTES = 64L << 20;
-  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Also the time for which the state stays old if a fetch is lost, as when a leader restarts. */
+  private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final long RETRY_MS = 200;
 
   private final CoordinatorType<C, R, ?> type;
