@@ -17,9 +17,10 @@ import java.util.stream.Stream;
  * Two are promoted one right after the other, since an even number of voters survives no more
  * failures than one less, and two survive none.
  *
- * <p>Silent voters that are to go are removed before any other change of voters, since each raises
- * the majority without helping to reach it. No step is taken unless the voters that answer are a
- * majority before and after it.
+ * <p>Of the voters that are to go, silent ones are removed first, since each raises the majority
+ * without helping to reach it. But their successors vote before that: a cluster that stopped in
+ * between would be left with two voters, and could not start without either. No step is taken
+ * unless the voters that answer are a majority before and after it.
  *
  * <p>Threading: pure functions.
  */
@@ -62,6 +63,7 @@ final class MembershipPlan {
     }
     Change first =
         now.voters().stream()
+            .filter(voter -> change.mode() == MembershipChangeMode.REMOVE_MEMBER)
             .filter(voter -> !target.voters().contains(voter) && !answers.test(voter))
             .findFirst()
             .map(silent -> new Change(silent, MembershipChangeMode.REMOVE_MEMBER))

@@ -111,10 +111,10 @@ class MembershipPlanTest {
   }
 
   @Test
-  void shouldKeepASilentVoterUntilItsSuccessorHasCaughtUp() {
+  void shouldKeepASilentVoterUntilItsSuccessorVotes() {
     LogMembers now = members(Set.of(A, B, C));
     assertThat(steps(now, members(Set.of(A, B, D)), C))
-        .containsExactly("learn 3", "remove 2", "vote 3");
+        .containsExactly("learn 3", "vote 3", "remove 2");
     assertThat(steps(now, members(Set.of(A, B, D)), C, D)).containsExactly("learn 3", "wait");
   }
 
