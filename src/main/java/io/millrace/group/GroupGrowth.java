@@ -149,6 +149,7 @@ final class GroupGrowth {
     private final String groupId;
     private final boolean isTransactional;
     private long grownBytes;
+    private boolean isRefusedWhole;
     private long pendingBytes = offsets.pendingBytes();
 
     private Commit(String groupId, boolean isTransactional) {
@@ -170,7 +171,13 @@ final class GroupGrowth {
       long tableBytes = offsets.hasAny(groupId) ? 0 : GroupSizes.ofOffsets(groupId);
       GroupError error = error(groupId, tableBytes + grownBytes + bytes);
       grownBytes += error.isError() ? 0 : bytes;
+      isRefusedWhole = error.isError() && !offsets.hasAny(groupId);
       return error;
+    }
+
+    /** Whether none of them counts: a group gets all of its first offsets, or none. */
+    boolean isRefusedWhole() {
+      return isRefusedWhole;
     }
   }
 }

@@ -73,12 +73,17 @@ final class OffsetRequests {
       boolean isTransactional,
       Consumer<GroupRecord> records) {
     GroupGrowth.Commit memory = growth.commit(request.groupId(), isTransactional);
+    List<GroupRecord> accepted = new ArrayList<>();
     List<PartitionResult> results = new ArrayList<>();
     for (OffsetCommit commit : request.offsets()) {
       GroupError error =
-          refusal.isError() ? refusal : commitOne(batch, request, commit, memory, records);
+          refusal.isError() ? refusal : commitOne(batch, request, commit, memory, accepted::add);
+      if (memory.isRefusedWhole()) {
+        return commitEach(batch, request, error, isTransactional, records);
+      }
       results.add(new PartitionResult(commit.partition(), error));
     }
+    accepted.forEach(records);
     return new GroupReply.OffsetsCommitted(refusal, results);
   }
 

@@ -151,4 +151,22 @@ class GroupGrowthTest {
     // then
     assertThat(memory.usedBytes()).isZero();
   }
+
+  @Test
+  void shouldTakeAllFirstOffsetsOfAGroupOrNone() {
+    // given
+    memory.set(StateMemory.Kind.TOPICS, 99_400);
+    List<OffsetCommit> both =
+        IntStream.range(0, 2)
+            .mapToObj(number -> new OffsetCommit(TopicPartition.of("orders", number), 1, -1, ""))
+            .toList();
+
+    // when
+    var reply = coordination.ask(new GroupRequest.CommitOffsets("g", NOBODY, -1, both));
+
+    // then
+    assertThat(reply.error().code()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+    assertThat(coordination.log()).isEmpty();
+    assertThat(commit("g", 0, "")).isEqualTo(ErrorCode.NONE);
+  }
 }

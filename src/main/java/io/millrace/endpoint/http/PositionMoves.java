@@ -124,6 +124,24 @@ final class PositionMoves {
         (partition, to) ->
             positions.add(
                 new CommitPosition(partition.getTopic(), partition.getPartition(), to, -1, "")));
-    return requests.ask(context, access, new ResetOffsets(REQUEST_ID, move.group(), positions));
+    return requests
+        .ask(context, access, new ResetOffsets(REQUEST_ID, move.group(), positions))
+        .map(PositionMoves::requireAll);
+  }
+
+  /** A coordinator can refuse single positions and take the others. */
+  private static JsonObject requireAll(JsonObject reset) {
+    for (JsonObject position : objects(reset, "offsets")) {
+      ErrorCode error = ErrorCode.of(position.getInteger("errorCode", 0));
+      if (error != ErrorCode.NONE) {
+        throw new StreamException(
+            error,
+            "the position in partition %s was not moved: %s"
+                .formatted(
+                    position.getInteger("partition"),
+                    position.getString("errorMessage", error.sentence())));
+      }
+    }
+    return reset;
   }
 }
