@@ -6,8 +6,6 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
-import io.millrace.model.transaction.TransactionReply;
-import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.model.transaction.TransactionState;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
@@ -116,12 +114,8 @@ public final class ProducerPool implements TransactionWriter {
     }
   }
 
-  /** The state of an id; an unknown one is empty. */
   private Future<TransactionState> stateOf(String id, long deadlineNanos) {
-    return services
-        .coordinators()
-        .ask(new TransactionRequest.Describe(id), deadlineNanos)
-        .map(TransactionReply.Described::state);
+    return new TransactionalProducer(services, id, deadlineNanos).state();
   }
 
   private static <T> Future<T> throttled(String reason) {

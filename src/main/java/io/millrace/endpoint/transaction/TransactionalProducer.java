@@ -20,6 +20,7 @@ import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.model.transaction.TransactionRequest.AddPartitions;
 import io.millrace.model.transaction.TransactionRequest.EndTransaction;
 import io.millrace.model.transaction.TransactionRequest.InitProducerId;
+import io.millrace.model.transaction.TransactionState;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
@@ -88,6 +89,14 @@ final class TransactionalProducer {
     return begin()
         .map(ProducerGiven::lastCommitId)
         .recover(cause -> Future.failedFuture(failure(cause)));
+  }
+
+  /** The state of its transactional id, without beginning a session; an unknown id is empty. */
+  Future<TransactionState> state() {
+    return services
+        .coordinators()
+        .ask(new TransactionRequest.Describe(transactionalId), deadlineNanos)
+        .map(TransactionReply.Described::state);
   }
 
   /** Writes the transaction; called once. */
