@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One partition of this node: its log and its role. It appends records while it leads, answers each
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its owner thread.
  */
 public final class Partition {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
   private final PartitionId id;
   private final TopicPartition name;
@@ -54,6 +58,7 @@ public final class Partition {
   private @Nullable PartitionImage followed;
   private @Nullable PartitionImage afterTruncation;
   private Optional<String> offline = Optional.empty();
+  private boolean awaitsOtherLeader; // Offline only because no other replica could help.
   private PartitionLogs.Progress closedProgress;
 
   /**
@@ -182,9 +187,14 @@ public final class Partition {
       return;
     }
     followed = image;
+    if (awaitsOtherLeader && image.leader().isPresent() && !image.isLedBy(environment.self())) {
+      awaitsOtherLeader = false;
+      offline = Optional.empty();
+    }
     checkHealth();
     if (offline.isEmpty() && repair.isStuck(image)) {
       goOffline("the other replicas went out of sync while this one was being repaired");
+      awaitsOtherLeader = true;
     }
     boolean isChosen = image.isLedBy(environment.self());
     boolean leads = isChosen && repair.mayLead() && offline.isEmpty();
@@ -312,7 +322,7 @@ public final class Partition {
 
   /**
    * Checks whether the log has failed: if so, the partition is repaired from other replicas, or
-   * goes offline for good.
+   * goes offline: with damage until another replica leads, else for good.
    */
   public void checkHealth() {
     Optional<String> cause = log.damage();
@@ -321,12 +331,18 @@ public final class Partition {
     }
     if (!repair.canRepair(cause.get(), followed)) {
       goOffline(cause.get());
+      awaitsOtherLeader = log.damagedFrom().isPresent();
     } else if (role.leader() != null) {
       stopRole("the replica that led the partition is damaged");
     }
   }
 
   void goOffline(String cause) {
+    LOG.error(
+        "replica is offline: topic={} partition={} cause={}",
+        name.topic(),
+        name.partition(),
+        cause);
     offline = Optional.of(cause);
     stopRole("the partition's disk failed before the batch was committed");
   }

@@ -273,6 +273,23 @@ class PartitionReplicationTest {
   }
 
   @Test
+  void shouldRepairTheDamageThatTookItOfflineOnceAnotherReplicaLeads() {
+    // given
+    follow(SELF, 1, List.of(SELF));
+    log.damageFrom(0);
+    partition.checkHealth();
+
+    // when
+    follow(OTHER, 2, List.of(OTHER));
+
+    // then
+    assertThat(partition.offline()).isEmpty();
+    assertThat(partition.replication().onReplicaAnswer(answer(2, 0, 2), NOTHING))
+        .isInstanceOfSatisfying(
+            FollowerAction.Truncate.class, cut -> assertThat(cut.lacksCommitted()).isTrue());
+  }
+
+  @Test
   void shouldAskAgainForTheLifeThatHadCaughtUp() {
     // given
     follow(SELF, 1, List.of(SELF));

@@ -7,8 +7,10 @@ import io.millrace.log.segment.CompactableLog;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +45,7 @@ public final class Compactor {
   private final ToLongFunction<PartitionId> replicatedEnds;
   private final Map<PartitionId, CompactableLog> logs = new HashMap<>();
   private final Map<PartitionId, String> reasons = new HashMap<>();
+  private final Set<PartitionId> damaged = new HashSet<>();
   private @Nullable Running running;
   private @Nullable Running completed;
   private boolean out;
@@ -91,13 +94,18 @@ public final class Compactor {
    */
   public Optional<LogTask<?>> remove(PartitionId id) {
     logs.remove(id);
-    if (reasons.remove(id) != null) {
-      node.uncompactable(-1);
-    }
+    forgetReason(id);
     Running current = running;
     return current != null && current.id.equals(id) && !out
         ? Optional.of(abandon(current))
         : Optional.empty();
+  }
+
+  private void forgetReason(PartitionId id) {
+    damaged.remove(id);
+    if (reasons.remove(id) != null) {
+      node.uncompactable(-1);
+    }
   }
 
   /** Why a log is no longer compacted; empty if it is. */
@@ -158,6 +166,9 @@ public final class Compactor {
   }
 
   private @Nullable CompactionCandidate candidate(PartitionId id, CompactableLog log) {
+    if (damaged.contains(id) && !log.isDamaged()) {
+      forgetReason(id);
+    }
     if (!log.settings().compacts() || reasons.containsKey(id)) {
       return null;
     }
@@ -264,8 +275,9 @@ public final class Compactor {
       LOG.warn(
           "compaction postponed, retrying: partition={} cause={}", current.id, cause.getMessage());
     } else if (log != null) {
-      if (cause instanceof DamageException) {
-        log.reportDamage(String.valueOf(cause.getMessage()));
+      if (cause instanceof DamageException found) {
+        log.reportDamage(found);
+        damaged.add(current.id);
       }
       giveUp(current.id, String.valueOf(cause.getMessage()));
     }
@@ -276,7 +288,9 @@ public final class Compactor {
     if (reasons.putIfAbsent(id, reason) == null) {
       node.uncompactable(1);
       LOG.error(
-          "compaction disabled until the log is opened again: partition={} cause={}", id, reason);
+          "compaction disabled until the log is repaired or opened again: partition={} cause={}",
+          id,
+          reason);
     }
   }
 

@@ -43,8 +43,16 @@ public final class BatchInput implements Closeable {
   public static final class DamageException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    DamageException(String message) {
+    private final long baseOffset;
+
+    DamageException(long baseOffset, String message) {
       super(message);
+      this.baseOffset = baseOffset;
+    }
+
+    /** The base offset of the segment. */
+    long baseOffset() {
+      return baseOffset;
     }
   }
 
@@ -109,6 +117,7 @@ public final class BatchInput implements Closeable {
 
   private DamageException damaged(String what) {
     return new DamageException(
+        view.baseOffset(),
         "%s is damaged: batch at position %s, offset %s: %s"
             .formatted(view.log().path().getFileName(), position, expectedOffset, what));
   }

@@ -212,8 +212,15 @@ public final class CompactableLog {
     };
   }
 
-  /** Reports a damaged segment, or files in a state that only a new opening can repair. */
-  public void reportDamage(String what) {
-    state.health().reportDamage(what);
+  /** Reports a damaged segment, so that the replica is repaired from there on. */
+  public void reportDamage(BatchInput.DamageException found) {
+    state
+        .health()
+        .reportDamage(new LogDamage(String.valueOf(found.getMessage()), found.baseOffset()));
+  }
+
+  /** Whether the log has damage that is not repaired yet. */
+  public boolean isDamaged() {
+    return state.health().worst().isPresent();
   }
 }

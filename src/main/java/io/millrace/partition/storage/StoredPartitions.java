@@ -254,9 +254,15 @@ public final class StoredPartitions {
     Optional<String> loss = losses.describe(id, name);
     if (loss.isPresent() && !isAdded && !(isOut && partition.leader().isPresent())) {
       throw new LostRecordsException(
-          ("%s; put the files back and restart, or give the records up with 'millrace topic"
+          ("%s; %sput the files back and restart, or give the records up with 'millrace topic"
                   + " accept-loss %s --partition %d'")
-              .formatted(loss.get(), name.topic(), name.partition()),
+              .formatted(
+                  loss.get(),
+                  partition.replicas().size() > 1
+                      ? "they are copied once another replica leads; if none has them, "
+                      : "",
+                  name.topic(),
+                  name.partition()),
           losses.of(id).orElseThrow());
     }
     if (loss.isPresent()) {

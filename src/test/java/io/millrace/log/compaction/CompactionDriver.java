@@ -9,6 +9,7 @@ import io.millrace.model.config.BrokerSettings;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Does on one thread what a shard and its pool do: one step of a compaction after the other. */
 public final class CompactionDriver {
@@ -74,6 +75,11 @@ public final class CompactionDriver {
     }
     rest.ifPresent(CompactionDriver::run);
     return true;
+  }
+
+  /** Looks for work again, as after a pause. */
+  void stepAfterBackoff() {
+    compactor.due(nowNanos + TimeUnit.HOURS.toNanos(1));
   }
 
   Optional<String> whyNot() {

@@ -370,6 +370,10 @@ final class CompactionTest {
     assertThat(driver.whyNot().orElseThrow()).contains("offset 0").contains("CRC");
     assertThat(log.log().damage()).isPresent();
     assertThat(Files.readAllBytes(segment)).isEqualTo(before);
+    assertThat(log.log().damagedFrom()).as("for a repair").hasValue(0);
+    log.log().cutDamage().run();
+    driver.stepAfterBackoff();
+    assertThat(driver.whyNot()).as("after the repair").isEmpty();
   }
 
   @Test
