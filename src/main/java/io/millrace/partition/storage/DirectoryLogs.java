@@ -1,5 +1,6 @@
 package io.millrace.partition.storage;
 
+import io.millrace.log.AtomicFile;
 import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.Checkpoints;
@@ -11,6 +12,7 @@ import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.OpenRequest;
+import io.millrace.log.segment.SegmentDescription;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.NodeId;
@@ -25,6 +27,7 @@ import io.millrace.workload.Progress;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -104,6 +107,7 @@ public final class DirectoryLogs implements PartitionLogs {
             found -> recoveries.add(place.name(), found, log.damage().isPresent(), tookNanos));
     if (log.damage().isPresent()) {
       damaged.add(id);
+      noteEndBehindDamage(place, log);
     } else {
       damaged.remove(id);
     }
@@ -111,6 +115,22 @@ public final class DirectoryLogs implements PartitionLogs {
     stored.onOpened(id);
     long highWatermark = known.map(PartitionCheckpoint::highWatermark).orElse(0L);
     return new OpenedLog(log, Math.min(highWatermark, log.endOffset()));
+  }
+
+  /** Above the recovery point, damage would pass for a torn write after the next power loss. */
+  private void noteEndBehindDamage(PartitionDirectory place, SegmentedLog log) throws IOException {
+    List<SegmentDescription> segments = log.segments();
+    SegmentDescription last = segments.get(segments.size() - 1);
+    long end = log.endOffset();
+    if (AtomicFile.sizeBytes(stored.disk(), last.log()) > last.sizeBytes()) {
+      end = Math.max(end + 1, LogSurvey.of(stored.disk(), place.path()).endOffset());
+    }
+    PartitionCheckpoint known = directory.checkpointOf(place.id());
+    if (end > known.recoveryPoint()) {
+      directory
+          .checkpoints()
+          .note(place.id(), new PartitionCheckpoint(end, known.highWatermark(), log.startOffset()));
+    }
   }
 
   @Override

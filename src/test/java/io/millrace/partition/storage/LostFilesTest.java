@@ -20,6 +20,7 @@ import io.millrace.log.Batches;
 import io.millrace.log.LogTask;
 import io.millrace.log.LostRecordsException;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.ReadOutcome;
 import io.millrace.log.directory.PreviousStop;
 import io.millrace.log.segment.StateFiles;
 import io.millrace.log.simulation.SimulatedDisk;
@@ -376,6 +377,37 @@ final class LostFilesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {7, 100}) // In the header and in the record.
+  void shouldNotTakeKnownDamageForATornWriteAfterAPowerLoss(int position) throws IOException {
+    // given
+    append(node.log(ID), 4, EPOCH);
+    node.kill();
+    node.disk.flipByte(segment(30), 7 * BATCH_BYTES + position);
+    node.start(ALONE);
+    node.losePower();
+
+    // when
+    boolean isRefused = refusal(ALONE) != null || node.log(ID).damage().isPresent();
+
+    // then
+    assertThat(isRefused).isTrue();
+    assertThat(node.disk.bytes(segment(30))).hasSize(9 * BATCH_BYTES);
+  }
+
+  @Test
+  void shouldNotTakeALostMarkerForACleanStop() throws IOException {
+    // given
+    node.losePower();
+    node.delete(RUNNING);
+
+    // when
+    node.check();
+
+    // then
+    assertThat(node.directory.previousStop()).isEqualTo(PreviousStop.MACHINE_LOST);
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldCutNothingAtABadBatchWithoutCheckpoints(boolean isMissing) throws IOException {
     // given
@@ -391,6 +423,7 @@ final class LostFilesTest {
       PartitionLog log = node.start(ALONE);
 
       // then
+      assertThat(Batches.read(log, 0, 1_000, 35)).isInstanceOf(ReadOutcome.Damaged.class);
       assertThat(log.damage()).get().asString().contains(segment(0).getFileName().toString());
       assertThat(log.endOffset()).isEqualTo(35);
       assertThat(node.stored.hasLostRecords()).isTrue();
