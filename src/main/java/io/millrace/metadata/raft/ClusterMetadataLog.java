@@ -202,6 +202,14 @@ public final class ClusterMetadataLog implements MetadataLog {
   }
 
   private void onOpened(@Nullable RaftMetadataLog opened, @Nullable Throwable error) {
+    if (!beginsAsMember && isDiskFull(error)) {
+      LOGGER.warn(
+          "node {} cannot become a member of the metadata log while its disk is full",
+          config.self());
+      memberInbox = null;
+      owner.after(CHECK_INTERVAL_MS, () -> opening = false); // The leader will write again.
+      return;
+    }
     opening = false;
     if (opened == null) {
       if (error != null) {
@@ -221,6 +229,11 @@ public final class ClusterMetadataLog implements MetadataLog {
       earlyMessages.forEach(inbox);
     }
     earlyMessages.clear();
+  }
+
+  private static boolean isDiskFull(@Nullable Throwable error) {
+    return error != null
+        && (error instanceof MetadataDirectory.DiskFullException || isDiskFull(error.getCause()));
   }
 
   private void fail(Throwable cause) {

@@ -11,6 +11,7 @@ import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.Proposal;
+import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -56,6 +57,7 @@ class ClusterMetadataLogTest {
     boolean leads;
     int opened;
     boolean dead;
+    boolean failed;
 
     Node(int number) {
       this(RaftSamples.member(number).id(), new SimulatedDirectory());
@@ -114,7 +116,7 @@ class ClusterMetadataLogTest {
     public CompletionStage<RaftMetadataLog> open(RaftTransport transport) {
       opened++;
       CompletableFuture<RaftMetadataLog> done = new CompletableFuture<>();
-      time.after(50, () -> done.complete(opened(transport)));
+      done.completeAsync(() -> opened(transport), task -> time.after(50, task));
       return done;
     }
 
@@ -130,7 +132,7 @@ class ClusterMetadataLogTest {
                 scheduler, time.clock(), new Random(opened * 31L + id.nodeId().value())),
             task -> time.after(0, task));
       } catch (IOException e) {
-        throw new AssertionError(e);
+        throw NioMetadataDirectory.unusable(config().directory(), e, "");
       }
     }
 
@@ -159,6 +161,7 @@ class ClusterMetadataLogTest {
 
     @Override
     public void onFailure(Throwable cause) {
+      failed = true;
       if (!dead) {
         throw new AssertionError(cause);
       }
@@ -254,6 +257,31 @@ class ClusterMetadataLogTest {
     assertThat(time.runUntil(() -> third.state.nextProducerId() == 530, DEADLINE_MS)).isTrue();
     assertThat(third.opened).isEqualTo(2);
     assertThat(third.indexes).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void shouldStayAnObserverUntilItsDiskHasSpaceForTheLog() {
+    // given
+    Node founder = founder();
+    Node full = new Node(1);
+    full.directory.setFreeBytes(0);
+
+    // when
+    founder.log.changeMembers(new LogMembers(Set.of(FOUNDER), Set.of(full.id)));
+    time.run(5_000);
+    founder.propose();
+    time.run(2_000);
+
+    // then
+    assertThat(full.failed).isFalse();
+    assertThat(full.opened).isBetween(1, 10);
+    assertThat(full.state.index()).isEqualTo(founder.state.index());
+
+    // when
+    full.directory.setFreeBytes(Long.MAX_VALUE);
+
+    // then
+    assertThat(time.runUntil(() -> full.members.contains(full.id), DEADLINE_MS)).isTrue();
   }
 
   @Test
