@@ -114,8 +114,7 @@ public enum ErrorCode {
       74, true, "The broker epoch is outdated: the broker has registered again, or must do so."),
   DUPLICATE_BROKER_REGISTRATION(75, true, "Another broker with this id is already running."),
   INVALID_UPDATE_VERSION(76, true, "The partition has changed meanwhile; read its state again."),
-  INELIGIBLE_REPLICA(
-      77, true, "The replica's broker is fenced, is being drained or has registered again."),
+  INELIGIBLE_REPLICA(77, true, "The replica's broker is fenced or has registered again."),
   INVALID_REPLICA_ASSIGNMENT(
       78, false, "The replica list is empty, has duplicates, or names unknown brokers."),
   NO_REASSIGNMENT_IN_PROGRESS(79, false, "The partition is not being reassigned."),
