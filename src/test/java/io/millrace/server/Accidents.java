@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.ControllerCommand;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -25,8 +27,9 @@ import java.util.function.Consumer;
 final class Accidents {
   private static final Path METADATA = OperatedNode.DATA.resolve("metadata");
 
-  /** A copy of a node's disk, and the node's registration when it was taken. */
-  private record Backup(SimulatedDisk disk, String directoryId, long brokerEpoch) {}
+  /** A copy of a node's disk, with the node's registration and the voters when it was taken. */
+  private record Backup(
+      SimulatedDisk disk, String directoryId, long brokerEpoch, Set<MemberId> voters) {}
 
   private final OperatorWorld world;
   private final Operator operator;
@@ -42,7 +45,13 @@ final class Accidents {
   void happen(OperatorAction accident) {
     switch (accident) {
       case REPLACE_DISK -> strike(this::replaceDisk);
-      case RESTORE_BACKUP -> strike(this::restoreBackup);
+      case RESTORE_BACKUP -> {
+        if (random.nextBoolean()) {
+          operator.restartOneByOne();
+          world.pass(2_000);
+        }
+        strike(this::restoreBackup);
+      }
       case LOSE_MACHINE -> loseMachine();
       case LOSE_MAJORITY -> loseMajority();
       case LOSE_FOLDER, LOSE_SEGMENT, LOSE_CHECKPOINTS ->
@@ -56,7 +65,9 @@ final class Accidents {
   /** Copies the disks of some running nodes, as snapshots of their volumes do. */
   void takeBackups() {
     for (OperatedNode node : operator.serving()) {
-      if (!backups.containsKey(node.id()) || random.nextInt(3) == 0) {
+      if (!backups.containsKey(node.id())
+          || !backups.get(node.id()).voters().equals(world.history().voters())
+          || random.nextInt(3) == 0) {
         world
             .image()
             .broker(node.id())
@@ -64,7 +75,11 @@ final class Accidents {
                 broker ->
                     backups.put(
                         node.id(),
-                        new Backup(copy(node.disk()), broker.directoryId(), broker.incarnation())));
+                        new Backup(
+                            copy(node.disk()),
+                            broker.directoryId(),
+                            broker.incarnation(),
+                            world.history().voters())));
       }
     }
   }
@@ -139,8 +154,7 @@ final class Accidents {
             .toList();
     if (operator.isAlone()
         || voters.isEmpty()
-        || operator.serving().size() < world.nodes().size()
-        || random.nextBoolean()) {
+        || operator.serving().size() < world.nodes().size()) {
       return;
     }
     OperatedNode survivor = world.pick(voters);
@@ -148,7 +162,7 @@ final class Accidents {
     List<OperatedNode> others = world.others(survivor);
     others.forEach(OperatedNode::disable);
     others.forEach(OperatedNode::kill);
-    world.pass(random.nextInt(15_000));
+    world.pass(random.nextInt(20_000));
     operator.stop(survivor);
     for (OperatedNode node : others) {
       node.onAccident();
@@ -166,9 +180,9 @@ final class Accidents {
   }
 
   /**
-   * Restores a whole disk. Raft assumes that members keep their votes and entries, and a copy of
-   * the present broker epoch cannot be told from a true disk, so the other voters must have them
-   * all.
+   * Restores a whole disk. Raft assumes that members keep their votes and entries, and a copy
+   * cannot be told from a true disk by itself. So it is one of the present voters, and the others
+   * have all entries or know that it is old.
    */
   private void restoreBackup(OperatedNode node) {
     Backup backup = backups.get(node.id());
@@ -176,11 +190,16 @@ final class Accidents {
     if (backup == null
         || broker == null
         || !broker.directoryId().equals(backup.directoryId())
+        || !backup.voters().equals(world.history().voters())
         || !world.history().canLose(node)) {
       return;
     }
     boolean isKnownToBeOld = backup.brokerEpoch() < broker.incarnation();
-    if (world.history().isSafeOnOthers(node)) {
+    if (world.history().isSafeOnOthers(node)
+        || world.history().othersKnowLaterEpoch(node, backup.brokerEpoch())) {
+      if (isKnownToBeOld) {
+        world.history().onOlderCopy(new MemberId(node.id(), backup.directoryId()));
+      }
       world.note(
           "accident: node %s is restored from broker epoch %s", node.id(), backup.brokerEpoch());
       node.onAccident();
@@ -211,7 +230,6 @@ final class Accidents {
     PartitionId id = world.pick(held);
     List<Path> segments = segments(node, id);
     Path last = segments.get(segments.size() - 1);
-    Path checkpoints = OperatedNode.DATA.resolve("checkpoints");
     if (accident == OperatorAction.LOSE_FOLDER) {
       loseRecords(node, id, () -> remove(node, last.getParent()));
     } else if (accident == OperatorAction.LOSE_SEGMENT) {
@@ -222,7 +240,16 @@ final class Accidents {
                   () -> remove(node, world.pick(segments)),
                   () -> cut(node, last)));
       loseRecords(node, id, loss);
-    } else if (random.nextBoolean()) {
+    } else {
+      loseCheckpoints(node, segments);
+    }
+  }
+
+  private void loseCheckpoints(OperatedNode node, List<Path> segments) {
+    Path checkpoints = OperatedNode.DATA.resolve("checkpoints");
+    Path last = segments.get(segments.size() - 1);
+    world.ledger().onEvidenceLost(node);
+    if (random.nextBoolean()) {
       world
           .ledger()
           .harm(
@@ -247,18 +274,36 @@ final class Accidents {
     for (PartitionId id : operator.somePartition()) {
       for (OperatedNode node : world.nodes()) {
         List<Path> segments = segments(node, id);
-        if (segments.size() > 2 && node.undamaged().isEmpty() && random.nextInt(3) > 0) {
-          rot(node, world.pick(segments.subList(0, segments.size() - 2)));
+        // Beyond the recovery point, nobody could tell rot from a write that a power loss has torn.
+        long synced =
+            segments.isEmpty() || node.undamaged().isPresent()
+                ? 0
+                : node.checkpointOf(id).recoveryPoint();
+        int old =
+            (int)
+                    segments.stream()
+                        .filter(segment -> StoredRecords.baseOffset(segment) <= synced)
+                        .count()
+                - 1;
+        if (old > 0 && random.nextInt(3) > 0) {
+          rot(node, world.pick(segments.subList(0, old)));
+          if (!node.settings().get("log.hot.bytes").equals("0")) {
+            node.kill(); // Nobody reads the disk while the records are in memory.
+          }
         }
       }
     }
   }
 
   private void rot(OperatedNode node, Path segment) {
+    if (!node.disk().files(OperatedNode.DATA).contains(segment)) {
+      return;
+    }
+    ByteBuffer bytes = ByteBuffer.wrap(OperatedNode.bytes(node.disk(), segment));
     List<Integer> batches =
-        node.disk().files(OperatedNode.DATA).contains(segment)
-            ? StoredRecords.batches(ByteBuffer.wrap(OperatedNode.bytes(node.disk(), segment)))
-            : List.of();
+        StoredRecords.batches(bytes).stream()
+            .filter(at -> StoredRecords.number(bytes, at) >= 0)
+            .toList();
     if (!batches.isEmpty()) {
       int position = world.pick(batches) + BatchHeader.SIZE_BYTES + 1;
       world.ledger().harm(node, Ledger.Cause.EVIDENT, () -> flip(node, segment, position));

@@ -51,7 +51,7 @@ final class Claims {
     catchingUp.put(process, world.ledger().newest());
   }
 
-  private void probeHealth() {
+  void probeHealth() {
     catchingUp.keySet().removeIf(process -> process.loop().hasEnded());
     for (OperatedNode node : world.nodes()) {
       NodeProcess process = node.serving().filter(catchingUp::containsKey).orElse(null);

@@ -69,8 +69,6 @@ final class Ledger {
     final Map<NodeId, BitSet> possiblyLost = new HashMap<>();
     final Map<NodeId, BitSet> silentlyLost = new HashMap<>();
 
-    boolean hasRotted;
-
     Account(TopicPartition name) {
       this.name = name;
     }
@@ -176,16 +174,12 @@ final class Ledger {
               only(without(before.anywhere(), node.stored().anywhere()), account.owed));
           BitSet lost =
               only(without(before.intact(account.name), copies(node, account)), account.owed);
+          // An older copy may bring back a value whose tombstone has been compacted away.
+          lost.or(
+              without(
+                  account.missingFrom(copies(node, account)),
+                  account.missingFrom(before.intact(account.name))));
           account.harmed.or(lost);
-          account.hasRotted |=
-              only(
-                              lost,
-                              without(
-                                  node.stored().present(account.name),
-                                  node.stored().intact(account.name)))
-                          .length()
-                      > 0
-                  && node.hadAccident();
           if (!lost.isEmpty()) {
             account.harmedNodes.add(node.id());
           }
@@ -196,6 +190,17 @@ final class Ledger {
                 .or(lost);
           }
         });
+    onImage(world.image());
+  }
+
+  /** Notes that a node is about to lose the file by which it knows of its earlier losses. */
+  void onEvidenceLost(OperatedNode node) {
+    for (Account account : accounts.values()) {
+      account
+          .possiblyLost
+          .computeIfAbsent(node.id(), none -> new BitSet())
+          .or(without(account.harmed, node.stored().present(account.name)));
+    }
     onImage(world.image());
   }
 
@@ -273,6 +278,27 @@ final class Ledger {
     }
   }
 
+  /** Checks that a new leader lacks nothing that one of these nodes knows to be committed. */
+  void onElected(PartitionId id, NodeId leader, List<OperatedNode> witnesses) {
+    Account account = accounts.get(id);
+    if (account == null
+        || !account.unknowable.intersects(account.owed)
+        || !account.accepted.isEmpty()) {
+      return;
+    }
+    BitSet missing = account.missingFrom(world.node(leader).stored().present(account.name));
+    for (OperatedNode witness : witnesses) {
+      long committed = witness.checkpointOf(id).highWatermark();
+      BitSet known = only(missing, copies(witness, account));
+      world.check(
+          entries(account, known).stream().noneMatch(entry -> entry.offset() < committed),
+          "LeaderHasAll: node %s is elected without %s, which node %s has",
+          leader,
+          describe(account, known),
+          witness.id());
+    }
+  }
+
   /** Checks a node that has just answered as the leader of this epoch. */
   void onServed(OperatedNode leader, PartitionId id, int leaderEpoch) {
     Account account = accounts.get(id);
@@ -309,14 +335,6 @@ final class Ledger {
             >= 0;
   }
 
-  /** Whether records have rotted in their place, and no replica is left without such damage. */
-  boolean hasRottedEverywhere(PartitionId id) {
-    Account account = accounts.get(id);
-    return account != null
-        && account.hasRotted
-        && !hasIntactCopy(id, world.operator().partition(id).replicas());
-  }
-
   /** The replicas that may fairly lead after a loss: the fullest, and those with holes. */
   List<NodeId> candidates(PartitionId id, List<NodeId> running) {
     Account account = accounts.getOrDefault(id, new Account(world.name(id)));
@@ -339,12 +357,13 @@ final class Ledger {
             .anyMatch(node -> account.missingFrom(copies(world.node(node), account)).isEmpty());
   }
 
-  /** Gives up the records that one of these candidates lacks. */
+  /** Gives up the records that one of these candidates lacks, and all that follow a rotted one. */
   void acceptLoss(PartitionId id, Collection<NodeId> candidates) {
     Account account = accounts.get(id);
-    if (account != null) {
-      candidates.forEach(
-          node -> account.accepted.or(without(account.owed, copies(world.node(node), account))));
+    for (NodeId node : account == null ? List.<NodeId>of() : candidates) {
+      BitSet intact = copies(world.node(node), account);
+      int rotted = without(world.node(node).stored().present(account.name), intact).nextSetBit(0);
+      account.accepted.or(without(account.owed, rotted < 0 ? intact : intact.get(0, rotted)));
     }
   }
 

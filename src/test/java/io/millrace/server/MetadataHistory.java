@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Everything that the nodes of an {@link OperatorWorld} take for committed metadata, and the
@@ -32,8 +33,9 @@ final class MetadataHistory {
   private final OperatorWorld world;
   private final Map<String, Map<Long, List<Object>>> statesByCluster = new HashMap<>();
   private final Set<Long> producerIds = new HashSet<>();
-  private final Map<NodeId, Long> applied = new HashMap<>();
+  private final Map<NodeId, ClusterImage> applied = new HashMap<>();
   private final Set<MemberId> lostMembers = new HashSet<>();
+  private final Set<MemberId> olderCopies = new HashSet<>();
   private ClusterImage committed = ClusterImage.empty();
   private Set<MemberId> voters = Set.of();
   private long newestTerm;
@@ -119,7 +121,7 @@ final class MetadataHistory {
     if (!state.isInitialized()) {
       return;
     }
-    applied.put(node.id(), state.index());
+    applied.put(node.id(), image);
     List<Object> content =
         List.of(
             state.controllerTerm(),
@@ -165,7 +167,9 @@ final class MetadataHistory {
   }
 
   private boolean answers(MemberId member) {
-    return !lostMembers.contains(member) && world.node(member.nodeId()).downForMs() < SILENT_MS;
+    OperatedNode node = world.node(member.nodeId());
+    boolean runs = node.process().flatMap(NodeProcess::member).filter(member::equals).isPresent();
+    return runs || (!lostMembers.contains(member) && node.downForMs() < SILENT_MS);
   }
 
   private static boolean isMajority(Set<MemberId> voters, Predicate<MemberId> counts) {
@@ -191,10 +195,30 @@ final class MetadataHistory {
 
   /** Whether all voters but this one have everything that is committed. */
   boolean isSafeOnOthers(OperatedNode node) {
+    return imagesOfOthers(node).allMatch(image -> image.version() == committed.version());
+  }
+
+  /** Whether all voters but this one have seen it registered in a later broker epoch. */
+  boolean othersKnowLaterEpoch(OperatedNode node, long brokerEpoch) {
+    return imagesOfOthers(node)
+        .allMatch(
+            image ->
+                image
+                    .broker(node.id())
+                    .filter(broker -> broker.incarnation() > brokerEpoch)
+                    .isPresent());
+  }
+
+  private Stream<ClusterImage> imagesOfOthers(OperatedNode node) {
     return voters.stream()
         .map(MemberId::nodeId)
-        .allMatch(
-            id -> id.equals(node.id()) || applied.getOrDefault(id, 0L) == committed.version());
+        .filter(id -> !id.equals(node.id()))
+        .map(id -> applied.getOrDefault(id, ClusterImage.empty()));
+  }
+
+  /** Notes that a member's directory is of an earlier broker epoch than the cluster knows. */
+  void onOlderCopy(MemberId member) {
+    olderCopies.add(member);
   }
 
   /** Notes that the node may never vote again under its present name. */
@@ -206,6 +230,7 @@ final class MetadataHistory {
   }
 
   void onServing(MemberId member) {
+    world.check(!olderCopies.contains(member), "OneHistory: %s serves from an older copy", member);
     lostMembers.remove(member);
   }
 
@@ -235,11 +260,33 @@ final class MetadataHistory {
         if (!partition.equals(earlier)) {
           world.note("  %s-%s", topic.name(), describe(partition));
           if (earlier != null && before.clusterId().equals(now.clusterId())) {
-            requireNoLessSafe(topic, earlier, partition);
+            requireNoLessSafe(topic, earlier, partition, Math.min(staying(before), staying(now)));
+            if (earlier.leader().isEmpty()
+                && partition.leader().isPresent()
+                && !earlier.leaderUnclean()) {
+              world
+                  .ledger()
+                  .onElected(
+                      topic.partitionId(partition.partition()),
+                      partition.leader().get(),
+                      witnesses(before, earlier));
+            }
           }
         }
       }
     }
+  }
+
+  /** The replicas that are running, and so are asked before an election. */
+  private List<OperatedNode> witnesses(ClusterImage image, PartitionImage partition) {
+    return partition.replicas().stream()
+        .filter(
+            id ->
+                !partition.addingReplicas().contains(id)
+                    && image.broker(id).filter(broker -> !broker.fenced()).isPresent())
+        .map(world::node)
+        .filter(node -> node.serving().isPresent() && world.outages().isCalm())
+        .toList();
   }
 
   static String describe(PartitionImage partition) {
@@ -257,8 +304,12 @@ final class MetadataHistory {
             partition.leaderUnclean() ? " unclean" : "");
   }
 
-  private void requireNoLessSafe(TopicImage topic, PartitionImage before, PartitionImage now) {
-    long staying = committed.brokers().stream().filter(broker -> !broker.draining()).count();
+  private static long staying(ClusterImage image) {
+    return image.brokers().stream().filter(broker -> !broker.draining()).count();
+  }
+
+  private void requireNoLessSafe(
+      TopicImage topic, PartitionImage before, PartitionImage now, long staying) {
     world.check(
         now.targetReplicas().size()
                 >= Math.min(

@@ -44,6 +44,7 @@ final class OperatedNode implements HostMachine, TimeSource {
   private boolean gone;
   private int operationsToCrash;
   private Runnable afterCrash = () -> {};
+
   private long endedNanos;
   private int refusals;
   private String refusal = "";
@@ -119,10 +120,6 @@ final class OperatedNode implements HostMachine, TimeSource {
     return process().filter(NodeProcess::isReady);
   }
 
-  boolean isEnabled() {
-    return enabled;
-  }
-
   /** Whether it never returns. */
   boolean isGone() {
     return gone;
@@ -178,10 +175,12 @@ final class OperatedNode implements HostMachine, TimeSource {
   void onReady() {
     world.note("node %s is ready", id);
     refusals = 0;
+
     rebooted = false;
     undamaged = null;
     world.ledger().onRecovered(this);
     process.member().ifPresent(world.history()::onServing);
+    world.claims().probeHealth();
   }
 
   void onRefused(Throwable cause) {

@@ -169,12 +169,18 @@ final class Operator {
 
   /** Moves a replica off a stopped node, and back after the partition has been written to. */
   private void moveWhileDown() {
-    for (PartitionId id : somePartition()) {
+    List<PartitionId> compacted =
+        world.topics().stream()
+            .filter(SimulatedClients::isCompacted)
+            .map(topic -> topic.partitionId(0))
+            .limit(1)
+            .toList();
+    for (PartitionId id : compacted.isEmpty() ? somePartition() : compacted) {
       List<NodeId> home = partition(id).targetReplicas();
       OperatedNode node = world.node(home.get(home.size() - 1));
       stop(node);
       move(id, replaced(home, home.size() - 1));
-      world.clients().burst(id, 40);
+      world.clients().burst(id, 80);
       world.pass(random.nextInt(15_000));
       move(id, home);
       node.enable();
@@ -211,9 +217,8 @@ final class Operator {
       world.note("operator: the disk of node %s is full", node.id());
       node.fillDisk();
       node.enable();
-      world.pass(3_000);
       world.check(
-          node.refusals() == 0,
+          !world.await(() -> node.refusals() > 0, 3_000),
           "Heals: a full disk keeps node %s from starting: %s",
           node.id(),
           node.refusal());
@@ -294,7 +299,7 @@ final class Operator {
     node.kill();
   }
 
-  private void restartOneByOne() {
+  void restartOneByOne() {
     for (OperatedNode node : shuffled(world.nodes())) {
       stop(node);
       node.enable();

@@ -206,8 +206,8 @@ class OperatorMutationSimulationTest {
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",
-                "everAssigned.contains(node) && !next.mayLead(node)",
-                "false")),
+                "&& !next.mayLead(node)",
+                "&& !next.mayLead(node) && false")),
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
@@ -221,7 +221,8 @@ class OperatorMutationSimulationTest {
             piece(
                 "metadata/ReplicaComparison",
                 "longestWhole().filter(this::hasAllThatSurvived)",
-                "best(node -> isWhole(node) && draft.lastKnownInSync().contains(node), Comparator.comparing(this::position))")),
+                "best(this::isEmptied, Comparator.comparing(this::position))"
+                    + ".or(longestWhole().filter(this::hasAllThatSurvived).stream()::findFirst)")),
         mistake(
             "voters are removed whether they answer or not",
             LOSE_MACHINE,
@@ -271,7 +272,15 @@ class OperatorMutationSimulationTest {
             "a forgotten node stays a fenced broker",
             LOSE_MACHINE,
             -1,
-            piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")));
+            piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")),
+        mistake(
+            "a restarted replica leads without a comparison",
+            RESTORE_BACKUP,
+            -1,
+            piece(
+                "metadata/ReplicaComparison",
+                "position(node).endOffset() < committedOffset",
+                "false")));
   }
 
   @ParameterizedTest

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * One to five nodes in the hands of an {@link Operator}, between the faults of {@link Outages}.
  * Each node runs the program's own verticles, controller, Raft log, data directory and segments, on
  * a simulated Vert.x, disk and network. The same seed takes the same course.
+ *
+ * <p>Held all the while: LastCopyIsKept and LeaderHasAll ({@link Ledger}); OneHistory,
+ * ProducerIdsOnce, VotersKeepAMajority and SafetyFallsOnRequest ({@link MetadataHistory});
+ * ClaimsAreTrue ({@link Claims}); NoUnexpectedError. At the end it Heals ({@link Remedies}).
  */
 final class OperatorWorld {
   static final int MAX_NODES = 5;
@@ -63,6 +67,7 @@ final class OperatorWorld {
     settings.put("log.cleaner.dedupe.buffer.size", "4096");
     settings.put("log.hot.bytes", pick(List.of("0", "1000000")));
     settings.put("replica.lag.time.max.ms", pick(List.of("2000", "10000")));
+    settings.put("replication.throttle.bytes.per.sec", pick(List.of("4096", "52428800")));
     settings.put("metadata.snapshot.records", pick(List.of("10", "2000")));
     settings.put("metadata.raft.snapshot.entries", pick(List.of("20", "2000")));
     settings.put("metadata.raft.learner.timeout.ms", "5000");

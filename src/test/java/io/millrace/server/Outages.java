@@ -10,11 +10,13 @@ import java.util.Random;
  * processes, lost power, cut links, and lost and late messages.
  */
 final class Outages {
+  private static final long AFTERMATH_MS = 4_000;
   private static final List<Loss> LOSSES = List.of(Loss.ALL_DROPPED, Loss.TORN, Loss.TORN_BYTES);
 
   private final OperatorWorld world;
   private final SimulatedNetwork network;
   private final Random random;
+  private long calmFromMs;
   private boolean over;
 
   Outages(OperatorWorld world, SimulatedNetwork network) {
@@ -53,6 +55,11 @@ final class Outages {
     }
   }
 
+  /** Whether no process has stood still and no link was cut in the last seconds. */
+  boolean isCalm() {
+    return world.elapsedMs() > calmFromMs;
+  }
+
   private void strike(OperatedNode node) {
     switch (random.nextInt(8)) {
       case 0 -> kill(node);
@@ -84,7 +91,8 @@ final class Outages {
     world.ledger().losePower(node, loss);
   }
 
-  void pause(OperatedNode node, long ms) {
+  private void pause(OperatedNode node, long ms) {
+    calmFromMs = Math.max(calmFromMs, world.elapsedMs() + ms + AFTERMATH_MS);
     world.note("node %s stands still for %s ms", node.id(), ms);
     node.process()
         .map(NodeProcess::loop)
@@ -96,7 +104,8 @@ final class Outages {
   }
 
   /** Cuts the links to these nodes, both ways or one. */
-  void cut(OperatedNode node, List<OperatedNode> others, long ms) {
+  private void cut(OperatedNode node, List<OperatedNode> others, long ms) {
+    calmFromMs = Math.max(calmFromMs, world.elapsedMs() + ms + AFTERMATH_MS);
     int ways = 1 + random.nextInt(4);
     world.note("node %s is cut off from %s for %s ms, ways=%s", node.id(), others, ms, ways);
     for (OperatedNode other : others) {

@@ -30,7 +30,7 @@ final class Remedies {
   private static final long ROUND_MS = 2_000;
 
   /** The rounds that an operator waits before giving up records or a node's id. */
-  private static final int WAIT_ROUNDS = 6;
+  private static final int WAIT_ROUNDS = 4;
 
   private final OperatorWorld world;
   private final Operator operator;
@@ -49,7 +49,7 @@ final class Remedies {
         repair(node);
       } else if (node.hadAccident()
           && node.serving().filter(NodeProcess::hasOfflineReplica).isPresent()
-          && hasWaited(node)) {
+          && hasWaited(node, 2 * WAIT_ROUNDS)) {
         operator.stop(node);
         node.enable();
       }
@@ -120,14 +120,15 @@ final class Remedies {
 
   /** Forgets a node, or starts an empty one under its id if the cluster keeps refusing that. */
   private void giveUp(OperatedNode node) {
-    if (!operator.command(new ControllerCommand.ForgetBroker(node.id())) && hasWaited(node.id())) {
+    if (!operator.command(new ControllerCommand.ForgetBroker(node.id()))
+        && hasWaited(node.id(), WAIT_ROUNDS)) {
       world.note("operator: starts an empty node under the id %s", node.id());
       node.replace();
     }
   }
 
-  private boolean hasWaited(Object forWhat) {
-    return waited.merge(forWhat, 1, Integer::sum) % WAIT_ROUNDS == 0;
+  private boolean hasWaited(Object forWhat, int rounds) {
+    return waited.merge(forWhat, 1, Integer::sum) % rounds == 0;
   }
 
   private void acceptLoss(PartitionId id) {
@@ -145,7 +146,7 @@ final class Remedies {
                 || partition.replicas().stream().anyMatch(node -> world.node(node).hadAccident()))
             && running.stream()
                 .noneMatch(node -> partition.mayLead(node) && !world.node(node).hadAccident());
-    if (mayBeNeeded && !running.isEmpty() && hasWaited(id)) {
+    if (mayBeNeeded && !running.isEmpty() && hasWaited(id, WAIT_ROUNDS)) {
       world.ledger().acceptLoss(id, world.ledger().candidates(id, running));
       operator.command(
           new ControllerCommand.AcceptLoss(world.name(id).topic(), List.of(id.partition()), false));
@@ -175,7 +176,6 @@ final class Remedies {
 
   private Optional<String> firstFlaw(Function<PartitionId, Optional<String>> examination) {
     return world.partitions().stream()
-        .filter(id -> !world.ledger().hasRottedEverywhere(id))
         .flatMap(id -> examination.apply(id).map(flaw -> world.describe(id) + ": " + flaw).stream())
         .findFirst();
   }

@@ -88,8 +88,7 @@ final class SimulatedClients {
     TopicImage topic = process.image().topic(id.topicId()).orElseThrow();
     TopicPartition name = new TopicPartition(topic.name(), id.partition());
     int number = nextNumber++;
-    RecordBatchBuilder batch =
-        batch(id, number, topic.settings().given().containsKey("cleanup.policy"));
+    RecordBatchBuilder batch = batch(id, number, isCompacted(topic));
     ProduceRequest request =
         new ProduceRequest(
             List.of(
@@ -117,6 +116,10 @@ final class SimulatedClients {
                         onAcknowledged.run();
                       }
                     }));
+  }
+
+  static boolean isCompacted(TopicImage topic) {
+    return topic.settings().given().containsKey("cleanup.policy");
   }
 
   /** A value under a new key or, where topics are compacted, often a tombstone for an old one. */

@@ -40,6 +40,10 @@ final class StoredRecords {
     return (path.endsWith(".log") || path.endsWith(".log.swap")) && !path.contains("metadata");
   }
 
+  static long baseOffset(Path segment) {
+    return Long.parseLong(segment.getFileName().toString().replace(".log", ""));
+  }
+
   /** Whether an operation can change the records on its disk. */
   static boolean areChangedBy(DiskOperation operation) {
     return switch (operation.kind()) {
