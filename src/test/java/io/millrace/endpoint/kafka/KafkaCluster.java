@@ -48,7 +48,7 @@ final class KafkaCluster implements AutoCloseable {
 
   KafkaCluster(Path folder, int size, String... keyValues) {
     this.folder = folder;
-    List<Integer> ports = FreePorts.next(4 * size);
+    List<Integer> ports = FreePorts.next(5 * size);
     StringBuilder seeds = new StringBuilder();
     for (int i = 0; i < size; i++) {
       seeds.append(i == 0 ? "" : ",").append("127.0.0.1:").append(ports.get(i));
@@ -63,6 +63,7 @@ final class KafkaCluster implements AutoCloseable {
       settings.addAll(List.of("cluster.bus.port", ports.get(size + i).toString()));
       settings.addAll(List.of("kafka.port", ports.get(2 * size + i).toString()));
       settings.addAll(List.of("http.port", ports.get(3 * size + i).toString()));
+      settings.addAll(List.of("tcp.port", ports.get(4 * size + i).toString()));
       Path data = data(i + 1);
       starts.add(() -> new KafkaBroker(data, settings.toArray(new String[0])));
     }

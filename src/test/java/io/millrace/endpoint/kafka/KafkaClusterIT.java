@@ -3,9 +3,16 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.cli.CommandResult;
+import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Released;
 import io.millrace.testing.ScrapedMetrics;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -149,6 +156,45 @@ class KafkaClusterIT {
                     .all()
                     .get())
         .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
+  }
+
+  @Test
+  void shouldChangeAReplicationFactorAndTellWhatADrainWouldDrop() throws Exception {
+    // given
+    create("factor", 1, Map.of());
+    String tcp =
+        http("GET", "/v1/cluster", "")
+            .getJsonArray("brokers")
+            .getJsonObject(1)
+            .getJsonObject("endpoints")
+            .getString("tcp");
+
+    // when
+    JsonObject raised = http("PATCH", "/v1/topics/factor", "{\"replicationFactor\":3}");
+    awaitInSync("factor", 3);
+    JsonObject told = http("GET", "/v1/cluster/brokers/3/drain", "");
+    String dryRun = TerminalRun.run("cluster", "drain", "3", "--dry-run", "-b", tcp);
+    CommandResult forgotten = TerminalRun.result("cluster", "forget", "3", "-b", tcp);
+    TerminalRun.run("topic", "alter", "factor", "--replication-factor", "2", "-b", tcp);
+
+    // then
+    assertThat(raised.getInteger("replicationFactor")).isEqualTo(3);
+    assertThat(told.getJsonArray("reducedTopics")).contains("factor");
+    assertThat(dryRun)
+        .contains("would be drained", "each partition keeps 2", "1 of 3 voters remains");
+    assertThat(http("GET", "/v1/cluster/brokers/3/drain", "").getBoolean("draining")).isFalse();
+    forgotten.assertFailed(1, "broker 3 is running");
+    cluster.partition("factor", now -> now.replicaNodes().size() == 2);
+  }
+
+  private static JsonObject http(String method, String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.httpPort(1) + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    return new JsonObject(
+        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body());
   }
 
   @Test
