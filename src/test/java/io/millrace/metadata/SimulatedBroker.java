@@ -58,6 +58,12 @@ final class SimulatedBroker {
     final Map<Integer, Integer> ends = new HashMap<>();
     final Map<Integer, Long> lives = new HashMap<>();
     final Map<Integer, Long> caughtUpAtMs = new HashMap<>();
+
+    /**
+     * All who were proposed in this partition epoch: a late copy of a refused change may succeed.
+     */
+    final Set<NodeId> proposed = new HashSet<>();
+
     Set<NodeId> pending = Set.of();
     int pendingEpoch;
 
@@ -248,6 +254,7 @@ final class SimulatedBroker {
   private void lead(PartitionId at, TopicImage topic, PartitionImage partition) {
     Leading role = leading(at, partition);
     if (partition.partitionEpoch() > role.pendingEpoch) {
+      role.proposed.clear();
       role.pending = Set.of();
     }
     SimulatedReplicas.Log mine = cluster.replicas.log(at, id);
@@ -255,7 +262,7 @@ final class SimulatedBroker {
       cluster.replicas.append(at, id, partition.leaderEpoch());
     }
     Set<NodeId> maximal = new HashSet<>(partition.inSyncReplicas());
-    maximal.addAll(role.pending);
+    maximal.addAll(role.proposed);
     int highWatermark = mine.entries.size();
     for (NodeId member : maximal) {
       if (member.value() != id) {
@@ -286,10 +293,12 @@ final class SimulatedBroker {
         wanted.put(replica, node == id ? incarnation : role.lives.getOrDefault(node, -1L));
       }
     }
-    if (wanted.keySet().equals(new HashSet<>(partition.inSyncReplicas()))) {
+    if (role.proposed.isEmpty()
+        && wanted.keySet().equals(new HashSet<>(partition.inSyncReplicas()))) {
       return;
     }
     role.pending = Set.copyOf(wanted.keySet());
+    role.proposed.addAll(role.pending);
     role.pendingEpoch = partition.partitionEpoch();
     IsrChange change =
         new IsrChange(
