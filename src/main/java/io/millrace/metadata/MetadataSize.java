@@ -22,7 +22,8 @@ import java.util.function.ToLongFunction;
 record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   static final MetadataSize EMPTY = new MetadataSize(ClusterImage.empty(), 0, 0);
 
-  private static final long TOPIC_BYTES = 3_000;
+  /** A topic with its meters and an hour of its rates. */
+  private static final long TOPIC_BYTES = 5_000;
 
   /** A partition that is written to: its window of recent batches and its buffers for indexes. */
   private static final long PARTITION_BYTES = 16_500;

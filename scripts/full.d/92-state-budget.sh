@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# Grows each kind of state to its refusal on a broker with the memory that it is shipped with, restarts the broker, deletes the state and
+# grows it again. The estimates must cover the real heap, and ten times the state must take at most ten times the time and memory.
+#   scripts/full.d/92-state-budget.sh [KIND...]   offsets, groups, classic-groups, transactions, schemas, topics, partitions, cluster; all by default
+# STATE_BYTES sets a smaller budget, for a short run.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+BASE_PORT=${BASE_PORT:-27300}
+source scripts/lib/local-run.sh
+require_run
+
+kinds=("$@")
+[[ $# -gt 0 ]] || kinds=(offsets groups classic-groups transactions schemas topics partitions cluster)
+NODES_ALONE=yes
+mkdir "$NODES_DIR/classes"
+javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/lib/StateGrowth.java
+
+# restart SETTING...: kills the broker if it runs, and starts it. Members stay without heartbeats.
+restart() {
+  kill_node 1
+  SETTINGS=("state.memory.bytes=${STATE_BYTES:-0}" group.initial.rebalance.delay.ms=0
+    group.consumer.session.timeout.ms=1800000 "$@")
+  start_nodes 1 1
+}
+
+# step KIND STEP
+step() {
+  java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$NODES_DIR/classes:target/millrace.jar" StateGrowth \
+    "$(node_port 1 kafka)" "$(node_port 1 http)" "$(node_pid 1)" "$NODES_DIR/$1.properties" "$1" "$2"
+}
+
+# gauge_is I NAME LEAST MOST: whether millrace_state_memory_NAME of node I is within these bounds.
+gauge_is() {
+  ask "$1" /metrics | awk -v name="millrace_state_memory_$2" -v least="$3" -v most="$4" \
+    '$1 == name && $2 >= least && $2 <= most { found = 1 } END { exit !found }'
+}
+
+post() { ask 1 "$1" -m 30 -H 'Content-Type: application/json' -d "$2"; }
+
+# Two nodes: the budget of the smaller one holds for the groups of both.
+cluster() {
+  local NODES_ALONE=no limit=4000000 answer groups=0
+  SETTINGS=()
+  start_nodes 1 1
+  SETTINGS=("state.memory.bytes=$limit")
+  start_nodes 1 2
+  await_that 30 'node 1 knows the limit of node 2' gauge_is 1 limit_bytes $limit $limit
+  post /v1/topics/orders '{"partitions":100}' >/dev/null
+  until answer=$(post "/v1/groups/g$groups/positions" '{"topic":"orders","to":"earliest"}') && [[ $answer == *state.memory.bytes* ]]; do
+    [[ $((++groups)) -lt 100 ]] || { say "no refusal: $answer" && return 1; }
+    sleep 0.2 # Others learn of it by heartbeats.
+  done
+  say "refused after $groups groups: $answer"
+  for node in 1 2; do
+    await_that 30 "node $node counts the state of both" gauge_is $node used_bytes $((limit * 98 / 100)) $((limit * 115 / 100))
+  done
+  kill_node 1
+  kill_node 2
+  rm -rf "$(node_data 1)"
+}
+
+for kind in "${kinds[@]}"; do
+  if [[ $kind == cluster ]]; then
+    cluster
+    continue
+  fi
+  restart
+  step "$kind" grow
+  restart
+  step "$kind" load
+  if [[ $kind == transactions ]]; then
+    # Transactional ids cannot be deleted, but they expire.
+    restart transactional.id.expiration.ms=1000 transaction.remove.expired.transaction.cleanup.interval.ms=1000
+    step "$kind" delete
+    restart
+  else
+    step "$kind" delete
+  fi
+  step "$kind" again
+  say "$kind held"
+  kill_node 1
+  rm -rf "$(node_data 1)"
+done
+run_held=yes

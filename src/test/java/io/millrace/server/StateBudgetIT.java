@@ -1,0 +1,110 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.client.BlockingConsumer;
+import io.millrace.client.Subscription;
+import io.millrace.endpoint.Listener;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.SettingPairs;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker whose {@code state.memory.bytes} is used up refuses new state on every endpoint. */
+class StateBudgetIT {
+  private static final String[] REFUSAL = {"POLICY_VIOLATION", "state.memory.bytes"};
+
+  private final HttpClient client = HttpClient.newHttpClient();
+  private Server server;
+
+  private String ask(String method, String path, String json) throws Exception {
+    URI uri = URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + path);
+    return client
+        .send(
+            HttpRequest.newBuilder(uri)
+                .header("Content-Type", "application/json")
+                .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
+                .build(),
+            BodyHandlers.ofString())
+        .body();
+  }
+
+  private Map<String, String> bootstrap(Listener listener, String... more) {
+    return SettingPairs.over(
+        Map.of("bootstrap.servers", "127.0.0.1:" + server.port(listener)), more);
+  }
+
+  @Test
+  void shouldRefuseNewStateUntilSomeIsDeleted(@TempDir Path data) throws Exception {
+    Map<String, String> settings =
+        SettingPairs.ofBroker(
+            data,
+            "state.memory.bytes",
+            "280000",
+            "offsets.topic.num.partitions",
+            "3",
+            "transaction.state.log.num.partitions",
+            "6",
+            "offset.metadata.max.bytes",
+            "30000");
+    try (Server opened = Server.open(BrokerSettings.of(settings));
+        Admin kafka =
+            Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + opened.port(Listener.KAFKA)))) {
+      // given: the topic of transactions will take more than the rest
+      server = opened;
+      ask("POST", "/v1/topics/a", "{}");
+      ask("POST", "/v1/topics/b", "{}");
+      ask("POST", "/v1/topics/large", "{'partitions':7}");
+      OffsetAndMetadata described = new OffsetAndMetadata(0, "m".repeat(30_000));
+      kafka
+          .alterConsumerGroupOffsets("known", Map.of(new TopicPartition("a", 0), described))
+          .all()
+          .get();
+      String move = "{'topic':'b','to':'earliest'}";
+      String both =
+          "{'topics':[{'topic':'a','records':[{'value':'v'}]},{'topic':'b','records':[{'value':'v'}]}]}";
+
+      // when // then
+      assertThat(ask("POST", "/v1/transactions", both)).contains(REFUSAL);
+      assertThat(ask("POST", "/v1/groups/g/positions", move)).contains(REFUSAL);
+      assertThat(ask("POST", "/v1/groups/known/positions", move)).contains(REFUSAL);
+      assertThat(ask("POST", "/v1/topics/c", "{}")).contains(REFUSAL);
+      assertThat(ask("POST", "/registry/subjects/s/versions", "{'schema':'\\'int\\''}"))
+          .contains(REFUSAL);
+      assertThatThrownBy(
+              () -> kafka.createTopics(List.of(new NewTopic("c", 1, (short) 1))).all().get())
+          .hasCauseInstanceOf(PolicyViolationException.class)
+          .hasMessageContaining("state.memory.bytes");
+      try (BlockingConsumer member =
+          BlockingConsumer.open(bootstrap(Listener.TCP, "group.id", "g"))) {
+        assertThatThrownBy(
+                () -> {
+                  member.subscribe(Subscription.topics("a"));
+                  member.poll(Duration.ofSeconds(10));
+                })
+            .hasMessageContaining("state.memory.bytes");
+      }
+      assertThat(ask("GET", "/v1/problems", "")).contains("state.memory.bytes");
+      assertThat(ask("GET", "/metrics", "")).contains("millrace_state_memory_limit_bytes 280000");
+
+      ask("DELETE", "/v1/topics/large", "");
+      assertThat(ask("POST", "/v1/groups/g/positions", move)).doesNotContain("error");
+      assertThat(ask("POST", "/v1/transactions", both)).contains("results");
+    }
+  }
+}
