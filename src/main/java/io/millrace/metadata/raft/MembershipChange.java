@@ -1,5 +1,6 @@
 package io.millrace.metadata.raft;
 
+import io.microraft.MembershipChangeMode;
 import io.microraft.Ordered;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.MismatchingRaftGroupMembersCommitIndexException;
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each change of voters follows a probe: an entry is appended, and a member counts as answering
  * only if it stores that entry. An earlier match index may be that of a member that has died since.
+ *
+ * <p>A leader does not remove itself: it hands over, and the change fails for its successor to
+ * finish. Deposed with its own removal in its log, it would neither stand for election nor vote for
+ * a member that lacks this entry.
  *
  * <p>Threading: the thread of Raft; {@link #done} completes there.
  */
@@ -162,6 +167,11 @@ final class MembershipChange {
 
   private void carryOut(MembershipPlan.Change change, long membersIndex) {
     LOGGER.info("changing the members of the metadata log: {} {}", change.mode(), change.member());
+    if (change.equals(new MembershipPlan.Change(self, MembershipChangeMode.REMOVE_MEMBER))) {
+      new LeadershipHandover(node, loop)
+          .run(() -> done.completeExceptionally(LogErrors.notLeader()));
+      return;
+    }
     CompletionStage<Ordered<RaftGroupMembers>> changed =
         node.changeMembership(new RaftMember(change.member()), change.mode(), membersIndex);
     changed.whenComplete(

@@ -17,6 +17,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.LogLines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -489,6 +490,34 @@ class ClusterMetadataLogTest {
     // then
     leader.propose();
     awaitIds(520, leader);
+  }
+
+  /**
+   * With its own removal in its log, it would neither stand for election nor vote for the other.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldElectAgainIfALeaderIsCutOffWhileItLeaves(boolean restarts) {
+    // given
+    Node founder = founder();
+    Node second = new Node(1);
+    change(founder, new LogMembers(Set.of(founder.id, second.id), Set.of()));
+    time.run(1_000);
+
+    // when
+    try (LogLines steps = new LogLines(MembershipChange.class)) {
+      founder.log.changeMembers(new LogMembers(Set.of(second.id), Set.of()));
+      assertThat(time.runUntil(() -> !steps.all().isEmpty(), DEADLINE_MS)).isTrue();
+    }
+    network.cut(founder.id.key(), second.id.key());
+    network.cut(second.id.key(), founder.id.key());
+    time.run(10_000);
+    network.heal();
+
+    // then
+    Node leader = leaderAmong(restarts ? founder.restarted() : founder, second);
+    leader.propose();
+    awaitIds(510, second);
   }
 
   @Test
