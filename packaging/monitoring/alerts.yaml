@@ -63,6 +63,13 @@ groups:
         annotations:
           summary: "{{ $value }} compacted partitions on {{ $labels.instance }} cannot be compacted"
           description: Their logs only grow. The node's log names them and the cause.
+      - alert: MillraceStateNearBudget
+        expr: max(millrace_state_memory_used_bytes / millrace_state_memory_limit_bytes) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster's state takes {{ $value | humanizePercentage }} of state.memory.bytes"
+          description: "At the limit, new topics, groups, transactional ids and schemas are refused. 'millrace why' lists what takes it."
       - alert: MillraceFewFilesLeft
         expr: process_files_open_files{job="millrace"} / process_files_max_files{job="millrace"} > 0.8
         for: 5m
