@@ -128,7 +128,7 @@ public final class PartitionReplication {
   private FollowerAction onReplicated(
       FollowerRole following, ReplicaReply answer, FollowerRole.Result.Appended appended) {
     partition.noteWritten();
-    partition.repair().onAppended();
+    partition.repair().onAppended(answer, partition.image());
     if (appended.highWatermarkMoved()) {
       partition.onCommitted(appended.bytes(), following.replica().highWatermark());
     }

@@ -158,7 +158,10 @@ final class ReplicaRepair {
   }
 
   /** Called after records of the leader were appended. */
-  void onAppended() {
+  void onAppended(ReplicaReply answer, @Nullable PartitionImage image) {
+    if (image != null && image.leaderUnclean() && !image.mayLead(self)) {
+      refillTo = Math.min(refillTo, answer.highWatermark()); // Nobody has the rest any more.
+    }
     if (state == State.REFILLING && log.endOffset() >= refillTo) {
       state = State.WHOLE;
       refilled = true;

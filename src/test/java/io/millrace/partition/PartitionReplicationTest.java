@@ -199,6 +199,42 @@ class PartitionReplicationTest {
     assertThat(read(0, true).slice()).isPresent();
   }
 
+  /** Or it would resign at each election until the log had grown to its former length. */
+  @Test
+  void shouldBeRepairedWithWhatAnUncleanLeaderHas() throws IOException {
+    // given
+    follow(OTHER, 2);
+    partition.replication().onReplicaAnswer(answer(2, 0, 0), batchOf(2, 2));
+    partition.replication().onReplicaAnswer(answer(2, 2, 2), NOTHING);
+    log.damageFrom(0);
+    partition.checkHealth();
+    List<NodeId> none = List.of();
+    partition.follow(
+        new PartitionImage(
+            0,
+            Optional.of(OTHER),
+            3,
+            9,
+            List.of(SELF, OTHER),
+            List.of(OTHER),
+            none,
+            none,
+            none,
+            true,
+            none),
+        TopicSettings.of(Map.of()));
+
+    // when
+    ((FollowerAction.Truncate) partition.replication().onReplicaAnswer(answer(3, 0, 0), NOTHING))
+        .task()
+        .run();
+    partition.replication().onTruncated();
+    partition.replication().onReplicaAnswer(answer(3, 0, 0), NOTHING);
+
+    // then
+    assertThat(partition.replication().takeRefilled()).isTrue();
+  }
+
   @Test
   void shouldResignWhenTheLeaderIsDamaged() {
     // given
