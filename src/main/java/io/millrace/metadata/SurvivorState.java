@@ -70,6 +70,14 @@ public final class SurvivorState {
         image, last.controllerTerm(), last.lastProposal(), last.nextProducerId() + STEP);
   }
 
+  /**
+   * Whether a state is a step beyond this entry of the log. It is not if it comes from metadata
+   * that is older than an earlier recovery, whose counters it would repeat.
+   */
+  public static boolean isBeyond(MetadataState state, long index) {
+    return state.index() - index > STEP / 2;
+  }
+
   private static BrokerImage unregistered(BrokerImage known) {
     return new BrokerImage(
         known.id(),

@@ -191,7 +191,10 @@ public final class ForcedRecovery {
             Membership.newClusterId(random), self, NodeFiles.newDirectoryId(random));
     Path unfinished = place.path().resolve(NodeDisk.METADATA + ".new");
     disk.delete(unfinished);
-    MetadataState next = SurvivorState.of(state, self, held, identity.clusterId());
+    MetadataState next = state;
+    do {
+      next = SurvivorState.of(next, self, held, identity.clusterId());
+    } while (!SurvivorState.isBeyond(next, knownIndex()));
     SingleNodeLogFiles.create(place.opener().open(unfinished), next);
     Path old = node.setMetadataAside();
     disk.rename(unfinished, place.metadataPath());
@@ -200,5 +203,11 @@ public final class ForcedRecovery {
     node.become(
         Manifest.ofSingleNode(identity, new Manifest.SyncedEnd(log, FrameFile.HEADER_BYTES)));
     return old;
+  }
+
+  /** An entry that the node once had: a single node's log files are named by their first one. */
+  private long knownIndex() {
+    String file = node.manifest().map(known -> known.metadata().file()).orElse("");
+    return file.matches("00\\d{18}\\.log") ? Long.parseLong(file.substring(0, 20)) : 0;
   }
 }

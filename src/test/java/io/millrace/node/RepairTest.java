@@ -142,6 +142,26 @@ class RepairTest {
   }
 
   @Test
+  void shouldGoBeyondAnEarlierRecoveryFromMetadataThatIsOlderThanIt() throws IOException {
+    // given
+    StoredNode node = new StoredNode(new SimulatedDisk());
+    node.runAlone(1);
+    String oldLog = node.newestLog();
+    byte[] backup = node.read(oldLog);
+    ForcedRecovery.examine(stopped(node)).force(random);
+    long given = node.runAlone(1).nextProducerId();
+    node.delete("metadata");
+    node.disk.createDirectories(node.place().metadataPath());
+    node.write(oldLog, backup);
+
+    // when
+    ForcedRecovery.examine(stopped(node)).force(random);
+
+    // then
+    assertThat(node.runAlone(0).nextProducerId()).isGreaterThan(given + 1_000_000);
+  }
+
+  @Test
   void shouldRecoverFromTheMetadataThatRejoinSetAside() throws IOException {
     // given
     StoredNode node = StoredNode.released("three-nodes/node-2", scratch);
