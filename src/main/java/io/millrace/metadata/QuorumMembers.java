@@ -50,8 +50,9 @@ record QuorumMembers(Set<MemberId> founders, LogMembers committed, Set<MemberId>
         committed.voters().stream().map(MemberId::nodeId).collect(Collectors.toSet());
     if (image.brokers().stream().noneMatch(BrokerImage::isUsable)) {
       // The metadata's learners are no plan: they include voters that it has yet to name.
-      return new QuorumImage(
-          now.controller(), voters, VoterPlan.nodesOf(image, committed.learners()));
+      Set<NodeId> learners = VoterPlan.nodesOf(image, committed.learners());
+      learners.removeAll(voters); // A node with a new disk learns while its old one is a voter.
+      return new QuorumImage(now.controller(), voters, learners);
     }
     return VoterPlan.next(
         image.withQuorum(new QuorumImage(now.controller(), voters, now.learners())), founders);

@@ -115,6 +115,22 @@ class QuorumReconcilerTest {
     assertThat(known.wanted(image).learners()).isEmpty();
   }
 
+  @Test
+  void shouldPlanNoNodeAsBothVoterAndLearnerWhileNoBrokerIsUsable() {
+    // given
+    MemberId formerDisk = new MemberId(new NodeId(2), "former");
+    commit(
+        new LogMembers(
+            Set.of(new MemberId(new NodeId(1), "disk1"), formerDisk), members(2).voters()));
+
+    // when
+    brokers().forEach(broker -> image = image.withBroker(broker.marked(true, false)));
+
+    // then
+    assertThat(known.wanted(image).voters()).isEqualTo(nodes(1, 2));
+    assertThat(known.wanted(image).learners()).isEmpty();
+  }
+
   /** A member that it does not name would leave when the leader is gone, though it has a vote. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
