@@ -335,17 +335,20 @@ final class Ledger {
             >= 0;
   }
 
-  /** The replicas that may fairly lead after a loss: the fullest, and those with holes. */
+  /** The replicas that may fairly lead after a loss: the longest, or any if some log has holes. */
   List<NodeId> candidates(PartitionId id, List<NodeId> running) {
     Account account = accounts.getOrDefault(id, new Account(world.name(id)));
     ToIntFunction<NodeId> newest =
         node -> only(world.node(node).stored().present(account.name), account.owed).length();
     int most = running.stream().mapToInt(newest).max().orElseThrow();
+    boolean mayHaveHoles =
+        running.stream()
+            .anyMatch(
+                node ->
+                    account.harmedNodes.contains(node)
+                        && !world.node(node).stored().present(account.name).isEmpty());
     return running.stream()
-        .filter(
-            node ->
-                newest.applyAsInt(node) == most
-                    || (account.harmedNodes.contains(node) && newest.applyAsInt(node) > 0))
+        .filter(node -> mayHaveHoles || newest.applyAsInt(node) == most)
         .toList();
   }
 

@@ -4,11 +4,14 @@ import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
+import io.millrace.metadata.file.DiskDirectory;
+import io.millrace.metadata.raft.StoredJournal;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.HashMap;
@@ -33,7 +36,7 @@ final class MetadataHistory {
   private final OperatorWorld world;
   private final Map<String, Map<Long, List<Object>>> statesByCluster = new HashMap<>();
   private final Set<Long> producerIds = new HashSet<>();
-  private final Map<NodeId, ClusterImage> applied = new HashMap<>();
+
   private final Set<MemberId> lostMembers = new HashSet<>();
   private final Set<MemberId> olderCopies = new HashSet<>();
   private ClusterImage committed = ClusterImage.empty();
@@ -121,7 +124,7 @@ final class MetadataHistory {
     if (!state.isInitialized()) {
       return;
     }
-    applied.put(node.id(), image);
+
     List<Object> content =
         List.of(
             state.controllerTerm(),
@@ -193,14 +196,20 @@ final class MetadataHistory {
             voters, member -> !lostMembers.contains(member) && !member.nodeId().equals(node.id()));
   }
 
-  /** Whether all voters but this one have everything that is committed. */
+  /** Whether all voters but this one have every entry of the log that it has. */
   boolean isSafeOnOthers(OperatedNode node) {
-    return imagesOfOthers(node).allMatch(image -> image.version() == committed.version());
+    long own =
+        voters.stream()
+            .filter(voter -> voter.nodeId().equals(node.id()))
+            .mapToLong(voter -> journal(voter).version())
+            .max()
+            .orElse(0);
+    return journalsOfOthers(node).allMatch(image -> image.version() >= own);
   }
 
-  /** Whether all voters but this one have seen it registered in a later broker epoch. */
+  /** Whether all voters but this one have it in their journals with a later broker epoch. */
   boolean othersKnowLaterEpoch(OperatedNode node, long brokerEpoch) {
-    return imagesOfOthers(node)
+    return journalsOfOthers(node)
         .allMatch(
             image ->
                 image
@@ -209,11 +218,23 @@ final class MetadataHistory {
                     .isPresent());
   }
 
-  private Stream<ClusterImage> imagesOfOthers(OperatedNode node) {
-    return voters.stream()
-        .map(MemberId::nodeId)
-        .filter(id -> !id.equals(node.id()))
-        .map(id -> applied.getOrDefault(id, ClusterImage.empty()));
+  private Stream<ClusterImage> journalsOfOthers(OperatedNode node) {
+    return voters.stream().filter(voter -> !voter.nodeId().equals(node.id())).map(this::journal);
+  }
+
+  /** The metadata after the last entry on a member's disk; empty if that cannot be read. */
+  private ClusterImage journal(MemberId member) {
+    try {
+      DiskDirectory files =
+          new DiskDirectory(
+              world.node(member.nodeId()).disk().afterKill(),
+              OperatedNode.DATA.resolve("metadata"));
+      return StoredJournal.read(files, member)
+          .map(found -> found.metadata().state().cluster())
+          .orElse(ClusterImage.empty());
+    } catch (IOException e) {
+      return ClusterImage.empty(); // An accident has damaged it.
+    }
   }
 
   /** Notes that a member's directory is of an earlier broker epoch than the cluster knows. */
@@ -269,7 +290,7 @@ final class MetadataHistory {
                   .onElected(
                       topic.partitionId(partition.partition()),
                       partition.leader().get(),
-                      witnesses(before, earlier));
+                      witnesses(now, earlier));
             }
           }
         }
@@ -285,7 +306,7 @@ final class MetadataHistory {
                 !partition.addingReplicas().contains(id)
                     && image.broker(id).filter(broker -> !broker.fenced()).isPresent())
         .map(world::node)
-        .filter(node -> node.serving().isPresent() && world.outages().isCalm())
+        .filter(node -> node.process().isPresent() && world.outages().isCalm())
         .toList();
   }
 

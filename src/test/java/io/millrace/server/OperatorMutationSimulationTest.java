@@ -79,7 +79,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a cut journal passes for a torn write",
             CUT_METADATA,
-            -1,
+            174,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -87,7 +87,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a single node's cut metadata passes for a torn write",
             CUT_METADATA,
-            -1,
+            86,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -95,7 +95,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the loss of a single node's newest metadata file goes unnoticed",
             LOSE_METADATA,
-            -1,
+            263,
             piece(
                 "node/NodeDisk",
                 "if (order < 0) {",
@@ -103,7 +103,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a used directory without metadata founds an empty log",
             LOSE_METADATA,
-            -1,
+            87,
             piece(
                 "node/NodeDisk",
                 "Optional.of(name + \" is missing\")",
@@ -115,7 +115,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "an older copy of a directory is accepted",
             RESTORE_BACKUP,
-            -1,
+            453,
             PEERS_ARE_NOT_ASKED,
             piece(
                 "metadata/RegistrationRules",
@@ -124,17 +124,17 @@ class OperatorMutationSimulationTest {
         mistake(
             "a node votes before it has asked whether it is an older copy",
             RESTORE_BACKUP,
-            -1,
+            453,
             PEERS_ARE_NOT_ASKED),
         mistake(
             "a forced recovery gives producer ids again",
             LOSE_MAJORITY,
-            -1,
+            37,
             piece("metadata/SurvivorState", "last.nextProducerId() + STEP", "0")),
         mistake(
             "a start on a full disk keeps its reserve",
             FILL_DISK,
-            -1,
+            187,
             piece(
                 "log/directory/ReserveFile",
                 "file.truncate(isFull ? 0 : size);",
@@ -144,11 +144,11 @@ class OperatorMutationSimulationTest {
   private static Stream<Mistake> inPartitions() {
     return Stream.of(
         mistake(
-            "a folder that the metadata lacks is deleted", CUT_METADATA, -1, UNKNOWN_IS_DELETED),
+            "a folder that the metadata lacks is deleted", CUT_METADATA, 86, UNKNOWN_IS_DELETED),
         mistake(
             "a folder in the way of a new topic is deleted",
             CUT_METADATA,
-            -1,
+            86,
             piece(
                 "partition/storage/StoredPartitions",
                 "Kept waiting = occupant == null &&",
@@ -156,28 +156,28 @@ class OperatorMutationSimulationTest {
         mistake(
             "a missing folder becomes an empty log",
             LOSE_FOLDER,
-            -1,
+            60,
             piece("partition/storage/Losses", "if (known != null && (", "if (false && (")),
         mistake(
             "a missing first segment passes for retention",
             LOSE_SEGMENT,
-            -1,
+            17,
             piece(
                 "partition/storage/Losses",
                 "entry.isPresent() && directory.areLogStartsExact()",
                 "false")),
         mistake(
-            "a node without checkpoints takes itself for complete",
+            "without checkpoints, a bad batch passes for a torn write",
             LOSE_CHECKPOINTS,
             -1,
             piece(
                 "partition/storage/StoredPartitions",
-                "|| checkpoints.wasIncomplete()\n            || losses.areCheckpointsOlder()",
-                "")),
+                "isUnknown ? LastStop.PROCESS_DIED : lastStop",
+                "lastStop")),
         mistake(
             "a repair drops the segments after the damage",
             ROT,
-            -1,
+            85,
             piece(
                 "partition/storage/DirectoryLogs",
                 "cut == Cut.DIVERGED ? null",
@@ -185,12 +185,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a replica that is added again keeps its old files",
             MOVE_WHILE_DOWN,
-            -1,
+            376,
             piece("partition/storage/StoredPartitions", "isAdded && hasRecords(id)", "false")),
         mistake(
             "a node deletes by its own settings and date",
             MISCONFIGURE,
-            -1,
+            32,
             piece(
                 "model/image/ClusterRetention",
                 "isClockInDoubt ? defaults.withoutExpiry() : defaults",
@@ -202,7 +202,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader trusts the position of a removed replica",
             MOVE_THERE_AND_BACK,
-            -1,
+            66,
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",
@@ -211,13 +211,13 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
-            -1,
+            198,
             REMOVAL_KEEPS_EPOCH,
             OLD_FETCHES_COUNT),
         mistake(
             "an emptied replica leads",
             REPLACE_DISK,
-            -1,
+            100,
             piece(
                 "metadata/ReplicaComparison",
                 "longestWhole().filter(this::hasAllThatSurvived)",
@@ -226,7 +226,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "voters are removed whether they answer or not",
             LOSE_MACHINE,
-            -1,
+            36,
             piece(
                 "metadata/raft/MembershipPlan",
                 "|| !changesVoters(change, now)",
@@ -234,7 +234,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the replication factor is not restored",
             DRAIN,
-            -1,
+            4,
             piece(
                 "metadata/Balancer",
                 "image.hasSafeOperations() ? topic.replicationFactor() : 0",
@@ -242,7 +242,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a move completes with too few replicas in sync",
             DRAIN,
-            -1,
+            4,
             piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(topic, draft)", "false")));
   }
 
@@ -251,7 +251,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a node without a lease trusts its image",
             LOSE_MAJORITY,
-            -1,
+            147,
             piece(
                 "verticle/controller/BrokerLease",
                 "Math.max(0, (time.monotonicNanos() - heldUntilNanos) / NANOS_PER_MS)",
@@ -263,7 +263,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a node has caught up as soon as it is ready",
             REPLACE_DISK,
-            -1,
+            100,
             piece(
                 "model/image/ReplicationSummary",
                 "|| partition.addingReplicas().contains(node)",
@@ -271,7 +271,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a forgotten node stays a fenced broker",
             LOSE_MACHINE,
-            -1,
+            124,
             piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")),
         mistake(
             "a restarted replica leads without a comparison",
