@@ -37,6 +37,11 @@ record RefusedAppend(AppendEntriesFailureResponse answer, long lastLogIndex)
         || follower.nextIndex() != answer.getExpectedNextIndex()) {
       return answer;
     }
+    if (lastLogIndex < follower.matchIndex()) {
+      // Its disk was restored from a copy, and the library never goes back behind a match. If the
+      // answer is merely late, some entries are sent again.
+      follower.matchIndex(0);
+    }
     long last = Math.max(lastLogIndex, follower.matchIndex());
     if (last >= follower.nextIndex() - 2) {
       return answer;

@@ -521,6 +521,30 @@ class ClusterMetadataLogTest {
   }
 
   @Test
+  void shouldRefillAVoterThatReturnsWithAnOlderCopyOfItsLog() {
+    // given
+    List<Node> three = three();
+    Node leader = three.get(0);
+    Node restored = three.get(1);
+    time.run(2_000);
+    SimulatedDirectory copy = restored.directory.afterKill();
+    leader.propose();
+    leader.propose();
+    time.run(2_000);
+    long ids = leader.state.nextProducerId();
+
+    // when
+    restored.kill();
+    Node back = new Node(restored.id, copy);
+    time.run(3_000);
+    three.get(2).kill();
+    leader.propose();
+
+    // then
+    awaitIds((int) ids + 10, leader, back);
+  }
+
+  @Test
   void shouldNotPromoteALearnerThatHasJustDied() {
     // given
     Node founder = founder();
