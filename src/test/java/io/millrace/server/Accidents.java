@@ -45,13 +45,7 @@ final class Accidents {
   void happen(OperatorAction accident) {
     switch (accident) {
       case REPLACE_DISK -> strike(this::replaceDisk);
-      case RESTORE_BACKUP -> {
-        if (random.nextBoolean()) {
-          operator.restartOneByOne();
-          world.pass(2_000);
-        }
-        strike(this::restoreBackup);
-      }
+      case RESTORE_BACKUP -> restoreBackup();
       case LOSE_MACHINE -> loseMachine();
       case LOSE_MAJORITY -> loseMajority();
       case LOSE_FOLDER, LOSE_SEGMENT, LOSE_CHECKPOINTS ->
@@ -111,6 +105,22 @@ final class Accidents {
       world.pass(random.nextInt(6_000));
     }
     operator.startAll();
+  }
+
+  /** Restores a copy from an earlier broker epoch, or one of the present after all were killed. */
+  private void restoreBackup() {
+    if (random.nextBoolean()) {
+      operator.restartOneByOne();
+      world.pass(2_000);
+    } else if (operator.serving().size() == world.nodes().size()) {
+      world.pass(5_000);
+      world.nodes().forEach(OperatedNode::disable);
+      world.nodes().forEach(world.outages()::kill);
+      restoreBackup(world.pick(world.nodes()));
+      world.nodes().forEach(OperatedNode::enable);
+      return;
+    }
+    strike(this::restoreBackup);
   }
 
   private void replaceDisk(OperatedNode node) {

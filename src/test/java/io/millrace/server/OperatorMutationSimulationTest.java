@@ -169,7 +169,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "without checkpoints, a bad batch passes for a torn write",
             LOSE_CHECKPOINTS,
-            -1,
+            18,
             piece(
                 "partition/storage/StoredPartitions",
                 "isUnknown ? LastStop.PROCESS_DIED : lastStop",
@@ -276,7 +276,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a restarted replica leads without a comparison",
             RESTORE_BACKUP,
-            -1,
+            167,
             piece(
                 "metadata/ReplicaComparison",
                 "position(node).endOffset() < committedOffset",

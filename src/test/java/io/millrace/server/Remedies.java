@@ -47,7 +47,7 @@ final class Remedies {
       // A refusal must last: supervisors start a node again by themselves.
       if (node.refusals() >= 2 && node.hadAccident()) {
         repair(node);
-      } else if (node.hadAccident()
+      } else if (world.nodes().stream().anyMatch(OperatedNode::hadAccident)
           && node.serving().filter(NodeProcess::hasOfflineReplica).isPresent()
           && hasWaited(node, 2 * WAIT_ROUNDS)) {
         operator.stop(node);
