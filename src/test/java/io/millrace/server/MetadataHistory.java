@@ -4,13 +4,14 @@ import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
-import io.millrace.metadata.file.DiskDirectory;
+import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.raft.StoredJournal;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.node.DiskMetadataDirectory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -225,8 +226,8 @@ final class MetadataHistory {
   /** The metadata after the last entry on a member's disk; empty if that cannot be read. */
   private ClusterImage journal(MemberId member) {
     try {
-      DiskDirectory files =
-          new DiskDirectory(
+      MetadataDirectory files =
+          new DiskMetadataDirectory(
               world.node(member.nodeId()).disk().afterKill(),
               OperatedNode.DATA.resolve("metadata"));
       return StoredJournal.read(files, member)

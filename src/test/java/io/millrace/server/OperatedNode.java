@@ -6,11 +6,11 @@ import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.simulation.DiskOperation;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
-import io.millrace.metadata.file.DiskDirectory;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
+import io.millrace.node.DiskMetadataDirectory;
 import io.millrace.node.NodeDisk;
 import io.millrace.partition.SimulatedTime;
 import java.io.Closeable;
@@ -71,8 +71,7 @@ final class OperatedNode implements HostMachine, TimeSource {
   }
 
   NodeDisk place() {
-    SimulatedDisk present = disk;
-    return new NodeDisk(present, DATA, path -> new DiskDirectory(present, path));
+    return DiskMetadataDirectory.nodeDisk(disk, DATA);
   }
 
   /** Puts in another disk; no process runs. */
