@@ -23,10 +23,10 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   static final MetadataSize EMPTY = new MetadataSize(ClusterImage.empty(), 0, 0);
 
   /** A topic with its meters and an hour of its rates. */
-  private static final long TOPIC_BYTES = 5_000;
+  private static final long TOPIC_BYTES = 3_000;
 
   /** A partition that is written to: its window of recent batches and its buffers for indexes. */
-  private static final long PARTITION_BYTES = 16_500;
+  private static final long PARTITION_BYTES = 19_000;
 
   private static final long ENTRY_BYTES = 400;
 

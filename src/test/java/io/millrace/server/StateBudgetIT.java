@@ -55,7 +55,7 @@ class StateBudgetIT {
         SettingPairs.ofBroker(
             data,
             "state.memory.bytes",
-            "280000",
+            "295000",
             "offsets.topic.num.partitions",
             "3",
             "transaction.state.log.num.partitions",
@@ -100,7 +100,7 @@ class StateBudgetIT {
             .hasMessageContaining("state.memory.bytes");
       }
       assertThat(ask("GET", "/v1/problems", "")).contains("state.memory.bytes");
-      assertThat(ask("GET", "/metrics", "")).contains("millrace_state_memory_limit_bytes 280000");
+      assertThat(ask("GET", "/metrics", "")).contains("millrace_state_memory_limit_bytes 295000");
 
       ask("DELETE", "/v1/topics/large", "");
       assertThat(ask("POST", "/v1/groups/g/positions", move)).doesNotContain("error");
