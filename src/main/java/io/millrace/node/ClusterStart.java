@@ -33,7 +33,7 @@ public final class ClusterStart {
   private final String directoryId;
   private final long starts;
   private final List<BrokerImage> brokers;
-  private final int voters;
+  private final int peersNeeded;
 
   private ClusterStart(
       NodeFiles files, String directoryId, long starts, Optional<StoredJournal> journal) {
@@ -44,7 +44,10 @@ public final class ClusterStart {
         journal
             .map(found -> List.copyOf(found.metadata().state().cluster().brokers()))
             .orElse(List.of());
-    this.voters = journal.map(StoredJournal::voters).orElse(0);
+    this.peersNeeded =
+        journal
+            .map(found -> found.peersNeeded(NodeFiles.memberOf(files.identity().orElseThrow())))
+            .orElse(0);
   }
 
   static ClusterStart begin(NodeFiles files, boolean hasPartitions, RandomGenerator random)
@@ -177,7 +180,7 @@ public final class ClusterStart {
         }
       }
     }
-    return peers.size() >= voters / 2
+    return peers.size() >= peersNeeded
         || peers.stream().anyMatch(peer -> peer.controller().isPresent());
   }
 

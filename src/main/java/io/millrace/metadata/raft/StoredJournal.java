@@ -19,14 +19,19 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The content of a stopped member's journal, committed or not. Reading it changes no file.
  *
  * @param founder the member that the log began with
- * @param voters the number of voters after the last entry
+ * @param voters after the last entry
  */
-public record StoredJournal(StoredMetadata metadata, MemberId founder, int voters) {
+public record StoredJournal(StoredMetadata metadata, MemberId founder, Set<MemberId> voters) {
+  /** The number of other nodes without which this member can be part of no majority. */
+  public int peersNeeded(MemberId self) {
+    return Math.max(voters.size() / 2, voters.contains(self) ? 0 : 1);
+  }
 
   /**
    * Reads the journal; empty if this node was not a member of the log. Blocks.
@@ -67,19 +72,19 @@ public record StoredJournal(StoredMetadata metadata, MemberId founder, int voter
   private static StoredJournal replay(RestoredRaftState restored, MemberId founder) {
     ProposalBytes bytes = new ProposalBytes(new MetadataRecordCodec());
     AppliedState applied = new AppliedState(MetadataState.empty());
-    int voters = restored.getInitialGroupMembers().getVotingMembers().size();
+    Set<MemberId> voters = RaftMember.idsOf(restored.getInitialGroupMembers().getVotingMembers());
     Optional<String> damage = Optional.empty();
     try {
       SnapshotEntry snapshot = restored.getSnapshotEntry();
       if (snapshot != null) {
         applied.restore(stateOf(snapshot, bytes));
-        voters = snapshot.getGroupMembersView().getVotingMembers().size();
+        voters = RaftMember.idsOf(snapshot.getGroupMembersView().getVotingMembers());
       }
       for (LogEntry entry : restored.getLogEntries()) {
         if (entry.getOperation() instanceof RaftOperation.Proposed proposed) {
           applied.apply(bytes.decodeProposal(ByteBuffer.wrap(proposed.bytes())));
         } else if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
-          voters = change.getVotingMembers().size();
+          voters = RaftMember.idsOf(change.getVotingMembers());
         }
       }
     } catch (IOException | IllegalStateException e) {

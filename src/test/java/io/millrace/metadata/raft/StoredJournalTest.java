@@ -25,7 +25,7 @@ class StoredJournalTest {
         StoredJournal.read(NioMetadataDirectory.open(folder), self).orElseThrow();
 
     // then
-    assertThat(journal.voters()).isEqualTo(3);
+    assertThat(journal.voters()).hasSize(3);
     assertThat(journal.metadata().state().cluster().brokers())
         .flatExtracting(broker -> broker.endpoint(BrokerListener.BUS).stream().toList())
         .extracting(BrokerEndpoint::address)
