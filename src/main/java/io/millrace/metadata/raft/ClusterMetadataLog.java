@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * A leader sends nothing to a removed member, which therefore learns of its removal from the image:
  * when that names other members, and no leader is heard. A wrong conclusion does no harm, since
- * votes and entries stay in the directory and the next message of a leader opens the member again.
+ * votes and entries stay in the directory and the next message of a leader opens the member again,
+ * as does a request for its vote, without which there may never be a leader.
  *
  * <p>Initial members, and nodes that were members when they stopped, begin as members. A member
  * also keeps observing, at a lower rate, so that it still sees new commits if it loses its leader.
@@ -65,6 +66,7 @@ public final class ClusterMetadataLog implements MetadataLog {
   private boolean wasMember;
   private @Nullable StreamException ended;
   private @Nullable Listener listener;
+  private volatile boolean hasClosedMember;
   private volatile @Nullable RaftMetadataLog member;
   private volatile @Nullable Consumer<ByteBuffer> memberInbox;
 
@@ -159,7 +161,7 @@ public final class ClusterMetadataLog implements MetadataLog {
     Consumer<ByteBuffer> inbox = memberInbox;
     if (inbox != null) {
       inbox.accept(message);
-    } else if (isFromLeader(message)) {
+    } else if (isFromLeader(message) || (hasClosedMember && asksForVote(message))) {
       owner.execute(
           () -> {
             // Only the first message is kept: the leader sends the others again.
@@ -176,8 +178,17 @@ public final class ClusterMetadataLog implements MetadataLog {
    * others.
    */
   private static boolean isFromLeader(ByteBuffer message) {
-    int kind = message.remaining() < 2 ? 0 : message.get(message.position() + 1);
-    return kind == RaftMessageEncoding.APPEND || kind == RaftMessageEncoding.SNAPSHOT;
+    return kind(message) == RaftMessageEncoding.APPEND
+        || kind(message) == RaftMessageEncoding.SNAPSHOT;
+  }
+
+  private static boolean asksForVote(ByteBuffer message) {
+    return kind(message) == RaftMessageEncoding.PRE_VOTE
+        || kind(message) == RaftMessageEncoding.VOTE;
+  }
+
+  private static int kind(ByteBuffer message) {
+    return message.remaining() < 2 ? 0 : message.get(message.position() + 1);
   }
 
   private void openMember() {
@@ -282,6 +293,7 @@ public final class ClusterMetadataLog implements MetadataLog {
       LOGGER.info(
           "node {} was removed from the metadata log and continues as an observer", config.self());
       wasMember = false;
+      hasClosedMember = true;
       member = null;
       memberInbox = null;
       // The member must be closed before it is opened again, or two would write to the same file.

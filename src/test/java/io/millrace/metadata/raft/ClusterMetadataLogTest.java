@@ -545,6 +545,47 @@ class ClusterMetadataLogTest {
   }
 
   @Test
+  void shouldVoteAlthoughItTookItselfForRemoved() {
+    // given
+    List<Node> three = three();
+    Node second = three.get(1);
+    Node third = three.get(2);
+    three
+        .get(0)
+        .propose(new VotersChanged(List.of(FOUNDER.nodeId(), second.id.nodeId()), List.of()));
+    time.run(2_000);
+    three.get(0).kill();
+    network.cut(second.id.key(), third.id.key());
+    network.cut(third.id.key(), second.id.key());
+    time.run(15_000);
+    assertThat(third.log.members().voters()).as("it has closed its member").isEmpty();
+
+    // when
+    network.heal();
+
+    // then
+    assertThat(time.runUntil(() -> second.leads || third.leads, DEADLINE_MS)).isTrue();
+  }
+
+  @Test
+  void shouldNeedAPeerForAnElectionUnlessItIsTheOnlyVoter() throws IOException {
+    // given
+    Node founder = founder();
+    Node learner = new Node(1);
+
+    // when
+    change(founder, new LogMembers(Set.of(FOUNDER), Set.of(learner.id)));
+    time.run(2_000);
+
+    // then
+    assertThat(StoredJournal.read(founder.directory, FOUNDER).orElseThrow().peersNeeded(FOUNDER))
+        .isZero();
+    assertThat(
+            StoredJournal.read(learner.directory, learner.id).orElseThrow().peersNeeded(learner.id))
+        .isOne();
+  }
+
+  @Test
   void shouldNotPromoteALearnerThatHasJustDied() {
     // given
     Node founder = founder();
