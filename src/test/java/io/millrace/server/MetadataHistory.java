@@ -42,6 +42,7 @@ final class MetadataHistory {
   private final Set<MemberId> olderCopies = new HashSet<>();
   private ClusterImage committed = ClusterImage.empty();
   private Set<MemberId> voters = Set.of();
+  private Set<MemberId> wantedVoters = Set.of();
   private long newestTerm;
   private boolean recovered;
 
@@ -65,7 +66,9 @@ final class MetadataHistory {
         MetadataLog.class,
         log,
         (method, arguments) -> {
-          if (method.equals("subscribe")) {
+          if (method.equals("changeMembers")) {
+            wantedVoters = ((LogMembers) arguments[0]).voters();
+          } else if (method.equals("subscribe")) {
             Witness witness = new Witness(node);
             arguments[0] =
                 intercept(
@@ -186,7 +189,8 @@ final class MetadataHistory {
             .map(MemberId::nodeId)
             .collect(Collectors.toSet())
             .equals(committed.voters())
-        && voters.size() == committed.voters().size();
+        && voters.size() == committed.voters().size()
+        && (wantedVoters.isEmpty() || wantedVoters.equals(voters));
   }
 
   /** Whether a majority of the voters is left if this node never votes again. */
@@ -259,6 +263,7 @@ final class MetadataHistory {
   /** Notes that an operator has forced a new cluster out of one disk. */
   void onRecovered() {
     recovered = true;
+    wantedVoters = Set.of();
     voters = Set.of();
     newestTerm = 0;
   }

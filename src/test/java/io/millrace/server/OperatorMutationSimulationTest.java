@@ -79,7 +79,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a cut journal passes for a torn write",
             CUT_METADATA,
-            174,
+            152,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -190,7 +190,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a node deletes by its own settings and date",
             MISCONFIGURE,
-            32,
+            54,
             piece(
                 "model/image/ClusterRetention",
                 "isClockInDoubt ? defaults.withoutExpiry() : defaults",
