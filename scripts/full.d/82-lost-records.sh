@@ -32,7 +32,7 @@ waits() {
   [[ $answer == *"partition $2: loss would be accepted"*"$3"* ]] && say "$answer"
 }
 
-write() { seq "$3" | millrace produce "$1" --partition "$2" >/dev/null 2>&1; }
+write() { seq "$3" | millrace produce "$1" --partition "$2"; }
 
 stop_in_order() {
   local i
