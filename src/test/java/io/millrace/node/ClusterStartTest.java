@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.simulation.SimulatedDisk;
-import io.millrace.metadata.MemberId;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.NodeIdentity;
@@ -21,8 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterStartTest {
-  private static final MemberId FOUNDER = new MemberId(new NodeId(0), "founder");
-
   @TempDir private Path scratch;
 
   @Test
@@ -65,15 +62,15 @@ class ClusterStartTest {
   @Test
   void shouldKnowItsFounderWithoutClusterProperties() throws IOException {
     // given
-    StoredNode node = observer();
+    StoredNode node = StoredNode.joined(new SimulatedDisk());
 
     // when
     node.delete("cluster.properties");
 
     // then
-    assertThat(node.startInCluster().founder()).isEqualTo(FOUNDER);
+    assertThat(node.startInCluster().founder()).isEqualTo(StoredNode.FOUNDER);
     assertThat(ClusterProperties.read(node.disk, StoredNode.DATA).founder())
-        .isEqualTo(FOUNDER.key());
+        .isEqualTo(StoredNode.FOUNDER.key());
   }
 
   @Test
@@ -93,7 +90,7 @@ class ClusterStartTest {
   @Test
   void shouldLeaveNoLogBehindIfItIsStartedWithoutSeeds() throws IOException {
     // given
-    StoredNode node = observer();
+    StoredNode node = StoredNode.joined(new SimulatedDisk());
 
     // when // then
     assertThatThrownBy(() -> node.runAlone(0)).hasMessageContaining("set cluster.seeds again");
@@ -210,12 +207,6 @@ class ClusterStartTest {
     return node;
   }
 
-  private static StoredNode observer() throws IOException {
-    StoredNode node = new StoredNode(new SimulatedDisk());
-    node.startInCluster().joined("cluster", StoredNode.ID, FOUNDER);
-    return node;
-  }
-
   private static NodeIdentity peer(ClusterStart start, long epoch) {
     return new NodeIdentity(
         start.clusterId(),
@@ -223,7 +214,7 @@ class ClusterStartTest {
         "other",
         Optional.empty(),
         Set.of(),
-        FOUNDER.key(),
+        StoredNode.FOUNDER.key(),
         List.of(new NodeIdentity.Broker(StoredNode.ID, start.directoryId(), epoch, "host", 1)));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.node;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.HostMachine;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.metadata.MemberId;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataRecord;
 import io.millrace.metadata.MetadataState;
@@ -26,9 +27,10 @@ import java.util.stream.Stream;
 /**
  * A node's data directory on a simulated disk, and the part of a start that reads and writes it.
  */
-final class StoredNode {
+public final class StoredNode {
   static final Path DATA = Path.of("/data");
   static final NodeId ID = new NodeId(1);
+  static final MemberId FOUNDER = new MemberId(new NodeId(0), "founder");
   static final HostMachine MACHINE =
       new HostMachine() {
         @Override
@@ -72,6 +74,13 @@ final class StoredNode {
     return node;
   }
 
+  /** A node that has joined a cluster, and has no copy of its metadata. */
+  public static StoredNode joined(SimulatedDisk disk) throws IOException {
+    StoredNode node = new StoredNode(disk);
+    node.startInCluster().joined("cluster", ID, FOUNDER);
+    return node;
+  }
+
   NodeDisk place() {
     return DiskMetadataDirectory.nodeDisk(disk, DATA);
   }
@@ -112,7 +121,7 @@ final class StoredNode {
   }
 
   /** Begins a start in a cluster up to the registration. */
-  RegistrationRecord register() throws IOException {
+  public RegistrationRecord register() throws IOException {
     return startInCluster().registration(random);
   }
 
