@@ -93,7 +93,8 @@ final class PartitionRequestRules {
                     topic,
                     partition,
                     election,
-                    recovery.known(image, topic.partitionId(partition.partition())))
+                    recovery.known(image, topic.partitionId(partition.partition())),
+                    recovery)
                 : electPreferred(topic, partition, election));
   }
 
@@ -117,7 +118,8 @@ final class PartitionRequestRules {
       TopicImage topic,
       PartitionImage partition,
       LeaderElection election,
-      Map<NodeId, ReplicaPosition> positions) {
+      Map<NodeId, ReplicaPosition> positions,
+      RecoveryRules recovery) {
     if (partition.leader().isPresent()) {
       return new PartitionDecision.Refused(ErrorCode.ELECTION_NOT_NEEDED);
     } else if (topic.name().equals(InternalTopics.TRANSACTIONS)) {
@@ -128,7 +130,7 @@ final class PartitionRequestRules {
               + partition.inSyncReplicas()
               + " again");
     }
-    PartitionDraft draft = new PartitionDraft(topic, partition);
+    PartitionDraft draft = recovery.draftForElection(topic, partition);
     ReplicaComparison comparison = new ReplicaComparison(draft, election, positions);
     comparison.elect();
     if (draft.leader().isEmpty()) {

@@ -39,6 +39,26 @@ class ReplicaComparisonTest {
     rules.fence(ONE);
   }
 
+  @Test
+  void shouldWaitForALeaderThatCommittedAloneByTheBrokersDefault() {
+    // given
+    RulesFixture lenient = new RulesFixture(Map.of("topic.defaults.min.insync.replicas", "1"));
+    lenient.brokers(ONE, TWO, THREE);
+    lenient.topic(List.of(ONE, TWO, THREE));
+    lenient.fence(TWO, THREE);
+    lenient.fence(ONE);
+
+    // when
+    lenient.unfence(TWO);
+    lenient.compare();
+
+    // then
+    assertThat(lenient.partition().leader()).isEmpty();
+    lenient.unfence(ONE);
+    lenient.compare();
+    assertThat(lenient.partition().leader()).contains(ONE);
+  }
+
   private void start(NodeId node, boolean unclean) {
     rules.register(node, "disk" + node, unclean);
     rules.unfence(node);
