@@ -84,6 +84,9 @@ class HttpAccessIT {
     if (path.endsWith("/records")) {
       return record;
     }
+    if (path.endsWith("/accept-loss")) {
+      return "{\"partition\":0}";
+    }
     return path.endsWith("/transactions")
         ? "{\"topics\":[{\"topic\":\"" + topic + "\",\"records\":[" + record + "]}]}"
         : "{\"partitions\":2}";

@@ -77,6 +77,19 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfTheManifest() throws IOException {
+    // given
+    ManifestCrashes manifest = new ManifestCrashes(operation -> false);
+    manifest.run();
+    // then
+    assertThat(manifest.syncSites).hasSize(2);
+    for (String site : manifest.syncSites) {
+      ManifestCrashes without = new ManifestCrashes(operation -> operation.site().equals(site));
+      assertThatThrownBy(without::run).as(site).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -94,6 +107,9 @@ final class CrashPointSimulationTest {
     TransactionCrashes transactions = new TransactionCrashes(0, operation -> false);
     transactions.run();
     transactions.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    ManifestCrashes manifest = new ManifestCrashes(operation -> false);
+    manifest.run();
+    manifest.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }

@@ -12,6 +12,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
+import io.millrace.model.image.DeletedTopics;
 import io.millrace.testing.TestImage;
 import io.millrace.verticle.group.TestCoordinators;
 import java.util.ArrayList;
@@ -307,7 +308,9 @@ class CoordinatorRuntimeTest extends ScriptedCoordinators {
     load(4, position("g", 11));
 
     // when
-    latest = TestImage.of(latest.version() + 1, "c", List.of(), List.of(offsetsTopic(4, SELF)));
+    latest =
+        TestImage.of(latest.version() + 1, "c", List.of(), List.of(offsetsTopic(4, SELF)))
+            .withDeletedTopics(DeletedTopics.NONE.with(FLIGHTS.id()));
     run(() -> coordinators.onImage(latest));
 
     // then
