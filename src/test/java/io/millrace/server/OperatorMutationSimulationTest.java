@@ -202,7 +202,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader trusts the position of a removed replica",
             MOVE_THERE_AND_BACK,
-            66,
+            198,
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",
