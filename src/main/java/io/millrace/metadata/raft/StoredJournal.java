@@ -28,9 +28,12 @@ import java.util.Set;
  * @param voters after the last entry
  */
 public record StoredJournal(StoredMetadata metadata, MemberId founder, Set<MemberId> voters) {
-  /** The number of other nodes without which this member can be part of no majority. */
+  /**
+   * The number of other nodes without which this member can be part of no majority, even if the
+   * others have gone on to remove one voter.
+   */
   public int peersNeeded(MemberId self) {
-    return Math.max(voters.size() / 2, voters.contains(self) ? 0 : 1);
+    return voters.equals(Set.of(self)) ? 0 : Math.max(1, (voters.size() - 1) / 2);
   }
 
   /**

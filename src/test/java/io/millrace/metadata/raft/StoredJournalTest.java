@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.NioMetadataDirectory;
+import io.millrace.metadata.file.StoredMetadata;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.testing.Released;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,5 +43,19 @@ class StoredJournalTest {
 
     // when // then
     assertThat(StoredJournal.read(NioMetadataDirectory.open(folder), self)).isEmpty();
+  }
+
+  /** The removal of one of them may have been committed without this member. */
+  @Test
+  void shouldNeedOnePeerOfFourVoters() {
+    // given
+    Set<MemberId> four =
+        IntStream.range(0, 4)
+            .mapToObj(number -> RaftSamples.member(number).id())
+            .collect(Collectors.toSet());
+    MemberId self = RaftSamples.member(0).id();
+
+    // when // then
+    assertThat(new StoredJournal(StoredMetadata.NONE, self, four).peersNeeded(self)).isOne();
   }
 }
