@@ -145,6 +145,11 @@ public final class Partition {
     return role.leaderEpoch();
   }
 
+  /** Whether it serves if it is elected: it is neither offline nor being repaired. */
+  public boolean canLead() {
+    return repair.mayLead() && offline.isEmpty();
+  }
+
   /** Why the partition is offline, if it is. */
   public Optional<String> offline() {
     return offline;
@@ -197,7 +202,7 @@ public final class Partition {
       awaitsOtherLeader = true;
     }
     boolean isChosen = image.isLedBy(environment.self());
-    boolean leads = isChosen && repair.mayLead() && offline.isEmpty();
+    boolean leads = isChosen && canLead();
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
       stopRole("the partition's leader changed before the batch was committed");

@@ -346,7 +346,7 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   /** From here on its bytes are damaged. */
-  void damageFrom(long offset) {
+  public void damageFrom(long offset) {
     damage = Optional.of("damaged from offset " + offset + " on");
     damagedFrom = OptionalLong.of(offset);
   }

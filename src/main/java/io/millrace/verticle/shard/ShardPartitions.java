@@ -140,9 +140,10 @@ final class ShardPartitions {
       if (partition.offline().isPresent()) {
         failed++;
         reasons.put(partition.id(), partition.offline().get());
-        if (image.partition(partition.id()).filter(this::isLedHere).isPresent()) {
-          unserved.add(partition.id());
-        }
+      }
+      if (!partition.canLead()
+          && image.partition(partition.id()).filter(this::isLedHere).isPresent()) {
+        unserved.add(partition.id());
       }
     }
     offline.onFailedLater(failed);

@@ -111,6 +111,26 @@ class ShardPartitionsTest {
   }
 
   @Test
+  void shouldReportADamagedLeaderAsUnservedWhileItWaitsForAnother() {
+    // given
+    NodeId self = topic.partitions().get(0).leader().orElseThrow();
+    List<NodeId> both = List.of(self, new NodeId(99));
+    PartitionImage led = new PartitionImage(0, Optional.of(self), 1, 1, both, both);
+    TopicImage replicated =
+        new TopicImage(topic.id(), topic.name(), List.of(led), topic.settings(), false);
+    partitions.follow(ClusterImage.empty().withTopic(replicated).withVersion(1), () -> {});
+    tasks.runAll();
+
+    // when
+    logs.logs.get(partition).damageFrom(0);
+    partitions.get(partition).orElseThrow().partition().checkHealth();
+    partitions.countOffline();
+
+    // then
+    assertThat(unserved.all()).containsExactly(partition);
+  }
+
+  @Test
   void shouldOpenAReplicaAgainWhoseRemovalWasInASkippedImage() {
     // given
     partitions.follow(ClusterImage.empty().withTopic(topic).withVersion(1), () -> {});
