@@ -91,29 +91,27 @@ final class Claims {
       }
     }
     OperatedNode asked = world.pick(world.nodes());
-    if (!unserved.isEmpty() && answers(asked)) {
-      String sentence = sentence(asked);
-      if (sentence.startsWith("Every partition is served")) {
-        long askedMs = world.elapsedMs();
-        // It may have been true for a moment already.
-        world.after(
-            1_000,
-            () ->
-                world.check(
-                    lastSignMs.get(unserved.get(0)) > askedMs
-                        || !Objects.equals(
-                            epochs.get(unserved.get(0)),
-                            world
-                                .image()
-                                .partition(unserved.get(0))
-                                .map(PartitionImage::leaderEpoch)
-                                .orElse(-1)),
-                    "ClaimsAreTrue: node %s said '%s' despite %s",
-                    asked.id(),
-                    sentence,
-                    world.describe(unserved.get(0))));
-      }
+    if (!unserved.isEmpty() && claimsAllIsServed(asked)) {
+      PartitionId id = unserved.get(0);
+      long askedMs = world.elapsedMs();
+      int epoch = epochs.get(id);
+      // Shards report once a second, and the probes may not have seen yet that it is served.
+      world.after(
+          1_200,
+          () -> {
+            boolean isUnchanged =
+                world.image().partition(id).filter(now -> now.leaderEpoch() == epoch).isPresent();
+            world.check(
+                !isUnchanged || lastSignMs.get(id) > askedMs || !claimsAllIsServed(asked),
+                "ClaimsAreTrue: node %s says that every partition is served, despite %s",
+                asked.id(),
+                world.describe(id));
+          });
     }
+  }
+
+  private boolean claimsAllIsServed(OperatedNode node) {
+    return answers(node) && sentence(node).startsWith("Every partition is served");
   }
 
   private static boolean answers(OperatedNode node) {
@@ -121,7 +119,7 @@ final class Claims {
   }
 
   /** The first sentence of {@code why} on a running node. */
-  String sentence(OperatedNode asked) {
+  private String sentence(OperatedNode asked) {
     Map<NodeId, List<Problem>> found = new HashMap<>();
     for (OperatedNode node : world.nodes()) {
       if (answers(node) && world.areLinked(asked, node)) {

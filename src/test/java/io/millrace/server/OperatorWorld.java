@@ -67,7 +67,7 @@ final class OperatorWorld {
     settings.put("log.cleaner.dedupe.buffer.size", "4096");
     settings.put("log.hot.bytes", pick(List.of("0", "1000000")));
     settings.put("replica.lag.time.max.ms", pick(List.of("2000", "10000")));
-    settings.put("replication.throttle.bytes.per.sec", pick(List.of("4096", "52428800")));
+    settings.put("replication.throttle.bytes.per.sec", pick(List.of("16384", "52428800")));
     settings.put("metadata.snapshot.records", pick(List.of("10", "2000")));
     settings.put("metadata.raft.snapshot.entries", pick(List.of("20", "2000")));
     settings.put("metadata.raft.learner.timeout.ms", "5000");
