@@ -1,23 +1,28 @@
 #!/usr/bin/env bash
-# A cluster of the release before is upgraded node by node under load: two nodes, back again while the third still is of that release,
+# A cluster of each release is upgraded node by node under load: two nodes, back again while the third still is of that release,
 # then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand.
 #
-# Environment: RELEASED_JAR, the jar of that release (built from its commit if this is not set); RATE (500) values a second;
-# BASE_PORT (25000); UPGRADE_LIMIT_MS (10000), the longest time without an acknowledgement.
+# Environment: RELEASE, the commit of one release instead of all; RELEASED_JAR, its jar (built from the commit if this is not set);
+# RATE (500) values a second; BASE_PORT (25000); UPGRADE_LIMIT_MS (10000), the longest time without an acknowledgement.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+if [[ -z ${RELEASE:-} ]]; then
+  [[ -z ${RELEASED_JAR:-} ]] || { echo 'RELEASED_JAR needs RELEASE, the commit that it was built from' >&2; exit 2; }
+  for release in src/test/resources/released/*; do RELEASE=${release##*/} bash scripts/full.d/86-upgrade.sh; done
+  exit
+fi
 BASE_PORT=${BASE_PORT:-25000}
 # shellcheck source=scripts/lib/local-run.sh
 source scripts/lib/local-run.sh
 
-readonly TOPIC=upgrade RELEASE=190c16c
+readonly TOPIC=upgrade
 current=$PWD/target/millrace.jar
 
 # build_release: the jar of the release, from its commit.
 build_release() {
   local sources=$NODES_DIR/release
   git cat-file -e "$RELEASE^{commit}" 2>/dev/null || {
-    echo "not run: this clone has no commit $RELEASE to build the release from; set RELEASED_JAR" >&2
+    echo "not run: this clone has no commit $RELEASE to build the release from; set RELEASE and RELEASED_JAR" >&2
     exit 1
   }
   mkdir -p "$sources"
@@ -33,7 +38,7 @@ run_as() {
   stop_node "$i"
   MILLRACE_JAR=$jar start_node "$i" 3
   await_node "$i" 90
-  await_that 90 "node $i runs $([[ $jar == "$current" ]] && echo 'this build' || echo 'the release'), everything whole" is_joined "$i"
+  await_that 90 "node $i runs $([[ $jar == "$current" ]] && echo 'this build' || echo "$RELEASE"), everything whole" is_joined "$i"
 }
 
 is_joined() { is_whole "$1" && cluster_says "$1" '(.brokers | length) == 3 and ([.brokers[] | select(.fenced)] == [])'; }
@@ -48,6 +53,21 @@ answers_transactions() {
   [[ $answer == "$1" ]]
 }
 
+# answers_factor WHAT: whether node 1 answers a change of a replication factor by this error, or "changed".
+answers_factor() {
+  local answer
+  answer=$(ask 1 /v1/topics/notices -X PATCH -H 'Content-Type: application/json' --data '{"replicationFactor":2}' |
+    jq -r '.error.name // "changed"')
+  [[ $answer == "$1" ]]
+}
+
+# transfers TOPIC: transactions for some seconds, which must stay whole.
+transfers() {
+  scripts/millrace verify run -b "$(bootstrap 1 2 3)" --transactions "$(addresses kafka 1 2 3)" --topic "$1" --seconds 5 \
+    --history "$NODES_DIR/$1.jsonl"
+  say 'transactions are whole'
+}
+
 require_run
 [[ -n ${RELEASED_JAR:-} ]] || build_release
 for i in 1 2 3; do MILLRACE_JAR=$RELEASED_JAR start_node "$i" 3; done
@@ -58,16 +78,20 @@ await_that 60 'everything whole' is_joined 1
 
 for i in 1 2; do run_as "$current" "$i"; done
 post /v1/topics/notices '{"partitions":1}' >"$NODES_DIR/notices.json"
-await_that 10 'transactions are refused' answers_transactions UNSUPPORTED_VERSION
+await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
+if [[ $RELEASE == 190c16c ]]; then
+  await_that 10 'transactions are refused' answers_transactions UNSUPPORTED_VERSION
+else
+  transfers mixed-transfers
+fi
 for i in 2 1; do run_as "$RELEASED_JAR" "$i"; done
 for i in 1 2 3; do run_as "$current" "$i"; done
 say "$(shares 1)"
 
 # What the release does not know yet is offered now, while the load goes on.
 await_that 60 'transactions are offered' answers_transactions written
-scripts/millrace verify run -b "$(bootstrap 1 2 3)" --transactions "$(addresses kafka 1 2 3)" --topic transfers --seconds 10 \
-  --history "$NODES_DIR/transfers.jsonl"
-say 'transactions are whole'
+await_that 10 'the replication factor can be changed' answers_factor changed
+transfers transfers
 
 finish "$TOPIC" 1 2 3
 gap=$(jq .longestAckGapMs "$NODES_DIR/$TOPIC.report.json")
