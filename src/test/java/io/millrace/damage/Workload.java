@@ -1,0 +1,238 @@
+package io.millrace.damage;
+
+import static io.millrace.damage.Await.require;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * The writes of a sample, and the check that a node still serves what was acknowledged of them.
+ * Every topic has one partition.
+ */
+final class Workload {
+  static final String COMPACTED = "compacted";
+
+  /** A topic that the sweep leaves whole, since the checks of groups and transactions read it. */
+  static final String QUIET = "quiet";
+
+  private static final String PLAIN = "plain";
+  private static final String TRIMMED = "trimmed";
+  private static final String TRANSACTIONAL = "transactional";
+  private static final String NEWEST = "newest";
+  private static final String OFFSETS = "__consumer_offsets";
+  private static final String TRANSACTIONS = "__transaction_state";
+  private static final String SCHEMAS = "_schemas";
+
+  static final List<String> TOPICS =
+      List.of(
+          PLAIN, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET, NEWEST, OFFSETS, TRANSACTIONS, SCHEMAS);
+
+  private static final int KEYS = 3;
+
+  /** By topic and offset: the values that were committed, and those that nothing has removed. */
+  private final Map<String, NavigableMap<Long, String>> committed = new HashMap<>();
+
+  private final Map<String, NavigableMap<Long, String>> kept = new HashMap<>();
+  private final Nodes nodes;
+  private final Http http;
+  private int rounds;
+
+  Workload(Nodes nodes) {
+    this.nodes = nodes;
+    this.http = nodes.http(1);
+  }
+
+  void createTopics() {
+    for (String topic : List.of(PLAIN, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET)) {
+      create(topic);
+    }
+    change(
+        "PATCH",
+        "/v1/topics/" + COMPACTED,
+        "{'settings':{'cleanup.policy':'compact','min.cleanable.dirty.ratio':'0.01'}}");
+  }
+
+  private void create(String topic) {
+    Await.until(
+        () -> {
+          if (!http.get("/v1/topics").findValuesAsText("name").contains(topic)) {
+            http.send("POST", "/v1/topics/" + topic, "{'partitions':1}");
+          }
+          return http.partition(topic);
+        });
+    committed.put(topic, new TreeMap<>());
+    kept.put(topic, new TreeMap<>());
+  }
+
+  /** Sends a request that may be repeated. */
+  private JsonNode change(String method, String path, String json) {
+    return Await.until(() -> http.send(method, path, json));
+  }
+
+  /** Writes so many batches to each topic, and once to each coordinator and the metadata. */
+  void write(int batches) throws Exception {
+    rounds++;
+    try (KafkaProducer<String, String> plain = producer(Map.of());
+        KafkaProducer<String, String> transactional = producer(Map.of("transactional.id", "t"))) {
+      transactional.initTransactions();
+      for (int i = 0; i < batches; i++) {
+        for (String topic : List.of(PLAIN, TRIMMED, COMPACTED)) {
+          send(plain, topic, true);
+        }
+        transactional.beginTransaction();
+        send(transactional, TRANSACTIONAL, i % 2 == 1);
+        if (i % 2 == 1) {
+          transactional.commitTransaction();
+        } else {
+          transactional.abortTransaction();
+        }
+      }
+    }
+    JsonNode written = change("POST", "/v1/transactions", transaction(rounds));
+    acknowledge(QUIET, written.findValue("baseOffset").asLong(), "round " + rounds);
+    change("POST", "/v1/groups/g/positions", "{'topic':'" + QUIET + "','to':'latest'}");
+    change("POST", "/registry/subjects/s" + rounds + "/versions", schema(rounds));
+    change("PATCH", "/v1/topics/" + QUIET, "{'settings':{'retention.ms':'" + retentionMs() + "'}}");
+  }
+
+  /** The last writes: deleted records, a transaction that stays open, and a new topic. */
+  void finish() throws Exception {
+    long start = kept.get(TRIMMED).size() / 2;
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.kafka(1)))) {
+      admin
+          .deleteRecords(
+              Map.of(new TopicPartition(TRIMMED, 0), RecordsToDelete.beforeOffset(start)))
+          .all()
+          .get();
+    }
+    kept.get(TRIMMED).headMap(start).clear();
+    KafkaProducer<String, String> open =
+        producer(Map.of("transactional.id", "open", "transaction.timeout.ms", "900000"));
+    try {
+      open.initTransactions();
+      open.beginTransaction();
+      send(open, TRANSACTIONAL, false);
+    } finally {
+      open.close(Duration.ZERO); // Any other close would abort it.
+    }
+    create(NEWEST);
+    try (KafkaProducer<String, String> plain = producer(Map.of())) {
+      send(plain, NEWEST, true);
+    }
+  }
+
+  private KafkaProducer<String, String> producer(Map<String, String> more) {
+    Map<String, Object> settings = new HashMap<>(more);
+    settings.put("bootstrap.servers", nodes.kafka(1));
+    settings.put("linger.ms", 0);
+    settings.put("retry.backoff.ms", 10);
+    return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+  }
+
+  private void send(KafkaProducer<String, String> producer, String topic, boolean commits)
+      throws Exception {
+    int count = committed.get(topic).size();
+    String value = (commits ? "committed " : "never committed ") + count + " " + "x".repeat(120);
+    long offset =
+        producer.send(new ProducerRecord<>(topic, "k" + count % KEYS, value)).get().offset();
+    if (commits) {
+      acknowledge(topic, offset, value);
+    }
+  }
+
+  private void acknowledge(String topic, long offset, String value) {
+    committed.get(topic).put(offset, value);
+    kept.get(topic).put(offset, value);
+    if (topic.equals(COMPACTED)) {
+      kept.get(topic).remove(offset - KEYS);
+    }
+  }
+
+  private static String transaction(int round) {
+    return "{'transactionalId':'h','commitId':'%d','topics':[{'topic':'%s','records':[{'value':'round %d'}]}]}"
+        .formatted(round, QUIET, round);
+  }
+
+  private static String schema(int round) {
+    return "{'schema':'{\\'type\\':\\'fixed\\',\\'name\\':\\'F\\',\\'size\\':" + round + "}'}";
+  }
+
+  private long retentionMs() {
+    return Duration.ofDays(100 + rounds).toMillis();
+  }
+
+  /**
+   * Checks what a node serves of a topic, or of the state in it.
+   *
+   * @throws IOException if it answers with an error
+   * @throws IllegalStateException if the answer lacks something, as while a leader catches up
+   * @throws AssertionError if the answer is wrong
+   */
+  void check(Http node, String topic) throws IOException, InterruptedException {
+    switch (topic) {
+      case OFFSETS -> {
+        List<String> positions = node.get("/v1/groups/g").findValuesAsText("position");
+        String end = Long.toString(kept.get(QUIET).lastKey() + 2);
+        require(positions.equals(List.of(end)), "the group is at " + positions + ", not " + end);
+      }
+      case TRANSACTIONS -> {
+        if (!node.send("POST", "/v1/transactions", transaction(rounds))
+            .get("duplicate")
+            .asBoolean()) {
+          throw new AssertionError("a committed transaction was written again");
+        }
+      }
+      case SCHEMAS -> {
+        JsonNode subjects = node.get("/registry/subjects");
+        require(subjects.size() == rounds, "the subjects are " + subjects);
+      }
+      default -> checkRecords(node, topic);
+    }
+    if (topic.equals(QUIET)) {
+      JsonNode setting = node.get("/v1/topics/" + QUIET).at("/settings/retention.ms/value");
+      require(setting.asLong() == retentionMs(), "an older retention.ms is back: " + setting);
+    }
+  }
+
+  private void checkRecords(Http node, String topic) throws IOException, InterruptedException {
+    NavigableMap<Long, String> missing = new TreeMap<>(kept.get(topic));
+    String from = "earliest";
+    while (true) {
+      JsonNode page =
+          node.get("/v1/topics/" + topic + "/records?partition=0&max=1000&offset=" + from);
+      if (!page.path("gaps").isEmpty()) {
+        throw new IOException(topic + " has gaps: " + page.get("gaps"));
+      }
+      for (JsonNode record : page.get("records")) {
+        long offset = record.get("offset").asLong();
+        if (!record.get("value").asText().equals(committed.get(topic).get(offset))) {
+          throw new AssertionError(topic + " serves what was not committed: " + record);
+        }
+        missing.remove(offset);
+      }
+      long next = page.get("nextOffset").asLong();
+      List<Long> skipped = new ArrayList<>(missing.headMap(next).keySet());
+      if (!skipped.isEmpty()) {
+        throw new AssertionError(topic + " silently skips the offsets " + skipped);
+      }
+      if (from.equals(Long.toString(next))) {
+        require(missing.isEmpty(), topic + " ends without the offsets " + missing.keySet());
+        return;
+      }
+      from = Long.toString(next);
+    }
+  }
+}
