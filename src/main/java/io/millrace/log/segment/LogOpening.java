@@ -4,6 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.segment.BatchScanner.Step;
+import io.millrace.record.BatchHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -113,7 +114,52 @@ final class LogOpening {
           new ProducerReplay(request, aborted).stateAtEnd(files.snapshots(), list, epochs.get());
       return new Opened(list, epochs.get(), producers, aborted, Optional.empty(), Optional.empty());
     }
+    if (epochs.isPresent() && isOutdated(epochs.get(), segments)) {
+      SegmentLogger.LOG.warn(
+          "ignoring {}: it is older than the log", directory.resolve(EpochTable.FILE_NAME));
+      epochs = Optional.empty();
+    }
     return new LogRecovery(request, files, segments, aborted).recover(epochs);
+  }
+
+  /**
+   * Whether the last synced batches have later epochs than the table. It takes two, since one may
+   * itself be damaged: the CRC does not cover its epoch.
+   */
+  private boolean isOutdated(EpochTable epochs, List<Segment> segments) throws IOException {
+    long lastSynced = request.recoveryPoint() - 1;
+    List<Segment> synced =
+        segments.stream().filter(segment -> segment.baseOffset() <= lastSynced).toList();
+    int later = 0;
+    for (Segment segment : synced.subList(Math.max(0, synced.size() - 2), synced.size())) {
+      BatchPosition first = new BatchPosition(segment.baseOffset(), 0);
+      BatchPosition last = entryAtOrBelow(segment, lastSynced, first);
+      BatchPosition before = entryAtOrBelow(segment, last.offset() - 1, first);
+      DiskFile file = segment.log().acquire();
+      try {
+        BatchScanner scanner =
+            BatchScanner.headersOnly(file, before.position(), segment.sizeBytes(), before.offset());
+        while (scanner.expectedOffset() <= lastSynced && scanner.next() == Step.BATCH) {
+          if (BatchHeader.leaderEpoch(scanner.header(), 0) > epochs.latest()) {
+            later++;
+          }
+        }
+      } finally {
+        segment.log().release();
+      }
+    }
+    return later > 1;
+  }
+
+  private static BatchPosition entryAtOrBelow(Segment segment, long offset, BatchPosition otherwise)
+      throws IOException {
+    return offset <= segment.baseOffset()
+        ? otherwise
+        : segment
+            .offsets()
+            .floorOffset(offset)
+            .filter(entry -> entry.position() > 0 && entry.position() < segment.sizeBytes())
+            .orElse(otherwise);
   }
 
   /**

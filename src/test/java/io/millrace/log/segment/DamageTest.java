@@ -218,7 +218,7 @@ class DamageTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldNameAnOlderEpochFileAsItOpens(LastStop stop) throws IOException {
+  void shouldRebuildAnOlderEpochFile(LastStop stop) throws IOException {
     // given
     SimulatedDisk disk = diskWithLog(true);
     CheckedFile.replace(
@@ -228,7 +228,9 @@ class DamageTest {
     SegmentedLog log = logs(disk).after(stop, 2 * BATCHES).open();
 
     // then
-    assertThat(log.damage().toString()).contains("but the file leader-epoch has 0");
+    assertThat(log.damage()).isEmpty();
+    assertThat(log.endOfEpoch(1).endOffset()).isEqualTo(8);
+    assertThat(serveAll(log, bytes(disk))).isEqualTo(BATCHES);
   }
 
   @Test
