@@ -177,7 +177,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a repair drops the segments after the damage",
             ROT,
-            85,
+            173,
             piece(
                 "partition/storage/DirectoryLogs",
                 "cut == Cut.DIVERGED ? null",
@@ -202,7 +202,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader trusts the position of a removed replica",
             MOVE_THERE_AND_BACK,
-            198,
+            1012,
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",
@@ -211,7 +211,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
-            198,
+            2838,
             REMOVAL_KEEPS_EPOCH,
             OLD_FETCHES_COUNT),
         mistake(
