@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.cli.CommandResult;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -95,6 +97,34 @@ final class FullDiskIT {
       assertThat(last.out()).isEqualTo("after\n");
       assertThat(broker.terminate()).as(broker.output()).isZero();
     }
+  }
+
+  @Test
+  void shouldStopAndStartOnAFullDisk() throws Exception {
+    // given
+    Path data = disk.resolve("data");
+    try (BrokerProcess broker = BrokerProcess.start(data)) {
+      String address = "127.0.0.1:" + broker.tcpPort();
+      CommandRun.run("topic", "create", "full", "--partitions", "1", "-b", address);
+      CommandRun.run("before\n".getBytes(StandardCharsets.UTF_8), "produce", "full", "-b", address);
+      fillTheDisk();
+      broker.terminate();
+    }
+    fillTheDisk();
+
+    // when
+    try (BrokerProcess broker = BrokerProcess.start(data)) {
+      String address = "127.0.0.1:" + broker.tcpPort();
+      CommandResult read = CommandRun.run("consume", "full", "--format", "raw", "-b", address);
+
+      // then
+      assertThat(read.out()).as(broker.output()).isEqualTo("before\n");
+    }
+  }
+
+  private void fillTheDisk() throws IOException {
+    byte[] rest = new byte[Math.toIntExact(Files.getFileStore(disk).getUsableSpace())];
+    Files.write(disk.resolve("filler"), rest, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   private static int exitCode(String... command) throws Exception {
