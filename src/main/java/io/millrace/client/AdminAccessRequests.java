@@ -152,14 +152,7 @@ final class AdminAccessRequests {
       Class<R> expected,
       Function<R, T> result) {
     return requests
-        .isSupported(Features.ACCESS)
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(message, repeatable, expected, result)
-                    : Future.failedFuture(
-                        new StreamException(
-                            ErrorCode.UNSUPPORTED_VERSION,
-                            "the broker runs a release without users and ACLs; upgrade it")));
+        .require(Features.ACCESS, "users and ACLs")
+        .compose(supported -> requests.ask(message, repeatable, expected, result));
   }
 }

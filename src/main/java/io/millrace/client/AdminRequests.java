@@ -50,6 +50,23 @@ final class AdminRequests {
     return connected(requestTimeoutMs).map(up -> features.contains(feature));
   }
 
+  /**
+   * Fails with UNSUPPORTED_VERSION unless the broker has this optional feature.
+   *
+   * @param what the feature, for the error
+   */
+  Future<Void> require(String feature, String what) {
+    return isSupported(feature)
+        .compose(
+            supported ->
+                supported
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(
+                        new StreamException(
+                            ErrorCode.UNSUPPORTED_VERSION,
+                            "the broker runs a release without " + what + "; upgrade it")));
+  }
+
   /** Waits for the first connection; completes and fails as {@link Admin#connected} says. */
   Future<Void> connected(long timeoutMs) {
     Promise<Void> connected = Promise.promise();

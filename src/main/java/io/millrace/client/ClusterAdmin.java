@@ -1,9 +1,7 @@
 package io.millrace.client;
 
-import io.millrace.model.ErrorCode;
 import io.millrace.model.LossReport;
 import io.millrace.model.RemovalReport;
-import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
@@ -116,14 +114,7 @@ public final class ClusterAdmin {
       Class<R> expected,
       Function<R, T> result) {
     return requests
-        .isSupported(Features.SAFE_OPERATIONS)
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(message, repeatable, expected, result)
-                    : Future.failedFuture(
-                        new StreamException(
-                            ErrorCode.UNSUPPORTED_VERSION,
-                            "the broker runs a release without this request; upgrade it")));
+        .require(Features.SAFE_OPERATIONS, "this request")
+        .compose(supported -> requests.ask(message, repeatable, expected, result));
   }
 }
