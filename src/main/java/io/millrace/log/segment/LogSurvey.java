@@ -104,7 +104,10 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
     private void checkStart(long first) throws IOException {
       long former = firstInEpochs().orElse(startOffset);
       if (former < first) {
-        addGap(startOffset, first, log(former) + " is missing");
+        addGap(
+            startOffset,
+            first,
+            log(former) + " is missing, or the file checkpoints is an older copy");
       }
     }
 
