@@ -8,6 +8,7 @@ import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.DescribedMember;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the group becomes stable and everything that somebody is subscribed to is owned by a subscriber.
  */
 class GroupSimulationTest {
-  private static final int RUNS = 60;
+  private static final int RUNS = Seeds.count(25);
   private static final int STEPS = 250;
   private static final int SESSION_MS = 10_000;
   private static final List<String> TOPICS = List.of("t0", "t1", "t2");

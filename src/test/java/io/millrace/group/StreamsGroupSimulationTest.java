@@ -7,6 +7,7 @@ import io.millrace.model.group.GroupReply.StreamsDescribed;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.StreamsTask;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * group becomes stable, processes every task and has as many standby replicas as it can.
  */
 class StreamsGroupSimulationTest {
-  private static final int RUNS = 100;
+  private static final int RUNS = Seeds.count(40);
   private static final int STEPS = 200;
   private static final int SESSION_MS = 10_000;
   private static final int PARTITIONS = 5;

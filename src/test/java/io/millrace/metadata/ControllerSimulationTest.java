@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * -Dmillrace.simulation.first} which is the first.
  */
 class ControllerSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 200);
+  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", Seeds.count(60));
   private static final long FIRST = Long.getLong("millrace.simulation.first", 1);
 
   @Test

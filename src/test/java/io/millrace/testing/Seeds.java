@@ -5,7 +5,14 @@ import java.util.SplittableRandom;
 
 /** Random numbers that a seed gives. */
 public final class Seeds {
+  private static final int FACTOR = Integer.getInteger("millrace.seeds.factor", 1);
+
   private Seeds() {}
+
+  /** The number of seeds to try: {@code usual}, times {@code -Dmillrace.seeds.factor}. */
+  public static int count(int usual) {
+    return Math.multiplyExact(usual, FACTOR);
+  }
 
   /**
    * Different courses for neighbouring seeds. The first numbers of a {@link Random} are nearly the

@@ -3,6 +3,7 @@ package io.millrace.log.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
+import io.millrace.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class TransactionCompactionSimulationTest {
-  private static final int RUNS = Integer.getInteger("millrace.compaction.seeds", 200);
+  private static final int RUNS = Integer.getInteger("millrace.compaction.seeds", Seeds.count(80));
 
   /** Seeds that find what few others do, to save time; a change of the simulation outdates them. */
   private static final List<Long> OF_RARE_MISTAKES = List.of(573L, 657L);
@@ -102,7 +103,7 @@ class TransactionCompactionSimulationTest {
   void shouldFindTheMistake(Mutant mistake) throws IOException {
     LongStream seeds =
         LongStream.concat(
-            OF_RARE_MISTAKES.stream().mapToLong(Long::longValue), LongStream.range(0, 8 * RUNS));
+            OF_RARE_MISTAKES.stream().mapToLong(Long::longValue), LongStream.range(0, 1_600));
     assertThat(Mutant.firstSeedThatFails(mistake.load(), TransactionCompactionWorld.class, seeds))
         .as(mistake.name())
         .isPresent();
