@@ -27,7 +27,8 @@ ends_at() { topic_says "$1" ".partitions[$2] | .leader != null and (.endOffset |
 waits() {
   local answer
   topic_says "$1" ".partitions[$2].leader == null" || return 1
-  [[ $(millrace why partition "$1" "$2" || true) == *"topic accept-loss $1"* ]] || return 1
+  answer=$(millrace why partition "$1" "$2") || return 1
+  [[ $answer == *"topic accept-loss $1"* ]] || return 1
   answer=$(millrace topic accept-loss "$1" --dry-run) || return 1
   [[ $answer == *"partition $2: loss would be accepted"*"$3"* ]] && say "$answer"
 }
