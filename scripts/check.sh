@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks everything: format, static analysis, unit, property, simulation and architecture tests, the jar, integration tests against
+# Checks everything: format, linters, static analysis, unit, property, simulation and architecture tests, the jar, integration tests against
 # it, clients that others wrote, three faults on a real cluster (as root on Linux, where network namespaces are allowed; else it says why
 # not), and some seconds of each fuzzer. Ends with the number of tests and the exit code that goes with it.
 #
@@ -47,48 +47,105 @@ newer_releases() {
     echo 'not known: Maven could not look them up'
 }
 
-# start_fuzzers: lets each fuzzer search beside the steps that follow, with the CPU time that these leave: they mostly wait.
-start_fuzzers() {
+declare -A running=()
+trap '[[ ${#running[@]} -eq 0 ]] || kill -- "${running[@]/#/-}" 2>/dev/null || :' EXIT
+
+# start NAME NICENESS COMMAND...: runs a command beside the steps that follow, in a process group of its own; target/NAME.log has its output.
+# With a niceness of 19 it gets only the CPU time that they leave.
+start() {
+  set -m
   {
-    renice -n 19 "$BASHPID"
-    maven failsafe:integration-test@fuzz failsafe:verify -Pfuzz -Dfuzz.seconds="${FUZZ_SECONDS:-5}"
-  } &>target/fuzz.log &
-  fuzzers=$!
-  trap 'kill "$fuzzers" 2>/dev/null || :' EXIT
+    [[ $2 -eq 0 ]] || renice -n "$2" "$BASHPID" >/dev/null
+    "${@:3}"
+  } &>"target/$1.log" </dev/null &
+  running[$1]=$!
+  set +m
 }
 
-# await_fuzzers: waits for them, and shows what they printed if one found something.
-await_fuzzers() {
-  wait "$fuzzers" || { grep -v '^#[0-9]' target/fuzz.log | tail -n 200; return 1; }
+# await NAME: waits for such a command, and has its exit code.
+await() {
+  local code=0
+  wait "${running[$1]}" || code=$?
+  unset "running[$1]"
+  return "$code"
+}
+
+# show NAME: the same, and prints its output.
+show() {
+  await "$1" || result=1
+  cat "target/$1.log"
+}
+
+check_sources() {
+  local code=0
+  maven --quiet spotless:check || code=1
+  scripts/lint.sh || code=1
+  return "$code"
+}
+
+# search: lets each fuzzer search, without sharing a file with the tests that run meanwhile.
+search() {
+  maven failsafe:integration-test@fuzz failsafe:verify@fuzz -Pfuzz -Dfuzz.seconds="${FUZZ_SECONDS:-5}" \
+    -DtempDir=fuzz -Dfuzz.summary=target/fuzz-reports/failsafe-summary.xml
+}
+
+# show_fuzzers: waits for them, and prints their output if one found something.
+show_fuzzers() {
+  await fuzz || { grep -v '^#[0-9]' target/fuzz.log | tail -n 200; return 1; }
   grep -c '^Done' target/fuzz.log | sed 's/$/ searches found nothing; see target\/fuzz.log/'
 }
 
 require_java
 require_maven
+require_linters
 offer_browser
+# Now, because apt runs only once at a time, and the clients will run beside another step.
+command -v kcat >/dev/null || try_install kcat kcat || echo 'not run: the checks with kcat' >&2
+# Several Mavens fill one local repository: each download gets a temporary file of its own.
+export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 
-step 'Format'
-maven --quiet spotless:check
-
-step 'Compile, analyse, test, package, test the jar'
 result=0
-# The format has been looked at, and fuzzers have their turn below.
-maven clean verify -Dfuzz.test=none -Dspotless.check.skip=true || result=$?
+maven --quiet clean
+mkdir target
+# The compiler leaves one core free.
+start sources 19 check_sources
 
-if [[ $result -eq 0 ]]; then
-  start_fuzzers
+step 'Compile, analyse, test, package, test on real ports'
+maven package failsafe:integration-test@integration failsafe:verify@integration || result=1
+
+step 'Format and linters'
+show sources
+
+if [[ -f target/millrace.jar ]]; then
+  # From here on the steps mostly wait.
+  start fuzz 19 search
+  start programs 19 scripts/check/compile-programs.sh
+  start releases 19 newer_releases
+
+  step 'The jar as a process'
+  maven failsafe:integration-test@process failsafe:verify@process || result=1
 
   # Nodes start with less CPU by it, and about ten are started from here on.
   scripts/class-archive.sh --if-needed || result=1
 
-  step 'Clients that others wrote'
-  scripts/compat/run.sh quick || result=1
+  step 'One group of four kinds of members'
+  scripts/compat/run.sh group || result=1
 
+  start clients 0 scripts/compat/run.sh light
   step 'Faults on a cluster of three nodes'
   scripts/faults.sh --quick || result=1
 
+  step 'Clients that others wrote'
+  show clients
+
+  step 'Java programs in scripts/'
+  show programs
+
   step 'Fuzzers'
-  await_fuzzers || result=1
+  show_fuzzers || result=1
+
+  step 'Dependencies with a newer release'
+  show releases
 fi
 
 if [[ $full == yes && $result -eq 0 ]]; then
@@ -98,9 +155,6 @@ if [[ $full == yes && $result -eq 0 ]]; then
     bash "$long_run" || result=$?
   done
 fi
-
-step 'Dependencies with a newer release'
-newer_releases
 
 step 'Result'
 [[ $result -eq 0 ]] || echo 'check.sh: failed, see above' >&2

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Runs the checks with clients that others wrote against the jar in target/, KafkaJS beside kcat, the others one after the other.
 #   scripts/compat/run.sh quick     kcat, KafkaJS, an old Java client for some seconds, and one group of four kinds of members: a minute and a half
+#   scripts/compat/run.sh light     the first three of these, which need little CPU
+#   scripts/compat/run.sh group     the last of them
 #   scripts/compat/run.sh all       and clients of the schema registry; Apache Kafka's own: its Java client of six releases, log-ins, its command-line tools, also on three nodes; transactions; the group for longer
 # Says at the end what ran and what did not; exit code 1 if a check failed.
 set -euo pipefail
@@ -9,9 +11,11 @@ source scripts/lib/prerequisites.sh
 
 case "${1:-}" in
   quick) clients=(kcat kafkajs kafka-clients mixed-group) ;;
+  light) clients=(kcat kafkajs kafka-clients) ;;
+  group) clients=(mixed-group) ;;
   all) clients=(kcat kafkajs schemas mixed-group kafka-clients log-in kafka-tools kafka-cluster transactions) ;;
   *)
-    sed -n '2,5p' "${BASH_SOURCE[0]}" | cut -c3-
+    sed -n '2,7p' "${BASH_SOURCE[0]}" | cut -c3-
     exit 2
     ;;
 esac
@@ -65,7 +69,7 @@ for client in "${runnable[@]}"; do
   form=()
   case $client-$1 in
     mixed-group-all) form=(long) ;;
-    kafka-clients-quick) form=(quick) ;;
+    kafka-clients-quick | kafka-clients-light) form=(quick) ;;
   esac
   "scripts/compat/$client/run.sh" "${form[@]}" || result=1
 done

@@ -55,6 +55,12 @@ require_maven() {
   command -v mvn >/dev/null || install_or_fail maven 'Maven'
 }
 
+# require_linters: ShellCheck, and npm, which fetches the linters of JavaScript.
+require_linters() {
+  command -v shellcheck >/dev/null || install_or_fail shellcheck 'ShellCheck'
+  command -v npm >/dev/null || install_or_fail npm 'Node.js 18.18 or later with npm'
+}
+
 # offer_browser: Chromium, for the test that looks at the console page; without it that test is skipped, and says so.
 offer_browser() {
   [[ -x /usr/bin/chromium ]] || try_install chromium 'Chromium' || echo 'not run: the console page in a real browser' >&2

@@ -1,0 +1,19 @@
+#!/usr/bin/env bash
+# Compiles every Java program in scripts/ against target/millrace.jar. Most of them run only in benchmarks and long runs, so a change that
+# breaks one would show late. pom.xml beside this file names the other libraries that they import.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=scripts/lib/prerequisites.sh
+source scripts/lib/prerequisites.sh
+
+[[ -f target/millrace.jar ]] || fail 'target/millrace.jar is missing; build it with: mvn -q -Pquick package'
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+read -ra flags <<<"${MAVEN_FLAGS:-}"
+mvn --batch-mode --quiet "${flags[@]}" -f scripts/check/pom.xml dependency:build-classpath -Dmdep.outputFile="$work/libraries"
+
+mapfile -t programs < <(find scripts -name '*.java')
+# ConsoleLoad drives the browser with a class of the tests.
+"${JAVA_HOME:+$JAVA_HOME/bin/}javac" -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -encoding UTF-8 -d "$work" \
+  -cp "target/millrace.jar:$(<"$work/libraries")" "${programs[@]}" src/test/java/io/millrace/testing/BrowserPage.java
+echo "ok      ${#programs[@]} files compile"

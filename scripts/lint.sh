@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# Runs ShellCheck on shell files, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs). Files in
+# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck with apt, the others into target/lint.
+#
+#   scripts/lint.sh
+set -euo pipefail
+cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
+# shellcheck source=scripts/lib/prerequisites.sh
+source scripts/lib/prerequisites.sh
+
+readonly OLDER=scripts/check/older-files.txt
+readonly TOOLS=target/lint
+
+# new_files: every file of the project that is not on the list. Not by git, so that it works in a copy without history.
+new_files() {
+  find . \( -name .git -o -name node_modules -o -path ./target -o -path ./millrace-data -o -path ./.cifuzz-corpus \) -prune -o -type f -print |
+    cut -c3- | grep -vxFf "$OLDER" | sort
+}
+
+# is_shell FILE: by its name, or without an extension by its first line.
+is_shell() {
+  [[ $1 == *.sh || $1 == *.bash ]] || { [[ ${1##*/} != *.* ]] && head -n 1 "$1" | grep -aqE '^#!.*[/ ](ba|da)?sh( |$)'; }
+}
+
+install_tools() {
+  mkdir -p "$TOOLS"
+  # Beside node_modules, from which it imports.
+  cp scripts/check/{package.json,package-lock.json,eslint.config.mjs} "$TOOLS"
+  if cmp -s "$TOOLS/package-lock.json" "$TOOLS/installed.json"; then return; fi
+  npm --prefix "$TOOLS" ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null || fail 'npm could not fetch ESLint and TypeScript'
+  cp "$TOOLS/package-lock.json" "$TOOLS/installed.json"
+}
+
+eslint() { "$TOOLS/node_modules/.bin/eslint" --config "$TOOLS/eslint.config.mjs" --max-warnings 0 "$@"; }
+
+# check_types FILE...: tsc also reports on the older files that these import, which does not count.
+check_types() {
+  local output code=0
+  output=$("$TOOLS/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --skipLibCheck --pretty false --target es2023 \
+    --module preserve --moduleDetection force --typeRoots "$TOOLS/node_modules/@types" --types node "$@" 2>&1) || code=$?
+  [[ $code -ne 0 ]] || return 0
+  # A report begins with "FILE(LINE,COLUMN)", and goes on in indented lines.
+  awk -F'(' 'NR == FNR { older[$0]; next } !/^ / { counts = !($1 in older) } counts { print; failed = 1 } END { exit failed }' "$OLDER" - <<<"$output"
+}
+
+# lint NAME COMMAND FILE...: runs the command on the files, if there are any.
+lint() {
+  if [[ $# -eq 2 ]] || "${@:2}"; then
+    echo "ok      $1, files: $(($# - 2))"
+  else
+    echo "FAILED  $1"
+    result=1
+  fi
+}
+
+check_shell() { shellcheck --external-sources "$@"; }
+
+require_linters
+install_tools
+files=$(new_files)
+shell=()
+javascript=()
+shipped=()
+while IFS= read -r file; do
+  case $file in
+    src/main/*.js | src/main/*.[cm]js | docs/*.js | docs/*.[cm]js) javascript+=("$file") shipped+=("$file") ;;
+    *.js | *.[cm]js) javascript+=("$file") ;;
+    *) if is_shell "$file"; then shell+=("$file"); fi ;;
+  esac
+done <<<"$files"
+
+result=0
+lint ShellCheck check_shell "${shell[@]}"
+lint ESLint eslint "${javascript[@]}"
+lint 'tsc --checkJs' check_types "${shipped[@]}"
+[[ $result -eq 0 ]]
