@@ -12,7 +12,7 @@ CLIENT=decode
 source "$(dirname "${BASH_SOURCE[0]}")/../compat/lib.sh"
 
 compat_start --set event.loops="${LOOPS:-2}"
-javac -nowarn -cp "$root/target/millrace.jar" -d "$scratch/classes" "$root/scripts/lib/DecodedConsumers.java"
+javac -nowarn -cp "$root/target/millrace.jar" -d "$scratch/classes" "$root/scripts/bench/programs/DecodedConsumers.java"
 counts=("$@")
 [ $# -gt 0 ] || counts=(1 10 100)
 java -Xmx256m -cp "$scratch/classes:$root/target/millrace.jar" DecodedConsumers "$http" "${RECORDS:-200}" "${counts[@]}"

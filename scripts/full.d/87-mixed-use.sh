@@ -12,7 +12,7 @@ SETTINGS=(producer.id.expiration.ms=600000)
 NODES_ALONE=yes
 start_nodes 1 1
 mkdir "$NODES_DIR/classes"
-javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/lib/MixedUse.java
+javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/MixedUse.java
 java -Xmx512m -cp "$NODES_DIR/classes:target/millrace.jar" MixedUse "127.0.0.1:$(node_port 1 kafka)" "127.0.0.1:$(node_port 1 http)" \
   "$(node_pid 1)" "${MINUTES:-60}" 2>"$NODES_DIR/clients.log"
 if grep -E ' (WARN|ERROR) ' "$NODES_DIR/1.log"; then say 'the broker has said something that somebody should look at'; fi

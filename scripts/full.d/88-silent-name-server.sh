@@ -23,7 +23,7 @@ node_name() { echo "node$1.test"; }
 
 require_run
 echo "nameserver $NAME_SERVER" >"$NODES_DIR/resolv.conf"
-java scripts/lib/NameServer.java "$NAME_SERVER" "$NODES_DIR/silence" >"$NODES_DIR/names.log" 2>&1 &
+java scripts/full.d/programs/NameServer.java "$NAME_SERVER" "$NODES_DIR/silence" >"$NODES_DIR/names.log" 2>&1 &
 names=$!
 trap 'end_run; kill "$names"' EXIT
 await_that 30 'the name server answers' grep -q answering "$NODES_DIR/names.log"

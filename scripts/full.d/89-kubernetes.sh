@@ -119,7 +119,7 @@ require_run
 for pair in ip:iproute2 iptables:iptables; do
   command -v "${pair%%:*}" >/dev/null || install_or_fail "${pair##*:}" "${pair%%:*}"
 done
-java -cp target/millrace.jar scripts/lib/YamlToJson.java packaging/kubernetes.yaml >"$NODES_DIR/manifest.json"
+java -cp target/millrace.jar scripts/full.d/programs/YamlToJson.java packaging/kubernetes.yaml >"$NODES_DIR/manifest.json"
 read -r user group < <(spec StatefulSet '.template.spec.securityContext | [.runAsUser, .runAsGroup] | @tsv')
 [[ $(image USER) == "$user:$group" ]] || fail 'the manifest and the image have different users'
 grep -qxF "MILLRACE_DATA_DIR=$(spec StatefulSet "$CONTAINER.volumeMounts[0].mountPath")" <<<"$(pod_variables 1)" || fail 'the data is not on the volume'
@@ -133,7 +133,7 @@ install -m 644 target/millrace.jar "$NODES_DIR/millrace.jar"
 echo "nameserver $(lab_host "$LAB_CLIENT")" >"$NODES_DIR/resolv.conf"
 mount --bind "$NODES_DIR/resolv.conf" /etc/resolv.conf
 mapfile -t enter_client < <(client_command)
-"${enter_client[@]}" java scripts/lib/NameServer.java "$(lab_host "$LAB_CLIENT")" "$NODES_DIR/silence" "$NODES_DIR/records" >"$NODES_DIR/names.log" 2>&1 &
+"${enter_client[@]}" java scripts/full.d/programs/NameServer.java "$(lab_host "$LAB_CLIENT")" "$NODES_DIR/silence" "$NODES_DIR/records" >"$NODES_DIR/names.log" 2>&1 &
 names=$!
 trap 'end_run; kill "$names"' EXIT
 await_that 30 'the name server answers' grep -q answering "$NODES_DIR/names.log"

@@ -13,7 +13,7 @@ kinds=("$@")
 [[ $# -gt 0 ]] || kinds=(offsets groups classic-groups transactions schemas topics partitions cluster)
 NODES_ALONE=yes
 mkdir "$NODES_DIR/classes"
-javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/lib/StateGrowth.java
+javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java
 
 # restart SETTING...: kills the broker if it runs, and starts it. Members stay without heartbeats.
 restart() {

@@ -2,6 +2,7 @@ package io.millrace.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Released;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +22,33 @@ class ScriptsTest {
       assertThat(Files.readAllLines(script)).as("%s", script).contains("set -euo pipefail");
       assertThat(script).isExecutable();
     }
+  }
+
+  @Test
+  void shouldKeepEveryReleasedScriptAtItsPath() {
+    // when
+    List<String> kept =
+        Released.lines("scripts.txt").stream().filter(ScriptsTest::isInPlace).toList();
+
+    // then
+    Released.assertKept("scripts.txt", kept);
+  }
+
+  /** A link in place of a moved script must not become that script's idea of where it is. */
+  @Test
+  void shouldResolveTheLinkByWhichAScriptIsCalled() throws IOException {
+    for (Path link : bashScripts().stream().filter(Files::isSymbolicLink).toList()) {
+      assertThat(Files.readString(link))
+          .as("%s", link)
+          .doesNotContain("dirname \"${BASH_SOURCE[0]}\"", "dirname \"$0\"");
+    }
+  }
+
+  /** A line of the list is a path, after "run " for a command or "source " for functions. */
+  private static boolean isInPlace(String line) {
+    Path script = Path.of(line.substring(line.indexOf(' ') + 1));
+    return Files.isRegularFile(script)
+        && (line.startsWith("source ") || Files.isExecutable(script));
   }
 
   private static List<Path> bashScripts() throws IOException {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * How long the coordinators of a node take to be there again after many commits through a client,
  * on real verticles and files. One JVM writes, others load, since the JVM of a broker that starts
- * has compiled nothing yet. No test: {@code scripts/bench-groups.sh} runs it.
+ * has compiled nothing yet. No test: {@code scripts/bench/groups.sh} runs it.
  */
 final class GroupLoadBenchmark {
   private static final int PARTITIONS = 6;
