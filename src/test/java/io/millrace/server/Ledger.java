@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.group.SimulatedOffsets;
 import io.millrace.log.simulation.Loss;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -20,9 +21,9 @@ import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept
- * and LeaderHasAll. A record is excused only by what the world itself did to its copies, and that
- * is decided when the world does it, so a deletion never excuses itself.
+ * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept,
+ * LeaderHasAll and OffsetsAreKept. A record is excused only by what the world itself did to its
+ * copies, and that is decided when the world does it, so a deletion never excuses itself.
  */
 final class Ledger {
   /** The ways in which a node loses records, by what it can know of that. */
@@ -93,6 +94,7 @@ final class Ledger {
   /** Records that were not synced at a power loss, and that the node's recovery may cut off. */
   private final Map<NodeId, BitSet> torn = new HashMap<>();
 
+  private final SimulatedOffsets offsets = new SimulatedOffsets();
   private int acknowledged;
   private int newest = -1;
 
@@ -230,6 +232,14 @@ final class Ledger {
     BitSet all = new BitSet();
     nodes.forEach(node -> all.or(copies(world.node(node), account)));
     return all;
+  }
+
+  /** Shows the next committed image to a group coordinator. */
+  void requireOffsets(ClusterImage image) {
+    offsets.onImage(image);
+    world.check(
+        offsets.areKeptExcept(deleted),
+        "OffsetsAreKept: a group has lost its offset in a topic that nobody deleted");
   }
 
   /** Decides which of the harmed records are excused now. */

@@ -153,6 +153,7 @@ final class MetadataHistory {
       committed = image;
       compare(before, image);
       world.ledger().onImage(image);
+      world.ledger().requireOffsets(image);
     }
   }
 

@@ -146,6 +146,14 @@ class OperatorMutationSimulationTest {
         mistake(
             "a folder that the metadata lacks is deleted", CUT_METADATA, 86, UNKNOWN_IS_DELETED),
         mistake(
+            "offsets in a topic that the metadata lacks are deleted",
+            CUT_METADATA,
+            86,
+            piece(
+                "group/Offsets",
+                "image.deletedTopics().contains(partition.topicId())",
+                "image.topic(partition.topicId()).isEmpty()")),
+        mistake(
             "a folder in the way of a new topic is deleted",
             CUT_METADATA,
             86,
