@@ -9,6 +9,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.IsrProposal;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -150,6 +151,14 @@ public final class PartitionReplication {
     if (following != null) {
       following.replica().onTruncated(partition.log().endOffset());
     }
+    partition.followLatest();
+    partition.checkHealth();
+  }
+
+  /** Called when that task has failed: a partly truncated log is unusable, whatever the cause. */
+  public void onTruncationFailed(IOException cause) {
+    truncating = false;
+    partition.onFailed(cause);
     partition.followLatest();
   }
 

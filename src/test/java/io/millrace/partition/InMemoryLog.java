@@ -286,6 +286,7 @@ public final class InMemoryLog implements PartitionLog {
       return; // What is written is there, and is flushed again.
     }
     damage = Optional.of(String.valueOf(cause.getMessage()));
+    damagedFrom = OptionalLong.empty(); // No truncation cures a failed disk.
   }
 
   @Override

@@ -165,6 +165,24 @@ class PartitionReplicationTest {
   }
 
   @Test
+  void shouldGoOfflineAndKeepApplyingImagesAfterATruncationHasFailed() {
+    // given
+    follow(OTHER, 2, List.of(OTHER));
+    partition.replication().onReplicaAnswer(answer(2, 0, 0), batchOf(2, 2));
+    log.damageFrom(0);
+    partition.checkHealth();
+    partition.replication().onReplicaAnswer(answer(2, 0, 2), NOTHING);
+    follow(OTHER, 3, List.of(OTHER));
+
+    // when
+    partition.replication().onTruncationFailed(new IOException("input/output error"));
+
+    // then
+    assertThat(partition.offline()).isPresent();
+    assertThat(partition.leaderEpoch()).isEqualTo(3);
+  }
+
+  @Test
   void shouldCutDamageOnceItIsOutOfSyncAndServeNothingBefore() throws IOException {
     // given
     follow(OTHER, 2);

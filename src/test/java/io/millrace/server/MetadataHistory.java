@@ -333,7 +333,7 @@ final class MetadataHistory {
   }
 
   private static long staying(ClusterImage image) {
-    return image.brokers().stream().filter(broker -> !broker.draining()).count();
+    return image.brokers().stream().filter(BrokerImage::isStaying).count();
   }
 
   private void requireNoLessSafe(

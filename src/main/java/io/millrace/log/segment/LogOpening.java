@@ -110,9 +110,16 @@ final class LogOpening {
         rebuildMissingIndexes(files, segment);
       }
       SegmentList list = new SegmentList(segments);
-      ProducerState producers =
-          new ProducerReplay(request, aborted).stateAtEnd(files.snapshots(), list, epochs.get());
-      return new Opened(list, epochs.get(), producers, aborted, Optional.empty(), Optional.empty());
+      try {
+        ProducerState producers =
+            new ProducerReplay(request, aborted).stateAtEnd(files.snapshots(), list, epochs.get());
+        return new Opened(
+            list, epochs.get(), producers, aborted, Optional.empty(), Optional.empty());
+      } catch (DamagedSegmentException e) {
+        ProducerState none = new ProducerState(request.limits());
+        return new Opened(
+            list, epochs.get(), none, aborted, Optional.of(e.damage()), Optional.empty());
+      }
     }
     if (epochs.isPresent() && isOutdated(epochs.get(), segments)) {
       SegmentLogger.LOG.warn(

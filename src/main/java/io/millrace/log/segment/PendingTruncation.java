@@ -2,6 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.LogTask;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,9 @@ final class PendingTruncation {
     }
     return offset >= state.endOffset()
         ? state::endOffset
-        : begin(truncated(offset), () -> new Truncation(state, offset).run());
+        : begin(
+            truncated(offset),
+            () -> new Truncation(state, offset).run().ifPresent(state.health()::reportUnrecovered));
   }
 
   private Result truncated(long offset) {
@@ -70,8 +73,9 @@ final class PendingTruncation {
     return begin(
         truncated(end),
         () -> {
-          new Truncation(state, end).run();
+          Optional<LogDamage> earlier = new Truncation(state, end).run();
           state.health().onDamageCut();
+          earlier.ifPresent(state.health()::reportUnrecovered);
         });
   }
 

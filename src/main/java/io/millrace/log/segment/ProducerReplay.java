@@ -72,7 +72,7 @@ final class ProducerReplay {
     try {
       BatchFinder.Found found = BatchFinder.find(view, file, from);
       if (found.place().isEmpty()) {
-        throw new IOException(view.log().path() + " cannot be replayed: " + found.damage());
+        throw new DamagedSegmentException(view, found.damage());
       }
       BatchPosition place = found.place().get();
       BatchScanner scanner =
@@ -82,7 +82,7 @@ final class ProducerReplay {
         aborted.replay(scanner.header(), view.baseOffset(), base.state(), nowNanos);
       }
       if (step == Step.DAMAGE) {
-        throw new IOException(view.log().path() + " cannot be replayed: " + scanner.damage());
+        throw new DamagedSegmentException(view, scanner.damage());
       }
     } finally {
       view.log().release();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The truncation of a log at an offset: durably removes its end, and restores the producer state at
@@ -23,20 +24,30 @@ final class Truncation {
     this.offset = offset;
   }
 
-  void run() throws IOException {
+  /**
+   * Returns the damage that it met below the offset, if any. Then the log may be longer than asked
+   * for, and has no valid producer state, until that damage is cut off too.
+   */
+  Optional<LogDamage> run() throws IOException {
     synchronized (state.pending()) {
-      truncate();
+      try {
+        truncate();
+        return Optional.empty();
+      } catch (DamagedSegmentException e) {
+        return Optional.of(e.damage());
+      }
     }
   }
 
   private void truncate() throws IOException {
-    // Before the log: an entry without its marker would hide the records that are appended next.
-    state.aborted().truncateTo(offset);
     SegmentList segments = state.segments();
     int index = segments.indexOf(offset);
     if (index > 0 && segments.get(index).baseOffset() == offset) {
       index--; // Deletes an empty segment; the previous one becomes active.
     }
+    BatchPosition end = placeIn(segments.get(index));
+    // Before the log: an entry without its marker would hide the records that are appended next.
+    state.aborted().truncateTo(offset);
     List<Segment> behind = new ArrayList<>(segments.removeAfter(index));
     Collections.reverse(behind); // Newest first, so that a crash leaves no gap.
     CutRecords place = state.nextCut().getAndSet(null);
@@ -50,7 +61,6 @@ final class Truncation {
       SegmentDeletion.delete(state.disk(), state.directory(), segment);
     }
     Segment active = segments.active();
-    BatchPosition end = placeIn(active);
     if (kept != null) {
       keepTail(active, end, kept);
     }
@@ -109,12 +119,9 @@ final class Truncation {
     }
     DiskFile file = segment.log().acquire();
     try {
-      BatchFinder.Found found =
-          BatchFinder.find(SegmentView.of(segment, state.epochs()), file, offset);
-      return found
-          .place()
-          .orElseThrow(
-              () -> new IOException(segment.log().path() + " is damaged: " + found.damage()));
+      SegmentView view = SegmentView.of(segment, state.epochs());
+      BatchFinder.Found found = BatchFinder.find(view, file, offset);
+      return found.place().orElseThrow(() -> new DamagedSegmentException(view, found.damage()));
     } finally {
       segment.log().release();
     }

@@ -176,9 +176,10 @@ final class FollowerReplyHandler {
                   whenDone.run();
                 },
                 failure -> {
-                  // A partially truncated log is unusable, whatever the cause.
-                  partition.onFailed(
-                      new IOException("truncating the log failed: " + failure, failure));
+                  partition
+                      .replication()
+                      .onTruncationFailed(
+                          new IOException("truncating the log failed: " + failure, failure));
                   whenDone.run();
                 }));
   }

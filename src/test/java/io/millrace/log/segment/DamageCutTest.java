@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log whose damage is cut away and that is filled up again is the log that it was. */
 class DamageCutTest {
@@ -123,6 +124,46 @@ class DamageCutTest {
     assertThat(damagedFrom).isEqualTo(base);
     assertThat(again.damage()).isEmpty();
     assertThat(files(disk, again)).isEqualTo(files(otherDisk, whole));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {16, 80}) // The magic of a batch before the cut, and its records.
+  void shouldReportDamageThatATruncationMeetsAndCutItToo(int position) throws IOException {
+    // given
+    SimulatedDisk otherDisk = new SimulatedDisk();
+    SegmentedLog whole = filled(otherDisk);
+    SimulatedDisk disk = new SimulatedDisk();
+    SegmentedLog log = filled(disk);
+    long base = baseOf(log, MIDDLE);
+    disk.flipByte(segmentWith(log, MIDDLE), position);
+
+    // when
+    Batches.run(log.truncateTo(base + 2));
+    long damagedFrom = log.damagedFrom().orElseThrow();
+    Batches.run(log.cutDamage());
+    refill(log, whole);
+    Batches.flush(log);
+
+    // then
+    assertThat(damagedFrom).isEqualTo(base);
+    assertThat(log.damage()).isEmpty();
+    assertThat(files(disk, log)).isEqualTo(files(otherDisk, whole));
+  }
+
+  @Test
+  void shouldOpenWithDamageWhereTheProducerStateCannotBeReplayed() throws IOException {
+    // given
+    SimulatedDisk disk = new SimulatedDisk();
+    SegmentedLog closed = filled(disk);
+    Batches.run(closed.close());
+    disk.flipByte(segmentWith(closed, BATCHES - 1), 80);
+    disk.delete(SegmentFiles.producers(DIRECTORY, BATCHES));
+
+    // when
+    SegmentedLog log = logs(disk).after(LastStop.CLEAN, BATCHES).open();
+
+    // then
+    assertThat(log.damagedFrom()).hasValue(baseOf(closed, BATCHES - 1));
   }
 
   @Test
