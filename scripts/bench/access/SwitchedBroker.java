@@ -34,7 +34,7 @@ final class SwitchedBroker {
   private final Object[] modes = new Object[2];
 
   private SwitchedBroker() throws ReflectiveOperationException {
-    Class<?> control = Class.forName("io.millrace.endpoint.AccessControl");
+    Class<?> control = Class.forName("io.millrace.endpoint.access.AccessControl");
     mode = control.getDeclaredField("mode");
     mode.setAccessible(true);
     modes[0] = modeOf("OPEN");

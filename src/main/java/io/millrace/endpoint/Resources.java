@@ -1,5 +1,9 @@
 package io.millrace.endpoint;
 
+import io.millrace.endpoint.access.AccessControl;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.access.Identity;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.quota.ClientQuotas;

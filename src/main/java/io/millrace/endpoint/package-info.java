@@ -1,9 +1,9 @@
 /**
  * The parts that all listeners share: TLS from PEM files, bind rules, connection limits, frames and
- * their memory, access control, the node's state, and the interface by which an endpoint adds
- * routes to the HTTP listener.
+ * their memory, the node's state, and the interface by which an endpoint adds routes to the HTTP
+ * listener.
  *
- * <p>May import: access, bus, record, model.*, Vert.x and the Netty below it.
+ * <p>May import: endpoint.access, access, bus, record, model.*, Vert.x and the Netty below it.
  *
  * <p>Threading: said by each class.
  */

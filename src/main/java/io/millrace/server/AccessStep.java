@@ -1,8 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.endpoint.AccessJournal;
-import io.millrace.endpoint.AuditTrail;
-import io.millrace.endpoint.ClientLogins;
+import io.millrace.endpoint.access.AccessJournal;
+import io.millrace.endpoint.access.AuditTrail;
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;

@@ -3,7 +3,7 @@ package io.millrace.server;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.cluster.HostPort;
 import io.millrace.endpoint.Listener;
-import io.millrace.endpoint.kafka.KafkaEndpoint;
+import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;

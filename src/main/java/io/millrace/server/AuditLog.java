@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import io.millrace.endpoint.AuditTrail;
+import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SecuritySettings;

@@ -15,7 +15,7 @@ import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
-import io.millrace.endpoint.kafka.KafkaEndpoint;
+import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StateMemory;

@@ -29,6 +29,11 @@ class ArchitectureTest {
   }
 
   @Test
+  void shouldKeepHandlersOutOfTheLoops() {
+    packages.keepHandlersOutOfTheLoops().check(MAIN);
+  }
+
+  @Test
   void shouldHaveTellingNames() {
     code.haveTellingNames().check(MAIN);
   }

@@ -48,6 +48,15 @@ class ArchitectureViolationTest {
   }
 
   @Test
+  void shouldRefuseALoopThatKnowsItsHandlers() {
+    assertRefused(
+        new PackageRules(VIOLATIONS + "loops").keepHandlersOutOfTheLoops(),
+        "loops",
+        "Loop$HandlerBesideItsLoop> is a handler of requests",
+        "handler.HandlerOfAMessage.<init>");
+  }
+
+  @Test
   void shouldRefuseEmptyNames() {
     assertRefused(codeRules().haveTellingNames(), "code", "PartitionManagerImpl");
   }

@@ -95,15 +95,15 @@ final class CodeRules {
   /** Classes of endpoints that may use these: access control, and what no client has named. */
   private static final Set<String> ACCESS_CONTROL =
       Set.of(
-          "endpoint.AccessAdministration",
-          "endpoint.AccessControl",
-          "endpoint.ClientAccess",
-          "endpoint.ControllerAccess",
-          "endpoint.GroupAccess",
+          "endpoint.access.AccessAdministration",
+          "endpoint.access.AccessControl",
+          "endpoint.access.ClientAccess",
+          "endpoint.access.ControllerAccess",
+          "endpoint.access.GroupAccess",
           "endpoint.kafka.TransactionAccess",
           // Internal topics.
-          "endpoint.kafka.AddOffsetsToTxnHandler",
-          "endpoint.kafka.BrokerConfigs",
+          "endpoint.kafka.transaction.AddOffsetsToTxnHandler",
+          "endpoint.kafka.admin.BrokerConfigs",
           // The server's own producers and transactions, after their requests were allowed.
           "endpoint.session.EndpointProducer",
           "endpoint.session.EndpointProducers",

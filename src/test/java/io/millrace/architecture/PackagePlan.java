@@ -221,10 +221,12 @@ final class PackagePlan {
           row("protocol.kafka", "the Kafka protocol: bytes to messages and back")
               .importing("record", "model.*")
               .using(KAFKA_COMMON, NETTY_BUFFER),
-          row(
-                  "endpoint",
-                  "what every listener shares: TLS, limits, frames, log-ins, access control")
+          row("endpoint.access", "log-ins, access control and the audit log of clients")
               .importing("access.*", "diagnosis", "quota", "bus.*", "record", "model.*")
+              .using(VERTX),
+          row("endpoint", "what every listener shares: TLS, limits, frames")
+              .importing(
+                  "endpoint.access", "access.*", "diagnosis", "quota", "bus.*", "record", "model.*")
               .using(VERTX),
           row("endpoint.transaction", "transactions that the server writes for clients")
               .importing("bus.*", "record", "model.*")
@@ -232,6 +234,7 @@ final class PackagePlan {
           row("endpoint.session", "a stream session, whatever carries it")
               .importing(
                   "endpoint",
+                  "endpoint.access",
                   "endpoint.transaction",
                   "access.*",
                   "diagnosis",
@@ -243,10 +246,24 @@ final class PackagePlan {
                   "schema.format",
                   "model.*")
               .using(AVRO, VERTX_CORE),
+          row("endpoint.session.handler", "the handlers of the stream protocol's messages")
+              .importing(
+                  "endpoint.access",
+                  "endpoint.session",
+                  "endpoint.transaction",
+                  "access.*",
+                  "diagnosis",
+                  "quota",
+                  "protocol.stream.*",
+                  "bus.*",
+                  "record",
+                  "model.*")
+              .using(AVRO, VERTX_CORE),
           row("endpoint.http", "REST, server-sent events, health and metrics")
               .importing(
                   "endpoint",
-                  "endpoint.session",
+                  "endpoint.access",
+                  "endpoint.session.*",
                   "quota",
                   "protocol.stream.*",
                   "bus.*",
@@ -257,6 +274,7 @@ final class PackagePlan {
           row("endpoint.schema", "the REST API of the schema registry")
               .importing(
                   "endpoint",
+                  "endpoint.access",
                   "endpoint.http",
                   "bus.*",
                   "schema",
@@ -266,21 +284,49 @@ final class PackagePlan {
               .using(JSON_BINDING, VERTX),
           row("endpoint.websocket", "stream sessions over WebSocket")
               .importing(
-                  "endpoint", "endpoint.session", "protocol.stream.*", "bus.*", "record", "model.*")
+                  "endpoint",
+                  "endpoint.access",
+                  "endpoint.session",
+                  "protocol.stream.*",
+                  "bus.*",
+                  "record",
+                  "model.*")
               .using(AVRO, VERTX),
           row("endpoint.tcp", "stream sessions over TCP")
               .importing(
-                  "endpoint", "endpoint.session", "protocol.stream.*", "bus.*", "record", "model.*")
+                  "endpoint",
+                  "endpoint.access",
+                  "endpoint.session.*",
+                  "protocol.stream.*",
+                  "bus.*",
+                  "record",
+                  "model.*")
               .using(AVRO, VERTX),
-          row("endpoint.kafka", "the Kafka protocol over TCP")
+          row("endpoint.kafka", "Kafka connections, and what their handlers share")
               .importing(
                   "endpoint",
+                  "endpoint.access",
                   "access.*",
                   "diagnosis",
                   "quota",
                   "protocol.kafka",
                   "bus.*",
                   "record",
+                  "model.*")
+              .using(VERTX, KAFKA_CLIENTS),
+          kafkaApis(
+              "endpoint.kafka.records", "Kafka's APIs for produce, fetch, offsets and metadata"),
+          kafkaApis("endpoint.kafka.group", "Kafka's APIs for groups"),
+          kafkaApis("endpoint.kafka.transaction", "Kafka's APIs for transactions"),
+          kafkaApis("endpoint.kafka.admin", "Kafka's APIs for topics, settings, ACLs and quotas"),
+          row("endpoint.kafka.listener", "the Kafka listener and the list of its APIs")
+              .importing(
+                  "endpoint",
+                  "endpoint.access",
+                  "endpoint.kafka.*",
+                  "access.*",
+                  "diagnosis",
+                  "protocol.kafka",
                   "model.*")
               .using(VERTX, KAFKA_CLIENTS),
           row("metrics", "the Micrometer adapter of the metrics port")
@@ -330,5 +376,21 @@ final class PackagePlan {
 
   private static PackageRow generated(String name, String purpose) {
     return new PackageRow(name, purpose, Kind.GENERATED, List.of(), List.of(AVRO));
+  }
+
+  private static PackageRow kafkaApis(String name, String purpose) {
+    return row(name, purpose)
+        .importing(
+            "endpoint",
+            "endpoint.access",
+            "endpoint.kafka",
+            "access.*",
+            "diagnosis",
+            "quota",
+            "protocol.kafka",
+            "bus.*",
+            "record",
+            "model.*")
+        .using(VERTX_CORE, KAFKA_CLIENTS);
   }
 }

@@ -1,6 +1,9 @@
 package io.millrace.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -41,6 +44,25 @@ final class PackageRules {
         .should()
         .beFreeOfCycles()
         .allowEmptyShould(true);
+  }
+
+  /**
+   * A loop receives its handlers: if it named one, it and all handlers would depend on each other.
+   */
+  ArchRule keepHandlersOutOfTheLoops() {
+    return noClasses()
+        .that()
+        .resideInAnyPackage(root + ".endpoint.kafka", root + ".endpoint.session")
+        .should(be(describe("a handler of requests", PackageRules::isHandler)))
+        .orShould()
+        .dependOnClassesThat()
+        .resideInAnyPackage(root + ".endpoint.kafka.*..", root + ".endpoint.session.*..")
+        .allowEmptyShould(true);
+  }
+
+  private static boolean isHandler(JavaClass type) {
+    return type.getAllRawSuperclasses().stream()
+        .anyMatch(each -> each.getSimpleName().equals("ApiHandler"));
   }
 
   static boolean isAtOrBelow(String root, String packageName) {

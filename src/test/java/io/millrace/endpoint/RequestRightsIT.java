@@ -2,12 +2,13 @@ package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.http.HttpFixture;
 import io.millrace.endpoint.kafka.KafkaRequests;
 import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
-import io.millrace.endpoint.session.StreamRequests;
+import io.millrace.endpoint.session.handler.StreamRequests;
 import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.model.TimeSource;
 import io.millrace.schema.LatestSchemas;

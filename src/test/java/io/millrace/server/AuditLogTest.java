@@ -2,8 +2,8 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.endpoint.AuditTrail.AuditEvent;
-import io.millrace.endpoint.AuditTrail.Kind;
+import io.millrace.endpoint.access.AuditTrail.AuditEvent;
+import io.millrace.endpoint.access.AuditTrail.Kind;
 import io.millrace.metrics.MicrometerMetrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;

@@ -6,11 +6,11 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
-import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;

@@ -1,8 +1,8 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.vertx.core.Future;

@@ -8,11 +8,11 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
-import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.NamedResources;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.NamedResources;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;

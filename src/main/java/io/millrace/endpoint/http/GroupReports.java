@@ -1,7 +1,7 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.bus.request.OffsetsRequest;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;

@@ -3,11 +3,11 @@ package io.millrace.endpoint.http;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
-import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.ReplicationSummary;

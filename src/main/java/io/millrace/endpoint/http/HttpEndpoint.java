@@ -2,7 +2,6 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
-import io.millrace.endpoint.ClientLogins;
 import io.millrace.endpoint.FailedHandshakes;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.IncomingRequests;
@@ -10,8 +9,10 @@ import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.ListenerVerticle;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
+import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
@@ -100,7 +101,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     connections = book;
     timers.add(vertx.setPeriodic(SWEEP_MS, tick -> book.sweep()));
     SessionServices sessionServices = services.sessions().get();
-    SessionLoop loop = new SessionLoop(sessionServices);
+    SessionLoop loop = new SessionLoop(sessionServices, new MessageHandlers());
     sessions = loop;
     timers.add(vertx.setPeriodic(SessionLoop.TICK_MS, tick -> loop.tick()));
     IncomingRequests incomingRequests =

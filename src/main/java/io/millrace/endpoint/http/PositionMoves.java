@@ -6,7 +6,7 @@ import static io.millrace.endpoint.http.GroupReports.objects;
 import static io.millrace.endpoint.http.GroupReports.partition;
 
 import io.millrace.bus.request.OffsetsRequest;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;

@@ -8,7 +8,7 @@ import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription;
 import io.millrace.model.OffsetResult;

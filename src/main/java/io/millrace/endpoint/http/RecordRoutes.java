@@ -8,8 +8,8 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.Needs;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
-import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.OutgoingMemory;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Operation;

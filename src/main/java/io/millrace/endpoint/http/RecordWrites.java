@@ -1,6 +1,6 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;

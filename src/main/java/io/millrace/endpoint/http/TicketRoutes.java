@@ -1,10 +1,10 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.endpoint.ClientAccess;
-import io.millrace.endpoint.ClientLogins;
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;

@@ -6,7 +6,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.TopicLoad;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;

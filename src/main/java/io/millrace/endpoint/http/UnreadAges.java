@@ -5,7 +5,7 @@ import static io.millrace.endpoint.http.GroupReports.number;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchRequest;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.Needs;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * <p>A request is answered exactly once, at once or later, through its {@link KafkaCall}. An
  * exception that {@link #handle} throws becomes the API's error response.
  */
-abstract class ApiHandler<T extends ApiMessage> {
-  final KafkaLoop loop;
+public abstract class ApiHandler<T extends ApiMessage> {
+  protected final KafkaLoop loop;
   private final ApiMessageType api;
   private final Supplier<T> empty;
   private final short minVersion;
@@ -23,7 +23,7 @@ abstract class ApiHandler<T extends ApiMessage> {
    * @param empty creates an empty request; the factory in {@link ApiMessageType} knows all APIs,
    *     which is so much code that the JVM's compiler would spend a tenth of its time on it
    */
-  ApiHandler(
+  protected ApiHandler(
       KafkaLoop loop,
       ApiMessageType api,
       Supplier<T> empty,
@@ -58,12 +58,12 @@ abstract class ApiHandler<T extends ApiMessage> {
   }
 
   /** The lowest version that ApiVersions advertises. */
-  short advertisedMinVersion() {
+  protected short advertisedMinVersion() {
     return minVersion;
   }
 
   /** Whether the cluster supports this API at present; it always does once it did. */
-  boolean isSupported() {
+  protected boolean isSupported() {
     return true;
   }
 
@@ -76,12 +76,12 @@ abstract class ApiHandler<T extends ApiMessage> {
    * unanswered. Otherwise it waits, so that clients see the same order of effects as with Kafka's
    * broker, which handles one request at a time.
    */
-  boolean overlaps() {
+  protected boolean overlaps() {
     return false;
   }
 
   /** Handles a request. Its byte buffers are released when this method returns. */
-  abstract void handle(T request, KafkaCall call);
+  protected abstract void handle(T request, KafkaCall call);
 
   @SuppressWarnings("unchecked") // the registry finds the handler by the API of the message
   final void handleAny(ApiMessage request, KafkaCall call) {

@@ -11,7 +11,7 @@ import static io.millrace.model.access.Operation.IDEMPOTENT_WRITE;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.Operation.WRITE;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
@@ -21,9 +21,9 @@ import java.util.List;
  * The authorized operations in responses, as a bit set (KIP-430): those that the client may do, of
  * all that Kafka defines for the type of resource.
  */
-final class AuthorizedOperations {
+public final class AuthorizedOperations {
   /** The value for a client that did not ask. */
-  static final int NOT_ASKED = Integer.MIN_VALUE;
+  public static final int NOT_ASKED = Integer.MIN_VALUE;
 
   private static final List<Operation> OF_TOPICS =
       List.of(READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS);
@@ -41,19 +41,19 @@ final class AuthorizedOperations {
 
   private AuthorizedOperations() {}
 
-  static int ofTopic(ClientAccess access, String name) {
+  public static int ofTopic(ClientAccess access, String name) {
     return bits(access.allowed(OF_TOPICS, ResourceType.TOPIC, name));
   }
 
   /**
    * @param isAsked whether the client has asked for them
    */
-  static int ofGroup(boolean isAsked, ClientAccess access, String groupId) {
+  public static int ofGroup(boolean isAsked, ClientAccess access, String groupId) {
     return isAsked ? bits(access.allowed(OF_GROUPS, ResourceType.GROUP, groupId)) : NOT_ASKED;
   }
 
   /** None for a client that may not describe the cluster. */
-  static int ofCluster(ClientAccess access) {
+  public static int ofCluster(ClientAccess access) {
     List<Operation> allowed =
         access.allowed(OF_CLUSTERS, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME);
     return allowed.contains(DESCRIBE) ? bits(allowed) : 0;

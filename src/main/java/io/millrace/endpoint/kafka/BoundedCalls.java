@@ -14,12 +14,12 @@ import java.util.function.Function;
  *
  * <p>Threading: the event loop that makes the calls, on which they complete.
  */
-final class BoundedCalls<T, R> {
+public final class BoundedCalls<T, R> {
   /**
    * The number of topic changes that one request may have in progress; each is a commit and opens
    * files.
    */
-  static final int TOPIC_CHANGES = 8;
+  public static final int TOPIC_CHANGES = 8;
 
   private final List<T> items;
   private final int mostUnderWay;
@@ -43,7 +43,7 @@ final class BoundedCalls<T, R> {
    * @return the results in the order of the items, when all have completed; or the first failure,
    *     after which no more calls are made
    */
-  static <T, R> Future<List<R>> forEach(
+  public static <T, R> Future<List<R>> forEach(
       List<T> items, int mostUnderWay, Function<T, Future<R>> call) {
     BoundedCalls<T, R> calls = new BoundedCalls<>(items, mostUnderWay, call);
     calls.startMore();

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The brokers as a Kafka client sees them. The client gets the address that it connected to for
  * this broker, and the registered addresses for the others.
  */
-final class Brokers {
+public final class Brokers {
   private final ClusterImage image;
   private final int self;
   private final ClientAddress connectedTo;
@@ -26,13 +26,13 @@ final class Brokers {
     this.connectedTo = connectedTo;
   }
 
-  static Brokers of(KafkaCall call) {
+  public static Brokers of(KafkaCall call) {
     KafkaLoop loop = call.connection().loop();
     return new Brokers(loop.image(), loop.nodeId(), call.connection().address());
   }
 
   /** The node ids as Kafka's messages represent them. */
-  static List<Integer> numbers(List<NodeId> nodes) {
+  public static List<Integer> numbers(List<NodeId> nodes) {
     return nodes.stream().map(NodeId::value).toList();
   }
 
@@ -41,7 +41,7 @@ final class Brokers {
    *
    * @param rack null if it has none
    */
-  record Broker(
+  public record Broker(
       int id,
       ClientAddress address,
       @org.jspecify.annotations.Nullable String rack,
@@ -51,7 +51,7 @@ final class Brokers {
    * The brokers that clients can reach; with {@code fenced} also those that the controller has
    * fenced.
    */
-  List<Broker> all(boolean fenced) {
+  public List<Broker> all(boolean fenced) {
     List<Broker> all = new ArrayList<>();
     for (BrokerImage broker : image.brokers()) {
       if (broker.id().value() == self || fenced || !broker.fenced()) {
@@ -73,7 +73,7 @@ final class Brokers {
   }
 
   /** The address of a broker; empty if it has no listener for Kafka clients. */
-  Optional<ClientAddress> address(NodeId node) {
+  public Optional<ClientAddress> address(NodeId node) {
     if (node.value() == self) {
       return Optional.of(connectedTo);
     }
@@ -91,7 +91,7 @@ final class Brokers {
    * The broker to which a client sends requests for the controller. Any broker forwards them, so
    * this is the controller if the client can reach it, otherwise this broker.
    */
-  int controller() {
+  public int controller() {
     return image
         .controller()
         .filter(node -> address(node).isPresent())
@@ -104,10 +104,10 @@ final class Brokers {
    *
    * @param address empty if it has no listener for Kafka clients
    */
-  record Leader(int id, int epoch, Optional<ClientAddress> address) {}
+  public record Leader(int id, int epoch, Optional<ClientAddress> address) {}
 
   /** The leader of a partition in the newest image, if that is another broker. */
-  Optional<Leader> ledElsewhere(PartitionId partition) {
+  public Optional<Leader> ledElsewhere(PartitionId partition) {
     PartitionImage known = image.partition(partition).orElse(null);
     if (known == null) {
       return Optional.empty();
@@ -119,7 +119,7 @@ final class Brokers {
   }
 
   /** The replicas on brokers that are not running. */
-  List<Integer> offline(List<Integer> replicas) {
+  public List<Integer> offline(List<Integer> replicas) {
     return replicas.stream()
         .filter(node -> node != self)
         .filter(node -> image.broker(new NodeId(node)).map(BrokerImage::fenced).orElse(true))

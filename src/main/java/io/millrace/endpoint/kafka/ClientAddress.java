@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * @param host a name or a numeric address
  */
-record ClientAddress(String host, int port) {
+public record ClientAddress(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
   /**
@@ -20,7 +20,7 @@ record ClientAddress(String host, int port) {
    * address of the socket. So a client on another machine never gets a loopback address, without
    * any setting.
    */
-  static ClientAddress of(NetSocket connection) {
+  public static ClientAddress of(NetSocket connection) {
     String name = connection.isSsl() ? connection.indicatedServerName() : null;
     return new ClientAddress(
         name == null || name.isEmpty() ? connection.localAddress().hostAddress() : name,
@@ -32,7 +32,7 @@ record ClientAddress(String host, int port) {
    *
    * @throws StreamException INVALID_CONFIG if it is not host:port
    */
-  static Optional<ClientAddress> advertised(SettingValues settings) {
+  public static Optional<ClientAddress> advertised(SettingValues settings) {
     String text = settings.get(KafkaSettings.ADVERTISED_LISTENERS).trim();
     if (text.isEmpty()) {
       return Optional.empty();

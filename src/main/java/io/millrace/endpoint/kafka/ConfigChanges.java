@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For Kafka an empty string is a value: an empty list, and invalid for a number. In this server
  * it resets a setting to its default, so this class never returns it as a value.
  */
-final class ConfigChanges {
+public final class ConfigChanges {
   private static final String DEFAULT = "";
 
   private final SettingValues now;
@@ -31,7 +31,7 @@ final class ConfigChanges {
   /**
    * @param now the present values, with all settings that exist
    */
-  ConfigChanges(SettingValues now) {
+  public ConfigChanges(SettingValues now) {
     this.now = now;
   }
 
@@ -39,7 +39,7 @@ final class ConfigChanges {
    * Removes all present values, except settings that only this server has: a client that replaces
    * all settings that Kafka knows does not mean those. Then {@link #set} adds the new values.
    */
-  void clear() {
+  public void clear() {
     for (Setting<?> setting : now.settings()) {
       if (now.given().containsKey(setting.name()) && !TopicSettings.isOnlyHere(setting)) {
         changes.put(setting.name(), DEFAULT);
@@ -51,7 +51,7 @@ final class ConfigChanges {
    * @throws StreamException INVALID_REQUEST without a value, or if the setting was named before;
    *     INVALID_CONFIG for an empty value where there is none
    */
-  void set(String name, @Nullable String value) {
+  public void set(String name, @Nullable String value) {
     nameOnce(name);
     if (value == null) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, name + " has no value; expected one");
@@ -71,7 +71,7 @@ final class ConfigChanges {
    *
    * @throws StreamException INVALID_CONFIG for an empty value where there is none
    */
-  static String spelledHere(SettingValues settings, String name, String value) {
+  public static String spelledHere(SettingValues settings, String name, String value) {
     Setting<?> setting = find(settings, name);
     if (!value.isBlank() || setting == null) {
       return value;
@@ -93,7 +93,7 @@ final class ConfigChanges {
    *     the setting's type; INVALID_REQUEST for an unknown operation, one without its value, or a
    *     second one for the same setting
    */
-  void apply(byte operation, String name, @Nullable String value) {
+  public void apply(byte operation, String name, @Nullable String value) {
     OpType type = OpType.forId(operation);
     if (type == null) {
       throw new StreamException(
@@ -148,7 +148,7 @@ final class ConfigChanges {
         .toList();
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return changes.isEmpty();
   }
 
@@ -157,7 +157,7 @@ final class ConfigChanges {
    *
    * @throws StreamException INVALID_CONFIG if a value is invalid
    */
-  Map<String, String> checked() {
+  public Map<String, String> checked() {
     return now.effective(changes);
   }
 }

@@ -26,17 +26,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one event loop.
  */
-final class CoordinatorCalls {
+public final class CoordinatorCalls {
   private CoordinatorCalls() {}
 
   /** The deadline of a request that may wait so long for other members. */
-  static long deadlineNanos(KafkaCall call, long waitMs) {
+  public static long deadlineNanos(KafkaCall call, long waitMs) {
     KafkaLoop loop = call.connection().loop();
     return loop.inMs(Math.max(0, waitMs) + loop.settings().get(ServerSettings.REQUEST_TIMEOUT_MS));
   }
 
   /** Sends a request that does not wait for other members. */
-  static <R extends GroupReply> void ask(
+  public static <R extends GroupReply> void ask(
       KafkaCall call, GroupRequest<R> request, Consumer<R> answer) {
     ask(call, request, 0, null, answer);
   }
@@ -48,7 +48,7 @@ final class CoordinatorCalls {
    * @param whileLoading the response while the coordinator is loading, for an API whose clients do
    *     not expect that error; null if they know it
    */
-  static <R extends GroupReply> void ask(
+  public static <R extends GroupReply> void ask(
       KafkaCall call,
       GroupRequest<R> request,
       long waitMs,
@@ -78,7 +78,7 @@ final class CoordinatorCalls {
    *
    * @param refused creates the result of a failed request
    */
-  static <K, R extends GroupReply, V> void askEach(
+  public static <K, R extends GroupReply, V> void askEach(
       KafkaCall call,
       List<K> keys,
       Function<K, GroupRequest<R>> request,
@@ -109,7 +109,7 @@ final class CoordinatorCalls {
   }
 
   /** The same result, with failures as {@link #undecided} converts them. */
-  static <T> Future<T> decided(Future<T> reply) {
+  public static <T> Future<T> decided(Future<T> reply) {
     return reply.recover(failure -> Future.failedFuture(undecided(failure)));
   }
 
@@ -118,7 +118,7 @@ final class CoordinatorCalls {
    * coordinator and retry only after errors about coordinators; the Java consumer passes a timeout,
    * for instance, to the application.
    */
-  static Throwable undecided(Throwable failure) {
+  public static Throwable undecided(Throwable failure) {
     if (!(failure instanceof StreamException known)) {
       return failure;
     }
@@ -130,24 +130,24 @@ final class CoordinatorCalls {
     };
   }
 
-  static short code(GroupError error) {
+  public static short code(GroupError error) {
     return KafkaErrors.of(error.code()).code();
   }
 
-  static Errors errors(GroupError error) {
+  public static Errors errors(GroupError error) {
     return KafkaErrors.of(error.code());
   }
 
   /** The message of an error; null if there is none. */
-  static @Nullable String message(GroupError error) {
+  public static @Nullable String message(GroupError error) {
     return error.isError() ? error.reason() : null;
   }
 
-  static Member member(String memberId, @Nullable String instanceId) {
+  public static Member member(String memberId, @Nullable String instanceId) {
     return new Member(memberId, Optional.ofNullable(instanceId));
   }
 
-  static ClientOrigin origin(KafkaCall call) {
+  public static ClientOrigin origin(KafkaCall call) {
     String clientId = call.head().clientId();
     return new ClientOrigin(clientId == null ? "" : clientId, "/" + call.connection().peer());
   }

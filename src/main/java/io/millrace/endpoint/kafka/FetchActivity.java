@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the connection's event loop.
  */
-final class FetchActivity {
+public final class FetchActivity {
   private static final int MAX_PARTITIONS = 100;
 
   private List<FetchedPartition> partitions = List.of();
@@ -30,7 +30,7 @@ final class FetchActivity {
    *
    * @param deadlineNanos when it is answered at the latest
    */
-  void onFetch(@Nullable String client, List<FetchedPartition> fetched, long deadlineNanos) {
+  public void onFetch(@Nullable String client, List<FetchedPartition> fetched, long deadlineNanos) {
     partitions = fetched.size() <= MAX_PARTITIONS ? fetched : List.of();
     clientId = client;
     endNanos = deadlineNanos;

@@ -4,7 +4,7 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The partitions that a fetch request reads, with or without a fetch session. */
-sealed interface FetchContext {
+public sealed interface FetchContext {
   /** The request is not valid for the session. */
   record Refused(Errors error) implements FetchContext {}
 

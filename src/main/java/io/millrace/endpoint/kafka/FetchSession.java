@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
  *
  * <p>Threading: its connection's event loop.
  */
-final class FetchSession {
+public final class FetchSession {
   private final int id;
   private final Object owner;
   private final boolean byId;
@@ -30,7 +30,7 @@ final class FetchSession {
     this.usedNanos = nowNanos;
   }
 
-  int id() {
+  public int id() {
     return id;
   }
 
@@ -92,7 +92,7 @@ final class FetchSession {
   }
 
   /** Moves a partition that returned records to the end of the reading order. */
-  void toEnd(FetchedPartition partition) {
+  public void toEnd(FetchedPartition partition) {
     if (partitions.remove(partition.key(), partition)) {
       partitions.put(partition.key(), partition);
     }

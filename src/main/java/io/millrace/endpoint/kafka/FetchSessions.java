@@ -22,7 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Threading: its event loop.
  */
-final class FetchSessions {
+public final class FetchSessions {
   private static final int NO_SESSION = 0;
   private static final int FIRST_EPOCH = 0;
   private static final int LAST_EPOCH = -1;
@@ -46,7 +46,7 @@ final class FetchSessions {
   }
 
   /** Determines what a request reads. */
-  FetchContext scope(FetchRequestData request, boolean byId, Object connection) {
+  public FetchContext scope(FetchRequestData request, boolean byId, Object connection) {
     if (request.sessionEpoch() == FIRST_EPOCH || request.sessionEpoch() == LAST_EPOCH) {
       // In both cases the session that the request names ends.
       find(request.sessionId(), connection).ifPresent(this::close);
@@ -134,7 +134,7 @@ final class FetchSessions {
         .forEach(this::close);
   }
 
-  void close(FetchSession session) {
+  public void close(FetchSession session) {
     sessions.remove(session.id());
     slots.close(session.size());
   }

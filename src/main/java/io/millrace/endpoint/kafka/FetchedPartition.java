@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its connection's event loop.
  */
-final class FetchedPartition {
+public final class FetchedPartition {
   private static final long NEVER_TOLD = -1;
 
   /** Identifies a partition in a session: by name or by id, as the session does. */
-  record Key(Uuid topicId, String topic, int partition) {
+  public record Key(Uuid topicId, String topic, int partition) {
     static Key of(FetchTopic topic, int partition, boolean byId) {
       return byId
           ? new Key(topic.topicId(), "", partition)
@@ -47,7 +47,7 @@ final class FetchedPartition {
     this.asked = asked;
   }
 
-  Key key() {
+  public Key key() {
     return key;
   }
 
@@ -63,7 +63,7 @@ final class FetchedPartition {
    * @param topics finds topics that the client may read
    * @param rack the consumer's rack, empty if unknown; the same in every request
    */
-  void lookUp(
+  public void lookUp(
       ClusterImage image,
       TopicLookup topics,
       String rack,
@@ -96,24 +96,24 @@ final class FetchedPartition {
   }
 
   /** Whether another replica may be preferred, provided that it has the position. */
-  boolean hasPreferredReplica() {
+  public boolean hasPreferredReplica() {
     return preferredReplica.isPresent();
   }
 
   /** The replica that the client should read from instead of using this result; empty for none. */
-  OptionalInt readElsewhere(ReadResult result) {
+  public OptionalInt readElsewhere(ReadResult result) {
     return result.error() == ErrorCode.NONE && asked.fetchOffset() <= result.highWatermark()
         ? preferredReplica
         : OptionalInt.empty();
   }
 
   /** Why the partition cannot be read; empty if it can. */
-  Optional<Errors> refusal() {
+  public Optional<Errors> refusal() {
     return Optional.ofNullable(refusal);
   }
 
   /** The read request for the log; only after a successful lookup. */
-  FetchRequest.Entry entry() {
+  public FetchRequest.Entry entry() {
     if (entry == null) {
       throw new IllegalStateException(key + " was not looked up, or not found");
     }
@@ -124,7 +124,7 @@ final class FetchedPartition {
    * Whether the result has something new for the client (KIP-227): records, an error, a preferred
    * replica, or a changed high watermark, last stable offset or log start offset.
    */
-  boolean hasNews(ReadResult result) {
+  public boolean hasNews(ReadResult result) {
     return result.error() != ErrorCode.NONE
         || preferredReplica.isPresent()
         || result.slice().isPresent()
@@ -133,7 +133,7 @@ final class FetchedPartition {
         || result.logStartOffset() != toldLogStartOffset;
   }
 
-  void told(ReadResult result) {
+  public void told(ReadResult result) {
     if (result.error() == ErrorCode.NONE) {
       toldHighWatermark = result.highWatermark();
       toldLastStableOffset = result.lastStableOffset();
@@ -144,7 +144,7 @@ final class FetchedPartition {
   }
 
   /** After an error, the next response includes the partition in any case. */
-  void onErrorReturned() {
+  public void onErrorReturned() {
     toldHighWatermark = NEVER_TOLD;
     toldLastStableOffset = NEVER_TOLD;
     toldLogStartOffset = NEVER_TOLD;

@@ -1,7 +1,7 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.endpoint.ClientAccess;
-import io.millrace.endpoint.GroupAccess;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.kafka.DecodedRequest;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the connection's event loop.
  */
-final class KafkaCall {
+public final class KafkaCall {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaCall.class);
 
   private enum Phase {
@@ -55,30 +55,30 @@ final class KafkaCall {
     this.frame = frame;
   }
 
-  RequestHeader head() {
+  public RequestHeader head() {
     return head;
   }
 
-  short version() {
+  public short version() {
     return head.version();
   }
 
-  KafkaConnection connection() {
+  public KafkaConnection connection() {
     return connection;
   }
 
   /** The client's access to what its request names. */
-  ClientAccess access() {
+  public ClientAccess access() {
     return connection.access(handler);
   }
 
   /** The client's access to group coordinators. */
-  GroupAccess groups() {
+  public GroupAccess groups() {
     return new GroupAccess(access(), connection.loop().groups());
   }
 
   /** The client's access to transaction coordinators. */
-  TransactionAccess transactions() {
+  public TransactionAccess transactions() {
     return new TransactionAccess(access(), connection.loop().transactions());
   }
 
@@ -90,12 +90,12 @@ final class KafkaCall {
     return sizeBytes;
   }
 
-  boolean isAnswered() {
+  public boolean isAnswered() {
     return phase == Phase.ANSWERED;
   }
 
   /** The request's bytes; only while it is being handled. */
-  ByteBuf frame() {
+  public ByteBuf frame() {
     if (frame == null) {
       throw new IllegalStateException("the frame of a request is released after it was handled");
     }
@@ -143,17 +143,17 @@ final class KafkaCall {
   }
 
   /** The bytes of a frame, starting at position 0. */
-  static ByteBuffer bytes(ByteBuf frame) {
+  public static ByteBuffer bytes(ByteBuf frame) {
     return frame.nioBuffer().slice();
   }
 
   /** The positions of the request's records in the frame, in order. */
-  List<RecordRange> recordRanges() {
+  public List<RecordRange> recordRanges() {
     return records;
   }
 
   /** Runs a later part of the handling; an exception becomes the error response. */
-  void guarded(Runnable part) {
+  public void guarded(Runnable part) {
     try {
       connection.quotas().timed(part);
     } catch (RuntimeException e) {
@@ -162,23 +162,23 @@ final class KafkaCall {
   }
 
   /** Sets the action to run if the connection closes before the response. */
-  void onCancel(Runnable action) {
+  public void onCancel(Runnable action) {
     cancel = action;
   }
 
   /** Sends the response; takes ownership of the slices in it. */
-  void answer(ApiMessage answer) {
+  public void answer(ApiMessage answer) {
     answerIn(head.version(), answer);
   }
 
   /** Sends the response once all of its parts are there, in their order. */
-  <T> void answerAll(List<Future<T>> parts, Function<List<T>, ApiMessage> response) {
+  public <T> void answerAll(List<Future<T>> parts, Function<List<T>, ApiMessage> response) {
     answerWith(
         Future.all(parts), done -> response.apply(parts.stream().map(Future::result).toList()));
   }
 
   /** Sends the response for a result, or the API's error response if there is none. */
-  <T> void answerWith(Future<T> result, Function<T, ApiMessage> response) {
+  public <T> void answerWith(Future<T> result, Function<T, ApiMessage> response) {
     result.onSuccess(value -> guarded(() -> answer(response.apply(value)))).onFailure(this::fail);
   }
 
@@ -203,7 +203,7 @@ final class KafkaCall {
   }
 
   /** Completes the request without a response, as the client asked. */
-  void answerNothing() {
+  public void answerNothing() {
     toAnswered();
     connection.throttle().onAnswer(this, null);
     connection.onAnswered();
@@ -213,7 +213,7 @@ final class KafkaCall {
    * Closes the connection instead of answering, which reports an error to a client that wants no
    * response.
    */
-  void close(String reason) {
+  public void close(String reason) {
     toAnswered();
     connection.close(reason);
   }
@@ -222,7 +222,7 @@ final class KafkaCall {
    * Sends the API's error response. If there is none, as for a produce request without acks, it
    * closes the connection, so that the client does not wait.
    */
-  void fail(Throwable failure) {
+  public void fail(Throwable failure) {
     Throwable told = failure;
     if (!(failure instanceof StreamException)
         && !(failure instanceof org.apache.kafka.common.errors.ApiException)) {

@@ -1,10 +1,10 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.endpoint.ClientAccess;
-import io.millrace.endpoint.ClientLogins;
 import io.millrace.endpoint.FrameHandler;
 import io.millrace.endpoint.FrameSocket;
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its socket's event loop.
  */
-final class KafkaConnection implements FrameHandler {
+public final class KafkaConnection implements FrameHandler {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
 
   /** The requests of a log-in. */
@@ -84,11 +84,11 @@ final class KafkaConnection implements FrameHandler {
     this.heardNanos = loop.nowNanos();
   }
 
-  KafkaLoop loop() {
+  public KafkaLoop loop() {
     return loop;
   }
 
-  String peer() {
+  public String peer() {
     return peer;
   }
 
@@ -97,12 +97,12 @@ final class KafkaConnection implements FrameHandler {
     return address;
   }
 
-  KafkaLogin login() {
+  public KafkaLogin login() {
     return login;
   }
 
   /** Whether nobody between the client and this node can read what they send. */
-  boolean isConfidential() {
+  public boolean isConfidential() {
     return ClientLogins.isConfidential(socket.isTls(), peer);
   }
 
@@ -122,12 +122,12 @@ final class KafkaConnection implements FrameHandler {
   }
 
   /** What the client reads. */
-  FetchActivity fetches() {
+  public FetchActivity fetches() {
     return fetches;
   }
 
   /** Whether records are copied into memory before they are sent. */
-  boolean copiesRecords() {
+  public boolean copiesRecords() {
     return socket.isTls();
   }
 
@@ -242,9 +242,9 @@ final class KafkaConnection implements FrameHandler {
   private void start(KafkaCall call) {
     throttle.onStart(call);
     try {
-      if (call.handler() instanceof ApiVersionsHandler versions
-          && !versions.serves(call.version())) {
-        call.answerIn((short) 0, versions.unknownVersion());
+      if (call.head().api() == ApiMessageType.API_VERSIONS
+          && !call.handler().serves(call.version())) {
+        call.answerIn((short) 0, SupportedApis.unknownVersion(call.handler()));
         call.releaseFrame();
       } else {
         call.start();
@@ -344,7 +344,7 @@ final class KafkaConnection implements FrameHandler {
    *
    * @return false if it was logged in as another user before
    */
-  boolean onLoggedIn(Identity identity) {
+  public boolean onLoggedIn(Identity identity) {
     long validMs = identity.validForMs(loop.wallClockMs());
     long maxMs = loop.limits().maxReauthMs();
     if (!login.complete(
@@ -366,7 +366,7 @@ final class KafkaConnection implements FrameHandler {
   }
 
   /** Accepts no more requests, and closes when the pending ones are answered. */
-  void end() {
+  public void end() {
     if (phase != Phase.CLOSED) {
       phase = Phase.ENDING;
       updateReading();

@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The conversion of this server's errors to Kafka's error codes. */
-final class KafkaErrors {
+public final class KafkaErrors {
   private static final Map<String, Errors> BY_NAME =
       Arrays.stream(Errors.values()).collect(Collectors.toMap(Enum::name, Function.identity()));
 
   private KafkaErrors() {}
 
   /** The Kafka error for an error code: most have the same name in Kafka. */
-  static Errors of(ErrorCode code) {
+  public static Errors of(ErrorCode code) {
     return switch (code) {
       case INVALID_TOPIC -> Errors.INVALID_TOPIC_EXCEPTION;
       case INVALID_START_OFFSET, INVALID_RESUME_TOKEN -> Errors.INVALID_REQUEST;
@@ -37,7 +37,7 @@ final class KafkaErrors {
   }
 
   /** The Kafka error for any failure. */
-  static Errors of(Throwable failure) {
+  public static Errors of(Throwable failure) {
     return failure instanceof StreamException known
         ? of(known.code())
         : Errors.forException(failure);
@@ -48,7 +48,7 @@ final class KafkaErrors {
    * is no fetch error for that: the Java consumer passes errors that it does not expect there to
    * the application.
    */
-  static boolean isBusy(ErrorCode code) {
+  public static boolean isBusy(ErrorCode code) {
     return switch (code) {
       case THROTTLED, REQUEST_TIMED_OUT, UNKNOWN_OUTCOME -> true;
       default -> false;
@@ -56,7 +56,7 @@ final class KafkaErrors {
   }
 
   /** The error of a partition in a fetch response: one after which all consumers retry. */
-  static Errors ofFetch(ErrorCode code) {
+  public static Errors ofFetch(ErrorCode code) {
     Errors error = of(code);
     return switch (error) {
       case NONE,
@@ -76,7 +76,7 @@ final class KafkaErrors {
   }
 
   /** The error for a coordinator that was not found; KafkaJS retries only after this one. */
-  static Errors ofCoordinator(Throwable failure) {
+  public static Errors ofCoordinator(Throwable failure) {
     return failure instanceof StreamException known && known.code().retriable()
         ? Errors.COORDINATOR_NOT_AVAILABLE
         : of(failure);
@@ -86,7 +86,7 @@ final class KafkaErrors {
    * The error for a producer id that could not be allocated. The Java client before 4.0 treats
    * other errors as permanent, even retriable ones.
    */
-  static Errors ofProducerId(Throwable failure) {
+  public static Errors ofProducerId(Throwable failure) {
     return failure instanceof StreamException known && known.code().retriable()
         ? Errors.COORDINATOR_LOAD_IN_PROGRESS
         : of(failure);
@@ -100,7 +100,7 @@ final class KafkaErrors {
    *
    * @param isLate whether the client's timeout has passed
    */
-  static Errors ofProduce(ErrorCode code, boolean isLate) {
+  public static Errors ofProduce(ErrorCode code, boolean isLate) {
     return code == ErrorCode.UNKNOWN_OUTCOME && !isLate ? Errors.NOT_LEADER_OR_FOLLOWER : of(code);
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the connection's event loop.
  */
-final class KafkaLogin {
+public final class KafkaLogin {
   private Identity identity;
   private boolean loggedIn;
   private @Nullable LoginExchange exchange;
@@ -36,12 +36,12 @@ final class KafkaLogin {
     return identity.isAnonymous();
   }
 
-  void begin(LoginExchange begun) {
+  public void begin(LoginExchange begun) {
     exchange = begun;
   }
 
   /** The log-in in progress; null if there is none. */
-  @Nullable LoginExchange exchange() {
+  public @Nullable LoginExchange exchange() {
     return exchange;
   }
 
@@ -64,7 +64,7 @@ final class KafkaLogin {
   }
 
   /** Time from the last log-in until the next one must be complete; 0 for ever. */
-  long validForMs() {
+  public long validForMs() {
     return validForMs;
   }
 

@@ -6,9 +6,9 @@ import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.diagnosis.Readers.Reading;
-import io.millrace.endpoint.AccessControl;
-import io.millrace.endpoint.ClientLogins;
 import io.millrace.endpoint.FrameSocket;
+import io.millrace.endpoint.access.AccessControl;
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
@@ -27,13 +27,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * All Kafka connections of one event loop and what they share.
  *
  * <p>Threading: made and used on one event loop.
  */
-final class KafkaLoop {
+public final class KafkaLoop {
   private final KafkaServices services;
   private final Optional<ClientAddress> advertised;
   private final KafkaLimits limits;
@@ -44,10 +45,16 @@ final class KafkaLoop {
   private final TransactionClient transactions;
   private final AccessControl access;
   private final FetchSessions fetchSessions;
-  private final ApiHandlers apis;
+  private final SupportedApis apis;
   private final Set<KafkaConnection> connections = new LinkedHashSet<>();
 
-  KafkaLoop(KafkaServices services, Optional<ClientAddress> advertised) {
+  /**
+   * @param handlers creates the handlers, once the rest of the loop is ready
+   */
+  public KafkaLoop(
+      KafkaServices services,
+      Optional<ClientAddress> advertised,
+      Function<KafkaLoop, SupportedApis> handlers) {
     this.services = services;
     this.advertised = advertised;
     this.limits = KafkaLimits.of(settings());
@@ -65,10 +72,10 @@ final class KafkaLoop {
     this.fetchSessions =
         new FetchSessions(
             services.fetchSessions(), () -> ThreadLocalRandom.current().nextInt(), this::nowNanos);
-    this.apis = new ApiHandlers(this);
+    this.apis = handlers.apply(this);
   }
 
-  KafkaConnection open(
+  public KafkaConnection open(
       FrameSocket socket, String peer, ClientAddress connectedTo, Identity identity) {
     KafkaConnection connection =
         new KafkaConnection(this, socket, peer, advertised.orElse(connectedTo), identity);
@@ -82,17 +89,17 @@ final class KafkaLoop {
   }
 
   /** Closes connections whose deadlines have passed. */
-  void tick() {
+  public void tick() {
     long now = nowNanos();
     List.copyOf(connections).forEach(connection -> connection.sweep(now));
   }
 
   /** Accepts no more requests; connections close when their pending ones are answered. */
-  void end() {
+  public void end() {
     List.copyOf(connections).forEach(KafkaConnection::end);
   }
 
-  SettingValues settings() {
+  public SettingValues settings() {
     return services.listener().settings();
   }
 
@@ -104,15 +111,15 @@ final class KafkaLoop {
     return decoder;
   }
 
-  FetchSessions fetchSessions() {
+  public FetchSessions fetchSessions() {
     return fetchSessions;
   }
 
-  ApiHandlers apis() {
+  public SupportedApis apis() {
     return apis;
   }
 
-  PartitionClient partitions() {
+  public PartitionClient partitions() {
     return partitions;
   }
 
@@ -128,16 +135,17 @@ final class KafkaLoop {
     return transactions;
   }
 
-  ClusterImage image() {
+  public ClusterImage image() {
     return metadata.image();
   }
 
-  ClientLogins logins() {
+  public ClientLogins logins() {
     return services.listener().logins();
   }
 
   /** Remembers that a topic did not take the records of a producer. */
-  void onRefusedRecords(KafkaCall call, PartitionId partition, ErrorCode error, String reason) {
+  public void onRefusedRecords(
+      KafkaCall call, PartitionId partition, ErrorCode error, String reason) {
     TopicImage topic = call.access().topic(Operation.WRITE, partition.topicId());
     if (topic != null) {
       String clientId = Objects.requireNonNullElse(call.head().clientId(), "");
@@ -149,7 +157,7 @@ final class KafkaLoop {
   }
 
   /** Remembers that a client wanted records that had been deleted. */
-  void onDeletedRecords(KafkaCall call, FetchRequest.Entry asked, long logStartOffset) {
+  public void onDeletedRecords(KafkaCall call, FetchRequest.Entry asked, long logStartOffset) {
     TopicImage topic = call.access().topic(Operation.READ, asked.partition().topicId());
     if (topic != null) {
       logins()
@@ -165,32 +173,32 @@ final class KafkaLoop {
   }
 
   /** The clients of this loop that read these partitions. */
-  List<Reading> readers(Set<PartitionId> wanted) {
+  public List<Reading> readers(Set<PartitionId> wanted) {
     return connections.stream()
         .flatMap(
             each -> each.fetches().readers(wanted, each.peer(), each.quotas(), nowNanos()).stream())
         .toList();
   }
 
-  int nodeId() {
+  public int nodeId() {
     return services.nodeId().getAsInt();
   }
 
-  long wallClockMs() {
+  public long wallClockMs() {
     return services.listener().time().wallClockMs();
   }
 
-  long nowNanos() {
+  public long nowNanos() {
     return services.listener().time().monotonicNanos();
   }
 
   /** The monotonic time this many milliseconds from now. */
-  long inMs(long delayMs) {
+  public long inMs(long delayMs) {
     return nowNanos() + TimeUnit.MILLISECONDS.toNanos(delayMs);
   }
 
   /** The deadline of a request that has no timeout of its own. */
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return inMs(settings().get(ServerSettings.REQUEST_TIMEOUT_MS));
   }
 }

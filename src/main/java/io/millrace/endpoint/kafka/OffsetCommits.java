@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The offsets that a request commits, each with the place in the response for its error. Partitions
  * that do not exist get theirs at once and are not sent to the group's coordinator.
  */
-final class OffsetCommits {
+public final class OffsetCommits {
   private final KafkaCall call;
   private final TopicLookup topics;
   private final List<OffsetCommit> commits = new ArrayList<>();
@@ -30,13 +30,13 @@ final class OffsetCommits {
   /**
    * @param topicIdVersion the first version of the API that names topics by their ids
    */
-  OffsetCommits(KafkaCall call, int topicIdVersion) {
+  public OffsetCommits(KafkaCall call, int topicIdVersion) {
     this.call = call;
     this.topics = new TopicLookup(call.access(), Operation.READ, call.version() >= topicIdVersion);
   }
 
   /** Adds a partition of a topic that the request names. */
-  void add(
+  public void add(
       String name,
       Uuid id,
       int partition,
@@ -65,7 +65,7 @@ final class OffsetCommits {
    *
    * @param errors the errors of a coordinator as this version of the API knows them
    */
-  void send(
+  public void send(
       Function<List<OffsetCommit>, GroupRequest<GroupReply.OffsetsCommitted>> request,
       Function<ErrorCode, Errors> errors,
       ApiMessage response) {

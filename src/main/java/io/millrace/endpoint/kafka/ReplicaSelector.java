@@ -16,11 +16,11 @@ import java.util.OptionalInt;
  *
  * <p>Threading: any.
  */
-final class ReplicaSelector {
+public final class ReplicaSelector {
   private final boolean rackAware;
   private final int self;
 
-  ReplicaSelector(String selectorClass, int self) {
+  public ReplicaSelector(String selectorClass, int self) {
     this.rackAware = selectorClass.equals(KafkaSettings.RACK_AWARE_SELECTOR);
     this.self = self;
   }

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: one event loop.
  */
-final class TopicCreation {
+public final class TopicCreation {
   private static final Logger LOG = LoggerFactory.getLogger(TopicCreation.class);
   private static final long WARNING_INTERVAL_MS = 60_000;
 
@@ -31,14 +31,14 @@ final class TopicCreation {
   private final Map<TopicName, Future<TopicImage>> underWay = new HashMap<>();
   private long nextWarningNanos;
 
-  TopicCreation(KafkaLoop loop) {
+  public TopicCreation(KafkaLoop loop) {
     this.loop = loop;
     this.enabled = loop.settings().get(ServerSettings.AUTO_CREATE_TOPICS_ENABLE);
     this.nextWarningNanos = loop.nowNanos();
   }
 
   /** Whether a topic with this name may be created automatically. */
-  boolean allows(TopicName name) {
+  public boolean allows(TopicName name) {
     return enabled && !InternalTopics.isInternal(name);
   }
 
@@ -48,13 +48,13 @@ final class TopicCreation {
    *
    * @param access of a client that may create the topic
    */
-  Future<TopicImage> findOrCreate(TopicName name, ClientAccess access) {
+  public Future<TopicImage> findOrCreate(TopicName name, ClientAccess access) {
     return findOrCreate(
         new CreateTopic(name, CreateTopic.DEFAULT, CreateTopic.DEFAULT, Map.of(), false), access);
   }
 
   /** The same for a topic that is to have these partitions and settings. */
-  Future<TopicImage> findOrCreate(CreateTopic command, ClientAccess access) {
+  public Future<TopicImage> findOrCreate(CreateTopic command, ClientAccess access) {
     TopicName name = command.name();
     Future<TopicImage> shared = underWay.get(name);
     if (shared != null) {
@@ -84,7 +84,7 @@ final class TopicCreation {
    * The error for a topic that could not be created. It is always a retriable one: after others a
    * consumer has no partitions until its metadata expires.
    */
-  Errors errorOf(TopicName name, Throwable failure) {
+  public Errors errorOf(TopicName name, Throwable failure) {
     if (failure instanceof StreamException known
         && (known.code().retriable() || known.code() == ErrorCode.TOPIC_ALREADY_EXISTS)) {
       return Errors.LEADER_NOT_AVAILABLE;

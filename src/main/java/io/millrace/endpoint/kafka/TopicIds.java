@@ -4,14 +4,14 @@ import io.millrace.model.TopicId;
 import org.apache.kafka.common.Uuid;
 
 /** The conversion of topic ids to and from Kafka's type. */
-final class TopicIds {
+public final class TopicIds {
   private TopicIds() {}
 
-  static Uuid uuid(TopicId id) {
+  public static Uuid uuid(TopicId id) {
     return new Uuid(id.mostSignificantBits(), id.leastSignificantBits());
   }
 
-  static TopicId of(Uuid id) {
+  public static TopicId of(Uuid id) {
     return new TopicId(id.getMostSignificantBits(), id.getLeastSignificantBits());
   }
 }

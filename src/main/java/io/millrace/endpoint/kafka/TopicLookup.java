@@ -1,6 +1,6 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
 import org.apache.kafka.common.Uuid;
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operation what the client wants to do with them
  */
-record TopicLookup(ClientAccess access, Operation operation, boolean byId) {
+public record TopicLookup(ClientAccess access, Operation operation, boolean byId) {
   /** The topic; null if the client may not do this with it, or there is none. */
-  @Nullable TopicImage find(String name, Uuid id) {
+  public @Nullable TopicImage find(String name, Uuid id) {
     return byId ? access.topic(operation, TopicIds.of(id)) : access.topic(operation, name);
   }
 
   /** The error for a topic that was not found. */
-  Errors error(String name, Uuid id) {
+  public Errors error(String name, Uuid id) {
     return KafkaErrors.of(
         byId ? access.whyMissing(TopicIds.of(id)) : access.whyMissing(operation, name));
   }

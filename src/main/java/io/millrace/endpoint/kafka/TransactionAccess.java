@@ -2,7 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import io.millrace.bus.client.CoordinatorLocation;
 import io.millrace.bus.client.TransactionClient;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -19,7 +19,7 @@ import java.util.List;
  *
  * <p>Threading: the client's event loop.
  */
-final class TransactionAccess {
+public final class TransactionAccess {
   private final ClientAccess access;
   private final TransactionClient transactions;
 
@@ -29,7 +29,8 @@ final class TransactionAccess {
   }
 
   /** See {@link TransactionClient#ask}. */
-  <R extends TransactionReply> Future<R> ask(TransactionRequest<R> request, long deadlineNanos) {
+  public <R extends TransactionReply> Future<R> ask(
+      TransactionRequest<R> request, long deadlineNanos) {
     Operation operation =
         request instanceof TransactionRequest.Describe ? Operation.DESCRIBE : Operation.WRITE;
     try {
@@ -41,7 +42,7 @@ final class TransactionAccess {
   }
 
   /** The transactional ids that the client may see; see {@link TransactionClient#list}. */
-  Future<List<ListedTransaction>> list(long deadlineNanos) {
+  public Future<List<ListedTransaction>> list(long deadlineNanos) {
     return transactions
         .list(deadlineNanos)
         .map(
@@ -55,7 +56,7 @@ final class TransactionAccess {
   }
 
   /** See {@link TransactionClient#findCoordinator}. */
-  Future<CoordinatorLocation> findCoordinator(String transactionalId) {
+  public Future<CoordinatorLocation> findCoordinator(String transactionalId) {
     try {
       access.require(Operation.DESCRIBE, ResourceType.TRANSACTIONAL_ID, transactionalId);
       return transactions.findCoordinator(transactionalId);

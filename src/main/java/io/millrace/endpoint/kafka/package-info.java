@@ -1,11 +1,12 @@
 /**
- * The listener for Kafka clients: a handler for each API, registered in {@link
- * io.millrace.endpoint.kafka.ApiHandlers}.
+ * Connections of Kafka clients, their calls, and the parts that handlers of several subjects share.
+ * The handlers are in the packages below; a loop receives them as {@link
+ * io.millrace.endpoint.kafka.SupportedApis}.
  *
- * <p>May import: endpoint, access, protocol.kafka, bus, record, model.*, kafka-clients, Vert.x and
- * the Netty below it.
+ * <p>May import: endpoint, endpoint.access, access, protocol.kafka, bus, record, model.*,
+ * kafka-clients, Vert.x and the Netty below it.
  *
- * <p>Threading: one endpoint per event loop; a connection belongs to the loop that accepted it.
+ * <p>Threading: a connection belongs to the event loop that accepted it.
  */
 @org.jspecify.annotations.NullMarked
 package io.millrace.endpoint.kafka;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.http.BodyReader;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;

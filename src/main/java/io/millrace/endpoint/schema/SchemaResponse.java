@@ -1,7 +1,7 @@
 package io.millrace.endpoint.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.http.ErrorBody;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;

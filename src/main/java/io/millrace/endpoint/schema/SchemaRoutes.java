@@ -8,10 +8,10 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.HttpRoutes;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.http.BodyLimit;
 import io.millrace.endpoint.http.ErrorBody;
 import io.millrace.endpoint.http.RequestBodies;

@@ -1,8 +1,8 @@
 /**
  * The REST API of the schema registry, as clients of Confluent's registry use it.
  *
- * <p>May import: endpoint, endpoint.http, bus, schema, schema.format, record and the model
- * packages, Vert.x, Jackson databind.
+ * <p>May import: endpoint, endpoint.access, endpoint.http, bus, schema, schema.format, record and
+ * the model packages, Vert.x, Jackson databind.
  *
  * <p>Threading: one set of routes per event loop; schemas are parsed on workers.
  */

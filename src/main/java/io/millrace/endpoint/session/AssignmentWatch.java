@@ -1,7 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.client.GroupClient;
-import io.millrace.endpoint.GroupAccess;
+import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.model.group.GroupReply.Done;
 import io.millrace.model.group.GroupRequest.AwaitNews;
 import io.millrace.model.group.GroupRequest.Member;

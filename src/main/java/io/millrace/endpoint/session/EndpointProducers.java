@@ -21,7 +21,7 @@ import java.util.Set;
  *
  * <p>Threading: its loop's event loop.
  */
-final class EndpointProducers {
+public final class EndpointProducers {
   private final SessionLoop loop;
   private final Map<PartitionId, EndpointProducer> byPartition = new HashMap<>();
   private final Map<TopicId, Integer> turns = new HashMap<>();
@@ -51,7 +51,7 @@ final class EndpointProducers {
    *
    * @throws StreamException THROTTLED if too much waits already
    */
-  void reserve(long sizeBytes) {
+  public void reserve(long sizeBytes) {
     int limit = loop.limits().batchBufferBytes();
     if (waitingBytes > 0 && waitingBytes + sizeBytes > limit) {
       throw new StreamException(
@@ -64,7 +64,7 @@ final class EndpointProducers {
     waitingBytes += sizeBytes;
   }
 
-  void giveBack(long sizeBytes) {
+  public void giveBack(long sizeBytes) {
     waitingBytes -= sizeBytes;
   }
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The conversion of group positions between the coordinators' and the clients' messages. */
-final class GroupPositions {
+public final class GroupPositions {
   private static final long NONE = -1;
   private static final int NO_EPOCH = -1;
 
@@ -22,7 +22,7 @@ final class GroupPositions {
   /**
    * @throws StreamException INVALID_TOPIC or INVALID_REQUEST
    */
-  static OffsetCommit toCommit(CommitPosition position) {
+  public static OffsetCommit toCommit(CommitPosition position) {
     if (position.getOffset() < 0) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "offset " + position.getOffset() + " is negative");
@@ -34,7 +34,7 @@ final class GroupPositions {
         position.getMetadata());
   }
 
-  static List<CommittedPosition> committed(
+  public static List<CommittedPosition> committed(
       List<OffsetCommit> offsets, List<PartitionResult> results) {
     List<CommittedPosition> positions = new ArrayList<>();
     for (int i = 0; i < offsets.size(); i++) {
@@ -50,7 +50,7 @@ final class GroupPositions {
     return positions;
   }
 
-  static CommittedPosition fetched(CommittedOffset offset) {
+  public static CommittedPosition fetched(CommittedOffset offset) {
     return position(
         offset.partition(),
         offset.offset(),
@@ -59,7 +59,7 @@ final class GroupPositions {
         offset.error());
   }
 
-  static CommittedPosition deleted(PartitionResult result) {
+  public static CommittedPosition deleted(PartitionResult result) {
     return position(result.partition(), NONE, NO_EPOCH, "", result.error());
   }
 

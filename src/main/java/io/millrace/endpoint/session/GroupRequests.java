@@ -1,7 +1,7 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.ClientAccess;
-import io.millrace.endpoint.GroupAccess;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupError;
@@ -19,11 +19,11 @@ import java.util.function.Supplier;
  *
  * <p>Threading: one event loop.
  */
-final class GroupRequests {
+public final class GroupRequests {
   private static final int RETRY_MS = 100;
 
   /** There is no coordinator at the moment. */
-  static final Set<ErrorCode> FOR_NOW =
+  public static final Set<ErrorCode> FOR_NOW =
       Set.of(
           ErrorCode.COORDINATOR_NOT_AVAILABLE,
           ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -32,18 +32,18 @@ final class GroupRequests {
   private final SessionLoop loop;
   private final GroupAccess groups;
 
-  GroupRequests(SessionLoop loop, ClientAccess access) {
+  public GroupRequests(SessionLoop loop, ClientAccess access) {
     this.loop = loop;
     this.groups = new GroupAccess(access, loop.services().groups());
   }
 
   /** For requests that are sent once. */
-  GroupAccess groups() {
+  public GroupAccess groups() {
     return groups;
   }
 
   /** Sends a request to a group's coordinator; an error in the reply fails the future as well. */
-  <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
+  public <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
     long deadline = loop.requestDeadline();
     return retryUntil(
         deadline,
@@ -66,7 +66,7 @@ final class GroupRequests {
   }
 
   /** Retries until success, an error that does not match, or the deadline. */
-  <T> Future<T> retryUntil(
+  public <T> Future<T> retryUntil(
       long deadlineNanos, Predicate<ErrorCode> retried, Supplier<Future<T>> attempt) {
     Promise<T> promise = Promise.promise();
     tryOnce(deadlineNanos, retried, attempt, promise);

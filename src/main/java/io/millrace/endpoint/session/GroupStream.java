@@ -1,6 +1,6 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its session's.
  */
-final class GroupStream {
+public final class GroupStream {
   private final RecordStream stream;
   private final StreamSession session;
   private final SessionLoop loop;
@@ -92,7 +92,7 @@ final class GroupStream {
     return options.group();
   }
 
-  OffsetCommitter committer() {
+  public OffsetCommitter committer() {
     return committer;
   }
 
@@ -173,7 +173,7 @@ final class GroupStream {
   }
 
   /** The client has released these partitions, or all revoked ones. */
-  void released(List<StreamPartition> named) {
+  public void released(List<StreamPartition> named) {
     onActivity();
     List<StreamCursor> released =
         assignment.revoked().stream()

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its session's.
  */
-final class OffsetCommitter {
+public final class OffsetCommitter {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetCommitter.class);
 
   private final GroupStream member;
@@ -80,7 +80,7 @@ final class OffsetCommitter {
    *
    * @throws StreamException if the stream does not have one of the partitions
    */
-  List<OffsetCommit> toCommit(List<CommitPosition> positions) {
+  public List<OffsetCommit> toCommit(List<CommitPosition> positions) {
     if (positions.isEmpty()) {
       return acknowledgements.delivered();
     }
@@ -102,7 +102,7 @@ final class OffsetCommitter {
   }
 
   /** Commits positions that the client sent. */
-  Future<List<CommittedPosition>> commit(List<OffsetCommit> offsets) {
+  public Future<List<CommittedPosition>> commit(List<OffsetCommit> offsets) {
     for (OffsetCommit each : offsets) {
       PartitionId partition = acknowledgements.find(each.partition());
       if (partition != null) {

@@ -25,7 +25,7 @@ import java.util.function.IntFunction;
  *
  * <p>Threading: its session's.
  */
-final class PlainRequest {
+public final class PlainRequest {
   /** The approximate memory overhead of a record. */
   private static final long RECORD_BYTES = 200;
 
@@ -36,7 +36,7 @@ final class PlainRequest {
   private Map<Integer, PlainPart> parts = Map.of();
   private int open;
 
-  PlainRequest(StreamSession session, ProduceRecords message, TopicImage topic, Acks acks) {
+  public PlainRequest(StreamSession session, ProduceRecords message, TopicImage topic, Acks acks) {
     this.session = session;
     this.message = message;
     this.topic = topic;
@@ -48,7 +48,7 @@ final class PlainRequest {
    *
    * @throws StreamException if one of them is invalid; then none is passed on
    */
-  void begin(ByteBuf frame) {
+  public void begin(ByteBuf frame) {
     SessionLoop loop = session.loop();
     long deadline = Request.deadline(loop, message.getTimeoutMs());
     int size = frame.readableBytes();
@@ -109,7 +109,7 @@ final class PlainRequest {
   }
 
   /** Many small records use much more memory than the frame that they arrived in. */
-  static long costBytes(int frameBytes, int records) {
+  public static long costBytes(int frameBytes, int records) {
     return frameBytes + RECORD_BYTES * records;
   }
 

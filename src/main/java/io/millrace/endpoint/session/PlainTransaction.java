@@ -1,6 +1,6 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.transaction.TransactionContent;
 import io.millrace.endpoint.transaction.TransactionContent.Batch;
 import io.millrace.endpoint.transaction.TransactionContent.CommitId;
@@ -32,7 +32,7 @@ import java.util.Optional;
  *
  * <p>Threading: its session's.
  */
-final class PlainTransaction {
+public final class PlainTransaction {
   private final SessionLoop loop;
   private final long deadlineNanos;
   private final Map<String, List<Part>> topics = new LinkedHashMap<>();
@@ -46,7 +46,7 @@ final class PlainTransaction {
    *
    * @throws StreamException if a record is invalid, or a topic is unknown or given twice
    */
-  PlainTransaction(SessionLoop loop, ClientAccess access, List<TopicRecords> all) {
+  public PlainTransaction(SessionLoop loop, ClientAccess access, List<TopicRecords> all) {
     this.loop = loop;
     this.deadlineNanos = Request.deadline(loop, 0);
     for (TopicRecords one : all) {
@@ -85,7 +85,7 @@ final class PlainTransaction {
     }
   }
 
-  Future<Outcome> write(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
+  public Future<Outcome> write(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
     List<Part> parts = topics.values().stream().flatMap(List::stream).toList();
     if (offsets.isEmpty() && commitId.isEmpty() && parts.size() == 1) {
       Part only = parts.get(0);
@@ -113,7 +113,7 @@ final class PlainTransaction {
   }
 
   /** Where the records are, once they are written. */
-  List<TopicProduced> results() {
+  public List<TopicProduced> results() {
     List<TopicProduced> results = new ArrayList<>();
     topics.forEach(
         (topic, parts) ->

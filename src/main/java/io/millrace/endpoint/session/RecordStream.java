@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its session's.
  */
-final class RecordStream {
+public final class RecordStream {
   private final StreamSession session;
   private final int id;
   private final StreamOptions options;
@@ -108,7 +108,7 @@ final class RecordStream {
     }
   }
 
-  void grant(long records, long bytes) {
+  public void grant(long records, long bytes) {
     credit.grant(records, bytes);
     if (member != null) {
       member.onCredit(records);
@@ -117,7 +117,7 @@ final class RecordStream {
   }
 
   /** Pauses the named partitions, or all. */
-  void pause(List<StreamPartition> partitions) {
+  public void pause(List<StreamPartition> partitions) {
     cursors.named(partitions).forEach(cursor -> cursor.paused = true);
     paused |= partitions.isEmpty();
     cursors.all().stream().filter(this::isPaused).forEach(this::leaveTail);
@@ -128,7 +128,7 @@ final class RecordStream {
   }
 
   /** Resumes the named partitions, or all. */
-  void resume(List<StreamPartition> partitions) {
+  public void resume(List<StreamPartition> partitions) {
     boolean all = partitions.isEmpty();
     paused &= !all;
     (all ? cursors.all() : cursors.named(partitions)).forEach(cursor -> cursor.paused = false);
@@ -136,16 +136,16 @@ final class RecordStream {
     pump();
   }
 
-  List<Position> positions() {
+  public List<Position> positions() {
     return cursors.positions();
   }
 
-  ResumeToken resumeToken() {
+  public ResumeToken resumeToken() {
     return cursors.resumeToken(session.loop().image().clusterId());
   }
 
   /** Continues reading if there is something to read and credit and socket allow it. */
-  void pump() {
+  public void pump() {
     if (isOpen()) {
       tellTruncations();
       reader.pump();
@@ -311,7 +311,7 @@ final class RecordStream {
     }
   }
 
-  int id() {
+  public int id() {
     return id;
   }
 

@@ -11,7 +11,7 @@ import org.apache.avro.specific.SpecificRecord;
  *
  * <p>Threading: its session's.
  */
-final class Request {
+public final class Request {
   private final StreamSession session;
   private final SpecificRecord message;
   private final int sizeBytes;
@@ -26,17 +26,17 @@ final class Request {
   /**
    * @throws StreamException SHUTTING_DOWN if no more requests are taken
    */
-  static Request begin(StreamSession session, SpecificRecord message, int sizeBytes) {
+  public static Request begin(StreamSession session, SpecificRecord message, int sizeBytes) {
     session.requestBegan(sizeBytes);
     return new Request(session, message, sizeBytes);
   }
 
   /** The deadline of a request with this timeout; 0 for the default. */
-  static long deadline(SessionLoop loop, int timeoutMs) {
+  public static long deadline(SessionLoop loop, int timeoutMs) {
     return timeoutMs <= 0 ? loop.requestDeadline() : loop.inMs(timeoutMs);
   }
 
-  void succeed(SpecificRecord answer) {
+  public void succeed(SpecificRecord answer) {
     session.send(answer);
     end();
   }
@@ -47,7 +47,7 @@ final class Request {
   }
 
   /** Answers that a topic does not take the records. */
-  void refuseRecords(String topic, StreamException error) {
+  public void refuseRecords(String topic, StreamException error) {
     GroupRequest.ClientOrigin origin = session.origin();
     session
         .loop()
@@ -64,17 +64,17 @@ final class Request {
   }
 
   /** Ends the request without an answer, as the client asked. */
-  void endSilently() {
+  public void endSilently() {
     end();
   }
 
   /** Answers with the result of the future, or with its error. */
-  <T> void answer(Future<T> outcome, Function<T, SpecificRecord> toMessage) {
+  public <T> void answer(Future<T> outcome, Function<T, SpecificRecord> toMessage) {
     answer(outcome, toMessage, () -> {});
   }
 
   /** Answers with the result of the future, or with its error, then runs an action. */
-  <T> void answer(Future<T> outcome, Function<T, SpecificRecord> toMessage, Runnable then) {
+  public <T> void answer(Future<T> outcome, Function<T, SpecificRecord> toMessage, Runnable then) {
     outcome
         .map(toMessage)
         .onComplete(

@@ -10,7 +10,7 @@ import io.millrace.model.config.StreamSettings;
 import java.util.concurrent.TimeUnit;
 
 /** The limits of sessions, read once from the settings, where each is documented. */
-record SessionLimits(
+public record SessionLimits(
     boolean loginRequired,
     int maxStreams,
     int maxMembers,

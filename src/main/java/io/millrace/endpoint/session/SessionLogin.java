@@ -3,7 +3,7 @@ package io.millrace.endpoint.session;
 import io.millrace.access.login.Authenticator;
 import io.millrace.access.login.LoginExchange;
 import io.millrace.access.login.LoginReply;
-import io.millrace.endpoint.ClientLogins;
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.access.Identity;
 import io.millrace.model.group.OpaqueBytes;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: its session's.
  */
-final class SessionLogin {
+public final class SessionLogin {
   private static final Logger LOG = LoggerFactory.getLogger(SessionLogin.class);
 
   private final StreamSession session;
@@ -56,7 +56,7 @@ final class SessionLogin {
         new Authentication(mechanisms(), ByteBuffer.wrap(data.array()), isLast, expiresInMs));
   }
 
-  void evaluate(Authenticate message) {
+  public void evaluate(Authenticate message) {
     if (isChecking) {
       refuse(ErrorCode.INVALID_REQUEST, "authenticate came before the reply to the last one");
       return;
@@ -122,7 +122,7 @@ final class SessionLogin {
   }
 
   /** Closes the connection: the client has not proved who it is. */
-  void refuse(ErrorCode code, String reason) {
+  public void refuse(ErrorCode code, String reason) {
     LOG.info("a log-in failed: peer={} cause={}", session.peer(), reason);
     session.sendError(null, null, code, reason);
     session.close(

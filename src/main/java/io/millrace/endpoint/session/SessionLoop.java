@@ -4,8 +4,8 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
-import io.millrace.endpoint.AccessControl;
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.AccessControl;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
@@ -48,7 +48,7 @@ public final class SessionLoop implements AutoCloseable {
   private final SessionServices services;
   private final SessionLimits limits;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
-  private final MessageHandlers messages = new MessageHandlers();
+  private final MessageDispatcher messages;
   private final LoopTimers timers = new LoopTimers();
   private final Tailers tailers = new Tailers(this);
   private final EndpointProducers producers = new EndpointProducers(this);
@@ -58,8 +58,9 @@ public final class SessionLoop implements AutoCloseable {
   private final MetadataClient.Subscription imageSubscription;
   private byte[] scratch = {};
 
-  public SessionLoop(SessionServices services) {
+  public SessionLoop(SessionServices services, MessageDispatcher messages) {
     this.services = services;
+    this.messages = messages;
     this.limits = SessionLimits.of(services.settings());
     this.access =
         new AccessControl(
@@ -133,11 +134,11 @@ public final class SessionLoop implements AutoCloseable {
     sessions.remove(session);
   }
 
-  SessionServices services() {
+  public SessionServices services() {
     return services;
   }
 
-  SessionLimits limits() {
+  public SessionLimits limits() {
     return limits;
   }
 
@@ -145,7 +146,7 @@ public final class SessionLoop implements AutoCloseable {
     return codec;
   }
 
-  MessageHandlers messages() {
+  MessageDispatcher messages() {
     return messages;
   }
 
@@ -162,11 +163,11 @@ public final class SessionLoop implements AutoCloseable {
     return tailers;
   }
 
-  EndpointProducers producers() {
+  public EndpointProducers producers() {
     return producers;
   }
 
-  PartitionClient partitions() {
+  public PartitionClient partitions() {
     return services.partitions();
   }
 
@@ -180,11 +181,11 @@ public final class SessionLoop implements AutoCloseable {
     return services.schemas();
   }
 
-  MetadataClient metadata() {
+  public MetadataClient metadata() {
     return services.metadata();
   }
 
-  ClusterImage image() {
+  public ClusterImage image() {
     return services.metadata().image();
   }
 
@@ -210,7 +211,7 @@ public final class SessionLoop implements AutoCloseable {
     return image().partition(partition).map(PartitionImage::leaderEpoch).orElse(-1);
   }
 
-  TimeSource time() {
+  public TimeSource time() {
     return services.time();
   }
 
@@ -224,12 +225,12 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   /** Asks partitions for offsets. */
-  Future<OffsetsReply> offsets(List<OffsetsRequest.Entry> entries) {
+  public Future<OffsetsReply> offsets(List<OffsetsRequest.Entry> entries) {
     return partitions().offsets(new OffsetsRequest(entries, image().version(), requestDeadline()));
   }
 
   /** The deadline of a request that begins now, unless the client has set one. */
-  long requestDeadline() {
+  public long requestDeadline() {
     return inMs(limits.requestTimeoutMs());
   }
 

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its session's.
  */
-final class SessionStreams {
+public final class SessionStreams {
   private final StreamSession session;
   private final Map<Integer, StreamSubscription> open = new LinkedHashMap<>();
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
@@ -37,7 +37,7 @@ final class SessionStreams {
    * @param access decides which topics and which group the stream may read, also later
    * @throws StreamException if it cannot be opened; nothing has changed then
    */
-  void subscribe(Subscribe subscribe, boolean selfGranting, ClientAccess access) {
+  public void subscribe(Subscribe subscribe, boolean selfGranting, ClientAccess access) {
     session.requireNotDraining();
     int id = subscribe.getStreamId();
     int limit = session.loop().limits().maxStreams();
@@ -86,7 +86,7 @@ final class SessionStreams {
   /**
    * @throws StreamException UNKNOWN_STREAM
    */
-  StreamSubscription get(int id) {
+  public StreamSubscription get(int id) {
     StreamSubscription stream = open.get(id);
     if (stream == null) {
       throw new StreamException(
@@ -111,7 +111,7 @@ final class SessionStreams {
    *
    * @throws StreamException UNKNOWN_STREAM
    */
-  void end(int id, String reason) {
+  public void end(int id, String reason) {
     StreamSubscription stream = get(id);
     open.remove(id);
     Future<Void> before = ending.getOrDefault(id, Future.succeededFuture());

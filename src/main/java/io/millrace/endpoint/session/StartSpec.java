@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The start that a client asks for, validated. */
-sealed interface StartSpec {
+public sealed interface StartSpec {
   /** Continues with the positions of an earlier reader. */
   String CONTINUE = "continue";
 

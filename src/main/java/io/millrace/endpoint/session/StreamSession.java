@@ -1,8 +1,8 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.ClientAccess;
 import io.millrace.endpoint.FrameHandler;
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
@@ -152,7 +152,7 @@ public final class StreamSession implements FrameHandler {
     sendError(RequestIds.requestId(message), RequestIds.streamId(message), e.code(), text);
   }
 
-  void sendError(
+  public void sendError(
       @Nullable Long requestId, @Nullable Integer streamId, ErrorCode code, String text) {
     send(
         new io.millrace.protocol.stream.message.Error(
@@ -160,7 +160,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Sends one message; does nothing if the session is closed. */
-  void send(SpecificRecord message) {
+  public void send(SpecificRecord message) {
     if (phase == Phase.CLOSED) {
       return;
     }
@@ -180,7 +180,7 @@ public final class StreamSession implements FrameHandler {
    *
    * @param then completes the handshake
    */
-  void toAuthenticating(Runnable then) {
+  public void toAuthenticating(Runnable then) {
     phase = Phase.AUTHENTICATING;
     login.begin(
         () -> {
@@ -199,7 +199,7 @@ public final class StreamSession implements FrameHandler {
     login.refuse(e.code(), String.valueOf(e.getMessage()));
   }
 
-  SessionLogin login() {
+  public SessionLogin login() {
     return login;
   }
 
@@ -209,7 +209,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Completes the handshake. */
-  void toOpen(String clientId, List<String> features) {
+  public void toOpen(String clientId, List<String> features) {
     this.clientId = clientId;
     quotas().identify(clientId);
     phase = Phase.OPEN;
@@ -342,7 +342,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Refuses new work while the connection is draining. */
-  void requireNotDraining() {
+  public void requireNotDraining() {
     if (phase == Phase.DRAINING) {
       throw new StreamException(ErrorCode.SHUTTING_DOWN);
     }
@@ -408,7 +408,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Sends everything written before, then closes. */
-  void close(CloseCode code, String reason) {
+  public void close(CloseCode code, String reason) {
     if (phase != Phase.CLOSED) {
       LOG.debug("closing {} with {}: {}", peer, code, reason);
       onClosed();
@@ -441,7 +441,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Which records of transactions the client wants to see. */
-  Isolation isolation() {
+  public Isolation isolation() {
     return isolation;
   }
 
@@ -456,7 +456,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** The client's access for a message with these needs; made anew only if they have changed. */
-  ClientAccess access(Needs needs, String type) {
+  public ClientAccess access(Needs needs, String type) {
     access = access.with(needs, type);
     return access;
   }
@@ -479,15 +479,15 @@ public final class StreamSession implements FrameHandler {
     return transport;
   }
 
-  SessionLoop loop() {
+  public SessionLoop loop() {
     return loop;
   }
 
-  WireFormat format() {
+  public WireFormat format() {
     return format;
   }
 
-  SessionStreams streams() {
+  public SessionStreams streams() {
     return streams;
   }
 }

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.ClientAccess;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its session's.
  */
-final class StreamSubscription {
+public final class StreamSubscription {
   private final SessionLoop loop;
   private final ClientAccess access;
   private final SubscribedTopics topics;
@@ -141,7 +141,7 @@ final class StreamSubscription {
    * Moves the positions after the stream's start and all earlier seeks; completes when that is
    * done. Partitions without an offset keep their position.
    */
-  Future<List<Position>> seek(StartSpec to) {
+  public Future<List<Position>> seek(StartSpec to) {
     return changes.add(
         () -> new StartResolver(stream.session()).resolve(to, cursors.movedBy(to)),
         positions -> {
@@ -151,17 +151,17 @@ final class StreamSubscription {
   }
 
   /** Whether a change of positions is pending. */
-  boolean isMoving() {
+  public boolean isMoving() {
     return !changes.isIdle();
   }
 
   /** Completes when all changes of positions requested so far are done. */
-  Future<Void> whenMoved() {
+  public Future<Void> whenMoved() {
     return changes.add(Future::succeededFuture, moved -> null);
   }
 
   /** Called for every message of the client for this stream. */
-  void onActivity() {
+  public void onActivity() {
     if (group != null) {
       group.onActivity();
     }
@@ -174,7 +174,7 @@ final class StreamSubscription {
   /**
    * @throws StreamException INVALID_REQUEST if the stream is in no group
    */
-  GroupStream requireGroup() {
+  public GroupStream requireGroup() {
     GroupStream member = group;
     if (member == null) {
       throw new StreamException(
@@ -206,7 +206,7 @@ final class StreamSubscription {
     return group == null ? Future.succeededFuture() : group.finish(forGood);
   }
 
-  RecordStream stream() {
+  public RecordStream stream() {
     return stream;
   }
 }

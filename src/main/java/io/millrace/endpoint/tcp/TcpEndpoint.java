@@ -1,16 +1,17 @@
 package io.millrace.endpoint.tcp;
 
-import io.millrace.endpoint.ClientLogins;
 import io.millrace.endpoint.FrameHandler;
 import io.millrace.endpoint.FrameListener;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
 import io.millrace.protocol.stream.WireFormat;
@@ -55,7 +56,7 @@ public final class TcpEndpoint extends FrameListener {
 
   @Override
   protected void open() {
-    loop = new SessionLoop(sessionServices.get());
+    loop = new SessionLoop(sessionServices.get(), new MessageHandlers());
   }
 
   private SessionLoop loop() {

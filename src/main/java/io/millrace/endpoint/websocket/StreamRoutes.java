@@ -3,15 +3,15 @@ package io.millrace.endpoint.websocket;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
-import io.millrace.endpoint.ClientAccess;
-import io.millrace.endpoint.ClientLogins;
 import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.ListenerServices;
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;

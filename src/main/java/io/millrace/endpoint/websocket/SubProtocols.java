@@ -1,6 +1,6 @@
 package io.millrace.endpoint.websocket;
 
-import io.millrace.endpoint.ClientLogins;
+import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;

@@ -3,8 +3,8 @@ package io.millrace.endpoint.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.endpoint.Needs;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.Needs;
 import io.millrace.model.TopicName;
 import io.vertx.core.http.HttpMethod;
 import java.net.http.HttpResponse;

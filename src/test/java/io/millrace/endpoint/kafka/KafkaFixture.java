@@ -2,6 +2,8 @@ package io.millrace.endpoint.kafka;
 
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.EndpointFixture;
+import io.millrace.endpoint.kafka.listener.ApiHandlers;
+import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.model.Metrics;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.TopicImage;
@@ -43,7 +45,7 @@ final class KafkaFixture extends EndpointFixture {
 
   /** The handlers of all supported APIs. */
   Collection<ApiHandler<?>> apis() {
-    return new KafkaLoop(services, Optional.empty()).apis().all();
+    return new KafkaLoop(services, Optional.empty(), ApiHandlers::of).apis().all();
   }
 
   int port() {

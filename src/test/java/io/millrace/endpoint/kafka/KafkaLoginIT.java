@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.access.login.TestIssuer;
-import io.millrace.endpoint.AuditTrail.AuditEvent;
+import io.millrace.endpoint.access.AuditTrail.AuditEvent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Properties;

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.Needs;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -2,7 +2,8 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.handler.StreamRequests;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
-import io.millrace.endpoint.AccessJournal;
-import io.millrace.endpoint.AuditTrail;
-import io.millrace.endpoint.ClientAccess;
-import io.millrace.endpoint.Needs;
+import io.millrace.endpoint.access.AccessJournal;
+import io.millrace.endpoint.access.AuditTrail;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.model.Lease;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
@@ -109,7 +110,8 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 },
                 this,
                 () -> 5,
-                "1.0"));
+                "1.0"),
+            new MessageHandlers());
     this.session = loop.open(transport, format, access(), "test");
   }
 

@@ -1,0 +1,158 @@
+package io.millrace.endpoint.access;
+
+import io.millrace.access.Authorizer;
+import io.millrace.access.CurrentAuthorizer;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.model.access.AccessChange;
+import io.millrace.model.access.AccessDecision;
+import io.millrace.model.access.AccessDecision.Rule;
+import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.access.User;
+import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.SecurityMode;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.quota.NodeQuotas;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Access control for the clients of one event loop. What it has decided is kept until a user or an
+ * ACL changes.
+ *
+ * <p>Threading: its event loop.
+ */
+public final class AccessControl {
+  /** Beyond this, the decisions for all clients are dropped and made again. */
+  private static final int MAX_CLIENTS = 10_000;
+
+  private final SecurityMode mode;
+  private final int defaultPartitions;
+  private final MetadataClient metadata;
+  private final NodeQuotas quotas;
+  private final Map<DecisionKey, Decisions> decisions = new HashMap<>();
+  private final CurrentAuthorizer authorizers;
+  private final AccessJournal journal;
+  private AccessImage image = AccessImage.EMPTY;
+
+  private record DecisionKey(Principal principal, String address) {}
+
+  public AccessControl(
+      SettingValues settings, MetadataClient metadata, NodeQuotas quotas, AccessJournal journal) {
+    this.mode = settings.get(SecuritySettings.SECURITY_MODE);
+    this.authorizers = new CurrentAuthorizer(settings);
+    this.defaultPartitions = settings.get(ServerSettings.NUM_PARTITIONS);
+    this.metadata = metadata;
+    this.quotas = quotas;
+    this.journal = journal;
+  }
+
+  /**
+   * The access of a client that has connected or logged in.
+   *
+   * @param address the client's, numeric
+   * @param needs of the request that it has sent
+   */
+  public ClientAccess of(Identity identity, String address, Needs needs) {
+    if (!identity.isAnonymous()) {
+      journal.onLogin(identity.principal(), address);
+    }
+    return new ClientAccess(
+        this,
+        new Client(identity, address, image().access(), journal),
+        needs,
+        quotas.of(identity.principal()));
+  }
+
+  /** Whether ACLs bind clients, and all brokers know that. */
+  boolean isEnforced() {
+    return mode == SecurityMode.ENFORCE && image().hasAccessControl();
+  }
+
+  /** Whether everybody may do everything, so that nothing is decided. */
+  boolean isOpen() {
+    return mode == SecurityMode.OPEN;
+  }
+
+  /** The number of partitions of a new topic for which the client names none. */
+  int defaultPartitions() {
+    return defaultPartitions;
+  }
+
+  AccessJournal journal() {
+    return journal;
+  }
+
+  MetadataClient metadata() {
+    return metadata;
+  }
+
+  ClusterImage image() {
+    return metadata.image();
+  }
+
+  /** The rules of the present users and ACLs. */
+  Authorizer authorizer() {
+    AccessImage newest = image().access();
+    if (newest != image) {
+      image = newest;
+      decisions.clear();
+    }
+    return authorizers.of(newest);
+  }
+
+  /** The decisions for a client under the present users and ACLs. */
+  Decisions decisions(Client client) {
+    Authorizer current = authorizer();
+    if (decisions.size() >= MAX_CLIENTS) {
+      decisions.clear();
+    }
+    return decisions.computeIfAbsent(
+        new DecisionKey(client.principal(), client.address()),
+        key ->
+            new Decisions(
+                current,
+                image,
+                key.principal(),
+                key.address(),
+                mode == SecurityMode.ENFORCE,
+                journal));
+  }
+
+  /**
+   * Whether a client may make this change of users or ACLs. From the first admin on, ACLs decide
+   * that in every mode, or anybody could prepare on an open node what another one enforces; and
+   * only admins change an admin.
+   */
+  boolean allowsChange(Principal principal, String address, AccessChange change) {
+    Authorizer current = authorizer();
+    if (image.users().stream().noneMatch(User::admin)) {
+      return true;
+    }
+    AccessDecision decision =
+        current.decide(
+            principal,
+            address,
+            Operation.ALTER,
+            ResourceType.CLUSTER,
+            ResourcePattern.CLUSTER_NAME);
+    return changesAdmin(change) ? decision.rule() == Rule.SUPER_USER : decision.allowed();
+  }
+
+  private boolean changesAdmin(AccessChange change) {
+    Optional<String> name =
+        change instanceof AccessChange.StoreUser store
+            ? Optional.of(store.user().name())
+            : change instanceof AccessChange.DeleteVerifiers delete
+                ? Optional.of(delete.name())
+                : Optional.empty();
+    return name.flatMap(image::user).filter(User::admin).isPresent();
+  }
+}

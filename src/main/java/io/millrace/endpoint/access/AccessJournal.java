@@ -1,0 +1,92 @@
+package io.millrace.endpoint.access;
+
+import io.millrace.diagnosis.Refusals;
+import io.millrace.endpoint.access.AuditTrail.AuditEvent;
+import io.millrace.model.TimeSource;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.PatternType;
+import io.millrace.model.access.Permission;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.access.User;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The journal that access control of this node keeps for operators: events for the audit log, and
+ * the ACLs that clients will need once they are enforced.
+ *
+ * <p>Threading: thread-safe.
+ */
+public final class AccessJournal {
+  private static final int MAX_MISSING = 10_000;
+
+  /** Longer names are not for ACLs. */
+  private static final int MAX_NAME = 1_000;
+
+  private final AuditTrail audit;
+  private final Refusals refusals = new Refusals(TimeSource.SYSTEM);
+  private final Set<Acl> missing = ConcurrentHashMap.newKeySet();
+
+  public AccessJournal(AuditTrail audit) {
+    this.audit = audit;
+  }
+
+  /** What clients were refused lately. */
+  public Refusals refusals() {
+    return refusals;
+  }
+
+  boolean isAudited() {
+    return audit != AuditTrail.NONE;
+  }
+
+  void add(AuditEvent event) {
+    audit.add(event);
+  }
+
+  /** A client has logged in. */
+  void onLogin(Principal principal, String address) {
+    audit.add(
+        new AuditEvent(AuditTrail.Kind.LOGIN, principal.toString(), address, "", "", "", true, ""));
+  }
+
+  /**
+   * A client has failed to log in.
+   *
+   * @param user who it said it was; empty if it did not say
+   */
+  void onRefused(String mechanism, String user, String address, String reason) {
+    String principal =
+        user.isEmpty()
+            ? ""
+            : new Principal(user.substring(0, Math.min(user.length(), User.MAX_NAME_LENGTH)))
+                .toString();
+    audit.add(
+        new AuditEvent(
+            AuditTrail.Kind.LOGIN, principal, address, mechanism, "", "", false, reason));
+    refusals.onLogin(user, address, reason);
+  }
+
+  /** A client did what no ACL allows, and was not refused because they are only reported. */
+  void onReported(Principal principal, Operation operation, ResourceType type, String name) {
+    if (!name.isEmpty()
+        && Math.max(name.length(), principal.name().length()) < MAX_NAME
+        && missing.size() < MAX_MISSING) {
+      missing.add(
+          new Acl(
+              new ResourcePattern(type, PatternType.LITERAL, name),
+              principal,
+              Acl.ANY_HOST,
+              operation,
+              Permission.ALLOW));
+    }
+  }
+
+  /** The ACLs that would have allowed what was only reported since the node started. */
+  Set<Acl> missing() {
+    return missing;
+  }
+}

@@ -1,0 +1,76 @@
+package io.millrace.endpoint.access;
+
+import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.ClusterKey;
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.KeyPurpose;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.User;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client as access control knows it, from its log-in to the end of its connection.
+ *
+ * <p>Threading: its connection's event loop.
+ */
+final class Client {
+  private final Identity identity;
+  private final String address;
+  private final ClientAudit audit;
+
+  /** As it was stored at the log-in; empty for those that are stored elsewhere. */
+  private final Optional<User> user;
+
+  /** The keys at the log-in of which one must be left; none for clients without a ticket. */
+  private final List<ClusterKey> ticketKeys;
+
+  private @Nullable AccessImage checked;
+  private boolean isRevoked;
+
+  /**
+   * @param address the client's, numeric
+   * @param now the users and keys now, perhaps newer than those by which the log-in was checked
+   */
+  Client(Identity identity, String address, AccessImage now, AccessJournal journal) {
+    this.identity = identity;
+    this.address = address;
+    this.audit = new ClientAudit(journal, identity.principal(), address);
+    this.user = Optional.ofNullable(identity.user()).or(() -> now.user(principal().name()));
+    this.ticketKeys =
+        identity.scope() == null
+            ? List.of()
+            : now.keys(KeyPurpose.TICKETS).stream().limit(1).toList();
+  }
+
+  Identity identity() {
+    return identity;
+  }
+
+  Principal principal() {
+    return identity.principal();
+  }
+
+  String address() {
+    return address;
+  }
+
+  ClientAudit audit() {
+    return audit;
+  }
+
+  /**
+   * Whether the user has been deleted or got another password since the log-in, or the key of its
+   * ticket has ended.
+   */
+  boolean isRevoked(AccessImage now) {
+    if (now != checked) {
+      checked = now;
+      isRevoked |=
+          (user.isPresent() && !now.user(principal().name()).equals(user))
+              || !now.keys(KeyPurpose.TICKETS).containsAll(ticketKeys);
+    }
+    return isRevoked;
+  }
+}

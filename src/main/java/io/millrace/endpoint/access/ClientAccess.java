@@ -1,0 +1,352 @@
+package io.millrace.endpoint.access;
+
+import static io.millrace.model.access.Operation.ALTER;
+import static io.millrace.model.access.Operation.CREATE;
+import static io.millrace.model.access.Operation.IDEMPOTENT_WRITE;
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.CLUSTER;
+import static io.millrace.model.access.ResourceType.GROUP;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.group.Reader;
+import io.millrace.model.image.GroupImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.quota.ClientQuotas;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The access of a client while it sends one type of request: the only way from the names in its
+ * requests to topics and groups, and to {@link #controller} and {@link #administration}. Each
+ * method first decides whether the client may do that, and throws IllegalStateException if the
+ * request is not registered with the right.
+ *
+ * <p>A right that a request needs on the cluster, and not on topics or groups, is decided for the
+ * cluster. Who may not describe a topic is told the same whether it exists or not.
+ *
+ * <p>Threading: its connection's event loop.
+ */
+public final class ClientAccess {
+  /** Why the connection of a {@link #isRevoked} client is closed. */
+  public static final String REVOKED = "the user was deleted or has got another password";
+
+  private final AccessControl control;
+  private final Client client;
+  private final Needs needs;
+  private final ClientQuotas quotas;
+  private final String request;
+  private final boolean filtersKeys;
+  private @Nullable Decisions decisions;
+
+  ClientAccess(AccessControl control, Client client, Needs needs, ClientQuotas quotas) {
+    this(control, client, needs, quotas, "", false);
+  }
+
+  private ClientAccess(
+      AccessControl control,
+      Client client,
+      Needs needs,
+      ClientQuotas quotas,
+      String request,
+      boolean filtersKeys) {
+    this.control = control;
+    this.client = client;
+    this.needs = needs;
+    this.quotas = quotas;
+    this.request = request;
+    this.filtersKeys = filtersKeys;
+  }
+
+  /**
+   * The same client's access for a type of request.
+   *
+   * @param type its name, for the audit log
+   */
+  public ClientAccess with(Needs others, String type) {
+    return others == needs
+        ? this
+        : new ClientAccess(control, client, others, quotas, type, filtersKeys);
+  }
+
+  /**
+   * The same access for a caller that shows the client only records whose keys it {@link
+   * Identity#maySee}. Others cannot read for a client that is limited to some keys.
+   */
+  public ClientAccess filteringKeys() {
+    return new ClientAccess(control, client, needs, quotas, request, true);
+  }
+
+  /** Whether this is still who the client is. */
+  public boolean isOf(Identity identity) {
+    return client.identity().equals(identity) && !isRevoked();
+  }
+
+  /** Who the client is. */
+  public Identity identity() {
+    return client.identity();
+  }
+
+  /** The client's address, numeric. */
+  String address() {
+    return client.address();
+  }
+
+  /** The client, if ACLs limit what it may read. */
+  Optional<Reader> reader() {
+    return control.isEnforced()
+        ? Optional.of(new Reader(client.principal().name(), client.address()))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether the user has been deleted or got another password since the client logged in: then its
+   * connection is to be closed.
+   */
+  public boolean isRevoked() {
+    return client.isRevoked(control.image().access());
+  }
+
+  /** The same object as long as no user and no ACL changes, and with them what is allowed. */
+  public Object version() {
+    return control.image().access();
+  }
+
+  /** The client's access to users, ACLs and quotas. */
+  public AccessAdministration administration() {
+    return new AccessAdministration(this, control);
+  }
+
+  /** The quotas of this client, and what it has used of them. */
+  public ClientQuotas quotas() {
+    return quotas;
+  }
+
+  /** Whether the client may do this. */
+  public boolean allows(Operation operation, ResourceType type, String name) {
+    return decide(operation, type, name, true);
+  }
+
+  private boolean decide(Operation operation, ResourceType type, String name, boolean isLogged) {
+    boolean ofCluster = !needs.include(operation, type);
+    if (ofCluster && !needs.include(operation, CLUSTER)) {
+      throw new IllegalStateException(
+          "a request that needs " + needs + " asks for " + Needs.to(operation, type));
+    }
+    ResourceType resourceType = ofCluster ? CLUSTER : type;
+    String resource = ofCluster ? ResourcePattern.CLUSTER_NAME : name;
+    boolean isInScope = isInScope(operation, resourceType, resource);
+    boolean allowed =
+        isInScope
+            && (control.isOpen() || decisions().allow(operation, resourceType, resource, isLogged));
+    if (isLogged && control.journal().isAudited()) {
+      client
+          .audit()
+          .onDecision(
+              request,
+              operation,
+              resourceType,
+              resource,
+              allowed,
+              () -> isInScope ? reason(operation, resourceType, resource) : "TICKET");
+    }
+    return allowed;
+  }
+
+  /** Whether the client may do this if ACLs allow it: tickets allow less than their issuers may. */
+  private boolean isInScope(Operation operation, ResourceType type, String name) {
+    return identity().mayDo(operation, type, name)
+        && (operation != READ || filtersKeys || !identity().isLimitedToKeys());
+  }
+
+  private String reason(Operation operation, ResourceType type, String name) {
+    return control
+        .authorizer()
+        .decide(client.principal(), client.address(), operation, type, name)
+        .reason();
+  }
+
+  void auditChange(Object change, boolean allowed) {
+    client.audit().onChange(request, change, allowed);
+  }
+
+  private Decisions decisions() {
+    Decisions known = decisions;
+    if (known == null || !known.areOf(control.image().access())) {
+      known = control.decisions(client);
+      decisions = known;
+    }
+    return known;
+  }
+
+  /**
+   * @throws StreamException if the client may not do this
+   */
+  public void require(Operation operation, ResourceType type, String name) {
+    if (!allows(operation, type, name)) {
+      throw refusal(operation, type, name);
+    }
+  }
+
+  /**
+   * @throws StreamException CLUSTER_AUTHORIZATION_FAILED if the client may not do this with the
+   *     cluster
+   */
+  public void require(Operation operation) {
+    require(operation, CLUSTER, ResourcePattern.CLUSTER_NAME);
+  }
+
+  /**
+   * Requires a right again that the client had before its request waited.
+   *
+   * @throws StreamException if the client has lost it, or may not log in any more
+   */
+  public void requireStill(Operation operation, ResourceType type, String name) {
+    if (isRevoked()) {
+      throw new StreamException(ErrorCode.AUTHENTICATION_FAILED, REVOKED);
+    }
+    require(operation, type, name);
+  }
+
+  StreamException refusal(Operation operation, ResourceType type, String name) {
+    ErrorCode code =
+        switch (type) {
+          case TOPIC -> ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+          case GROUP -> ErrorCode.GROUP_AUTHORIZATION_FAILED;
+          case CLUSTER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
+          case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+        };
+    return new StreamException(
+        code, client.principal() + " may not " + Needs.to(operation, type) + " '" + name + "'");
+  }
+
+  /**
+   * Those resources in a list with which the client may do this, or all if it may do this with the
+   * cluster and the request needs one or the other.
+   */
+  public <T> Collection<T> filter(
+      Operation operation, ResourceType type, Collection<T> all, Function<T, String> name) {
+    if (needs.include(operation, CLUSTER)
+        && decide(operation, CLUSTER, ResourcePattern.CLUSTER_NAME, false)) {
+      return all;
+    }
+    return all.stream().filter(one -> decide(operation, type, name.apply(one), false)).toList();
+  }
+
+  /** Those of these operations that the client may do, whatever its request needs (KIP-430). */
+  public List<Operation> allowed(List<Operation> operations, ResourceType type, String name) {
+    return operations.stream()
+        .filter(one -> isInScope(one, type, name))
+        .filter(one -> control.isOpen() || decisions().allow(one, type, name, false))
+        .toList();
+  }
+
+  /** All topics with which the client may do this. */
+  public Collection<TopicImage> topics(Operation operation) {
+    return filter(operation, TOPIC, control.image().topics(), topic -> topic.name().value());
+  }
+
+  /**
+   * The topic of this name in the newest image; null if the client may not do this with it, or
+   * there is none ({@link #whyMissing(Operation, String)}).
+   */
+  public @Nullable TopicImage topic(Operation operation, String name) {
+    if (!allows(operation, TOPIC, name)) {
+      return null;
+    }
+    try {
+      return control.image().topic(new TopicName(name)).orElse(null);
+    } catch (StreamException e) {
+      // Not a valid topic name, so there is no such topic.
+      return null;
+    }
+  }
+
+  /** Why there is no {@link #topic(Operation, String)}. */
+  public ErrorCode whyMissing(Operation operation, String name) {
+    return allows(operation, TOPIC, name)
+        ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        : ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  }
+
+  /** The topic with this id; null if the client may not do this with it, or there is none. */
+  public @Nullable TopicImage topic(Operation operation, TopicId id) {
+    TopicImage topic = control.image().topic(id).orElse(null);
+    return topic != null && allows(operation, TOPIC, topic.name().value()) ? topic : null;
+  }
+
+  /**
+   * Why there is no {@link #topic(Operation, TopicId)}. Ids are random, so nobody finds topics by
+   * trying them.
+   */
+  public ErrorCode whyMissing(TopicId id) {
+    return control.image().topic(id).isPresent()
+        ? ErrorCode.TOPIC_AUTHORIZATION_FAILED
+        : ErrorCode.UNKNOWN_TOPIC_ID;
+  }
+
+  /**
+   * The topic of this name.
+   *
+   * @throws StreamException TOPIC_AUTHORIZATION_FAILED, INVALID_TOPIC or UNKNOWN_TOPIC_OR_PARTITION
+   */
+  public TopicImage requireTopic(Operation operation, String name) {
+    require(operation, TOPIC, name);
+    return control
+        .image()
+        .topic(new TopicName(name))
+        .orElseThrow(
+            () ->
+                new StreamException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "there is no topic '" + name + "'; create it first"));
+  }
+
+  /**
+   * The settings of a group.
+   *
+   * @throws StreamException GROUP_AUTHORIZATION_FAILED
+   */
+  public GroupImage group(Operation operation, String groupId) {
+    require(operation, GROUP, groupId);
+    return control.image().group(groupId);
+  }
+
+  /** The groups that have settings of their own. */
+  public Collection<GroupImage> groups(Operation operation) {
+    return filter(operation, GROUP, control.image().groups(), GroupImage::groupId);
+  }
+
+  /** Whether the client may create a topic of this name. */
+  public boolean mayCreate(String topic) {
+    return decide(CREATE, CLUSTER, ResourcePattern.CLUSTER_NAME, false)
+        || allows(CREATE, TOPIC, topic);
+  }
+
+  /** The controller, for those commands that the client may give. */
+  public ControllerAccess controller() {
+    return new ControllerAccess(this, control);
+  }
+
+  /** Whoever creates partitions also chooses their brokers. */
+  boolean createsPartitions() {
+    return needs.include(CREATE, TOPIC) || needs.include(ALTER, TOPIC);
+  }
+
+  /** Whether there may be a topic that the client may write to. */
+  boolean mayWriteAny() {
+    return decide(IDEMPOTENT_WRITE, CLUSTER, ResourcePattern.CLUSTER_NAME, false)
+        || (identity().mayDo(WRITE) && decisions().allowAny(WRITE, TOPIC));
+  }
+}

@@ -1,0 +1,308 @@
+package io.millrace.endpoint.access;
+
+import io.millrace.access.login.Authenticator;
+import io.millrace.access.login.CertificatePrincipals;
+import io.millrace.access.login.FailureDelays;
+import io.millrace.access.login.LoginExchange;
+import io.millrace.access.login.LoginReply;
+import io.millrace.access.login.PasswordExchange;
+import io.millrace.access.login.TokenExchange;
+import io.millrace.access.login.TokenValidator;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
+import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.Scope;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.group.OpaqueBytes;
+import io.netty.util.NetUtil;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.ext.web.RoutingContext;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log-ins of all clients of this node. Passwords and tokens are checked on workers, at most two
+ * at a time for each client address; others wait, at most one for each connection. Replies to
+ * failed log-ins are delayed ({@link FailureDelays}).
+ *
+ * <p>Threading: thread-safe. Futures complete on the caller's context.
+ */
+public final class ClientLogins {
+  private static final String IDENTITY = "millrace.identity";
+  private static final String REFUSAL = "millrace.refusal";
+
+  /** Before a token among the sub-protocols of a WebSocket, since pages can send no headers. */
+  public static final String TOKEN_PROTOCOL = "millrace.auth.";
+
+  /** Why a client that logs in again on its connection may be refused. */
+  public static final String ANOTHER_USER =
+      "a connection cannot be given to another user or ticket: log in as the same user, with the"
+          + " same rights, or connect again";
+
+  /** The longest that a ticket can be valid. */
+  public static final int TICKET_MAX_SECONDS = 3_600;
+
+  private static final int WORKERS = 4;
+  private static final int CHECKS_PER_ADDRESS = 2;
+
+  private final Vertx vertx;
+  private final Authenticator authenticator;
+  private final CertificatePrincipals certificates;
+  private final TokenValidator tokens;
+  private final TokenKeys tokenKeys;
+  private final TimeSource time;
+  private final AccessJournal journal;
+  private final WorkerExecutor workers;
+  private final FailureDelays delays = new FailureDelays();
+  private final Map<String, Checks> checksByAddress = new HashMap<>();
+
+  /**
+   * @param users the newest image
+   * @throws io.millrace.model.StreamException INVALID_CONFIG if the settings for certificates or
+   *     tokens contradict themselves
+   */
+  public ClientLogins(
+      Vertx vertx,
+      Supplier<AccessImage> users,
+      SettingValues settings,
+      TimeSource time,
+      AccessJournal journal) {
+    this.vertx = vertx;
+    this.authenticator = new Authenticator(users, settings, time);
+    this.tokens = authenticator.tokens();
+    this.tokenKeys = new TokenKeys(vertx, tokens, settings, time);
+    this.certificates = new CertificatePrincipals(settings);
+    this.time = time;
+    this.journal = journal;
+    this.workers = vertx.createSharedWorkerExecutor("log-in", WORKERS);
+  }
+
+  /**
+   * Whether nobody between a client and this node can read what they send. Only then may passwords
+   * be sent as text.
+   *
+   * @param address the client's, numeric
+   */
+  public static boolean isConfidential(boolean tls, String address) {
+    InetAddress peer =
+        NetUtil.createInetAddressFromIpAddressString(address.replaceFirst("%.*", ""));
+    return tls || (peer != null && peer.isLoopbackAddress());
+  }
+
+  /** Who has sent an HTTP request. */
+  public static Identity identity(RoutingContext request) {
+    return request.get(IDENTITY, Identity.of(Principal.ANONYMOUS));
+  }
+
+  /** The HTTP request is from this client. */
+  public static void authenticated(RoutingContext request, Identity identity) {
+    request.put(IDENTITY, identity);
+  }
+
+  /** Why the WebSocket that this request opens must be closed at once; null if it need not. */
+  public static @Nullable StreamException refusal(RoutingContext request) {
+    return request.get(REFUSAL);
+  }
+
+  /**
+   * Lets a request open a WebSocket although its token was refused: pages cannot see why one was
+   * not opened.
+   */
+  public static void refuseLater(RoutingContext request, StreamException refusal) {
+    request.put(REFUSAL, refusal);
+  }
+
+  /**
+   * Issues a ticket for some rights of a user.
+   *
+   * @param label what the ticket is for
+   * @throws StreamException POLICY_VIOLATION if the issuer has not logged in itself, or the cluster
+   *     has no key yet
+   */
+  public String issueTicket(Identity issuer, Scope scope, long validMs, String label) {
+    if (issuer.isAnonymous() || issuer.scope() != null) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "tickets are issued by users who have logged in, and not by other tickets");
+    }
+    return authenticator
+        .tickets()
+        .issue(issuer, scope, validMs, label)
+        .orElseThrow(
+            () ->
+                new StreamException(
+                    ErrorCode.POLICY_VIOLATION,
+                    "the cluster has no key for tickets before all its nodes are upgraded"));
+  }
+
+  /**
+   * Who a client is until it logs in: the owner of its certificate, if it has one.
+   *
+   * @param session of its connection; null without TLS
+   */
+  public Identity connected(@Nullable SSLSession session) {
+    return Identity.of(certificates.of(session));
+  }
+
+  /** Whether log-ins by this mechanism can be checked now: for tokens, keys are needed. */
+  public boolean canCheck(String mechanism) {
+    return !mechanism.equals(TokenExchange.MECHANISM) || !tokens.isConfigured() || tokens.hasKeys();
+  }
+
+  /** What access control of this node writes down. */
+  public AccessJournal journal() {
+    return journal;
+  }
+
+  /** Begins a log-in by one of {@link Authenticator#mechanisms}. */
+  public LoginExchange begin(String mechanism) {
+    return authenticator.begin(mechanism);
+  }
+
+  /**
+   * Evaluates the next message of a log-in; fails if it cannot be checked at the moment.
+   *
+   * @param address the client's, numeric
+   */
+  public Future<LoginReply> evaluate(LoginExchange exchange, byte[] message, String address) {
+    Future<Void> ready =
+        exchange instanceof TokenExchange
+            ? tokenKeys.awaitKeyOf(TokenExchange.token(message))
+            : Future.succeededFuture();
+    return ready
+        .compose(
+            now ->
+                exchange.isExpensive()
+                    ? onWorker(address, () -> exchange.evaluate(message))
+                    : Future.succeededFuture(exchange.evaluate(message)))
+        .compose(reply -> delayedIfRefused(reply, exchange.mechanism(), exchange.user(), address));
+  }
+
+  /** Whether anybody can log in with a password. */
+  public boolean hasUsers() {
+    return authenticator.hasUsers();
+  }
+
+  /** Whether clients can log in with tokens. */
+  public boolean acceptsTokens() {
+    return tokens.isConfigured();
+  }
+
+  /**
+   * Checks a password; one that was right before takes microseconds.
+   *
+   * @param address the client's, numeric
+   * @return fails with AUTHENTICATION_FAILED if it is wrong
+   */
+  public Future<Identity> check(String user, String password, String address) {
+    Identity identity = authenticator.identity(user);
+    LoginReply right = new LoginReply.LoggedIn(identity, OpaqueBytes.EMPTY);
+    return authenticator.wasRight(user, password)
+        ? Future.succeededFuture(identity)
+        : onWorker(
+                address,
+                () -> authenticator.isRight(user, password) ? right : PasswordExchange.WRONG)
+            .compose(reply -> delayedIfRefused(reply, "Basic", user, address))
+            .compose(ClientLogins::identity);
+  }
+
+  /**
+   * Checks a token; one that was right before takes microseconds.
+   *
+   * @param address the client's, numeric
+   * @return fails with AUTHENTICATION_FAILED or CREDENTIAL_EXPIRED if it is refused, and with
+   *     CONNECTION_LOST if it cannot be checked at the moment
+   */
+  public Future<Identity> check(String token, String address) {
+    Future<LoginReply> reply =
+        authenticator.isKnown(token)
+            ? Future.succeededFuture(authenticator.check(token))
+            : tokenKeys
+                .awaitKeyOf(token)
+                .compose(now -> onWorker(address, () -> authenticator.check(token)));
+    return reply
+        .compose(checked -> delayedIfRefused(checked, "Bearer", "", address))
+        .compose(ClientLogins::identity);
+  }
+
+  private static Future<Identity> identity(LoginReply reply) {
+    return reply instanceof LoginReply.LoggedIn done
+        ? Future.succeededFuture(done.identity())
+        : reply instanceof LoginReply.Refused refused
+            ? Future.failedFuture(new StreamException(refused.code(), refused.reason()))
+            : Future.failedFuture(new IllegalStateException("a credential was challenged"));
+  }
+
+  private Future<LoginReply> delayedIfRefused(
+      LoginReply reply, String mechanism, String user, String address) {
+    if (!(reply instanceof LoginReply.Refused refused)) {
+      return Future.succeededFuture(reply);
+    }
+    journal.onRefused(mechanism, user, address, refused.reason());
+    return vertx
+        .timer(delays.onFailure(address, time.monotonicNanos()), TimeUnit.MILLISECONDS)
+        .map(reply);
+  }
+
+  private Future<LoginReply> onWorker(String address, Callable<LoginReply> check) {
+    Promise<LoginReply> done = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    Checks checks;
+    synchronized (checksByAddress) {
+      checks = checksByAddress.computeIfAbsent(address, first -> new Checks());
+      checks.waiting.add(
+          () ->
+              workers
+                  .executeBlocking(check, false)
+                  .onComplete(
+                      result -> {
+                        onChecked(address, checks);
+                        done.handle(result);
+                      }));
+    }
+    startNext(checks);
+    return done.future();
+  }
+
+  private void onChecked(String address, Checks checks) {
+    synchronized (checksByAddress) {
+      checks.running--;
+      if (checks.running == 0 && checks.waiting.isEmpty()) {
+        checksByAddress.remove(address);
+      }
+    }
+    startNext(checks);
+  }
+
+  private void startNext(Checks checks) {
+    Runnable next;
+    synchronized (checksByAddress) {
+      next = checks.running < CHECKS_PER_ADDRESS ? checks.waiting.poll() : null;
+      if (next != null) {
+        checks.running++;
+      }
+    }
+    if (next != null) {
+      next.run();
+    }
+  }
+
+  /** The checks of passwords from one address. */
+  private static final class Checks {
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private int running;
+  }
+}

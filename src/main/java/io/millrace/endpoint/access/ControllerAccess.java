@@ -1,0 +1,174 @@
+package io.millrace.endpoint.access;
+
+import static io.millrace.model.access.Operation.ALTER;
+import static io.millrace.model.access.Operation.ALTER_CONFIGS;
+import static io.millrace.model.access.Operation.CREATE;
+import static io.millrace.model.access.Operation.DELETE;
+import static io.millrace.model.access.Operation.DESCRIBE;
+import static io.millrace.model.access.Operation.IDEMPOTENT_WRITE;
+import static io.millrace.model.access.ResourceType.CLUSTER;
+import static io.millrace.model.access.ResourceType.GROUP;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.bus.client.CommandClient;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.LossReport;
+import io.millrace.model.NodeId;
+import io.millrace.model.RemovalReport;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.PartitionResult;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeRemoval;
+import io.millrace.model.image.TopicImage;
+import io.vertx.core.Future;
+import java.util.List;
+
+/**
+ * A client's access to the controller: the commands that it may give, within its quota of changed
+ * partitions. Others fail with the error of {@link ClientAccess#require}.
+ *
+ * <p>Threading: the client's event loop.
+ */
+public final class ControllerAccess implements CommandClient {
+  private final ClientAccess access;
+  private final AccessControl control;
+
+  ControllerAccess(ClientAccess access, AccessControl control) {
+    this.access = access;
+    this.control = control;
+  }
+
+  @Override
+  public Future<ControllerResult> execute(ControllerCommand command) {
+    try {
+      require(command);
+      int partitions = partitionsChangedBy(command);
+      if (partitions > 0) {
+        access.quotas().changeTopics(partitions);
+      }
+    } catch (StreamException e) {
+      return Future.failedFuture(e);
+    }
+    return control.metadata().execute(command).onSuccess(done -> access.auditChange(command, true));
+  }
+
+  /**
+   * Drains or forgets a node.
+   *
+   * @param dryRun whether to only check it, against this node's image
+   * @return the consequences, as they were before the change
+   */
+  public Future<RemovalReport> removeNode(NodeId node, boolean forget, boolean dryRun) {
+    access.require(ALTER);
+    ClusterImage image = control.image();
+    NodeRemoval removal = new NodeRemoval(image, node);
+    RemovalReport report = removal.report(topic -> access.allows(DESCRIBE, TOPIC, topic.value()));
+    // A controller of an earlier release could not even read the command to forget.
+    if (dryRun || (forget && !image.hasSafeOperations())) {
+      return (forget ? removal.forgetRefusal() : removal.drainRefusal())
+          .map(Future::<RemovalReport>failedFuture)
+          .orElseGet(() -> Future.succeededFuture(report));
+    }
+    return execute(
+            forget
+                ? new ControllerCommand.ForgetBroker(node)
+                : new ControllerCommand.DrainBroker(node, true))
+        .map(report);
+  }
+
+  /**
+   * Checks a new replication factor against this node's image.
+   *
+   * @throws StreamException the refusal
+   */
+  public void checkReplicationFactor(TopicName name, int factor) {
+    access.requireTopic(ALTER, name.value()).checkReplicationFactor(factor, control.image());
+  }
+
+  /** Changes the replication factor of a topic; its replicas are added and removed afterwards. */
+  public Future<TopicImage> alterReplicationFactor(TopicName name, int factor) {
+    TopicImage before = access.requireTopic(ALTER, name.value());
+    return control.image().hasSafeOperations()
+        ? execute(new ControllerCommand.AlterReplicationFactor(name, factor))
+            .map(done -> control.image().topic(name).orElse(before))
+        : Future.failedFuture(ClusterImage.noSafeOperations("change a replication factor"));
+  }
+
+  /** Lets partitions continue without lost records; see {@link ControllerCommand.AcceptLoss}. */
+  public Future<List<LossReport>> acceptLoss(
+      TopicName name, List<Integer> partitions, boolean dryRun) {
+    if (access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME)
+        && !control.image().hasSafeOperations()) {
+      return Future.failedFuture(ClusterImage.noSafeOperations("accept a loss"));
+    }
+    return execute(new ControllerCommand.AcceptLoss(name, partitions, dryRun))
+        .map(
+            done ->
+                ((ControllerResult.PartitionsDone) done)
+                    .results().stream().map(ControllerAccess::report).toList());
+  }
+
+  private static LossReport report(PartitionResult result) {
+    boolean accepted = result.error() == ErrorCode.NONE;
+    return new LossReport(
+        result.partition().partition(),
+        accepted,
+        accepted || result.error() == ErrorCode.ELECTION_NOT_NEEDED,
+        result.reason());
+  }
+
+  private void require(ControllerCommand command) {
+    if (command instanceof ControllerCommand.CreateTopic create) {
+      if (!access.mayCreate(create.name().value())) {
+        throw access.refusal(CREATE, TOPIC, create.name().value());
+      }
+    } else if (command instanceof ControllerCommand.DeleteTopic delete) {
+      access.require(DELETE, TOPIC, delete.name().value());
+    } else if (command instanceof ControllerCommand.AlterTopic alter) {
+      access.require(ALTER_CONFIGS, TOPIC, alter.name().value());
+    } else if (command instanceof ControllerCommand.CreatePartitions create) {
+      access.require(ALTER, TOPIC, create.name().value());
+    } else if (command instanceof ControllerCommand.AlterReplicationFactor alter) {
+      access.require(ALTER, TOPIC, alter.name().value());
+    } else if (command instanceof ControllerCommand.AlterGroup alter) {
+      access.require(ALTER_CONFIGS, GROUP, alter.groupId());
+    } else if (!(command instanceof ControllerCommand.ReassignPartitions
+        && access.createsPartitions())) {
+      access.require(ALTER);
+    }
+  }
+
+  private int partitionsChangedBy(ControllerCommand command) {
+    if (command instanceof ControllerCommand.CreateTopic create) {
+      return control.image().topic(create.name()).isPresent()
+          ? 0
+          : create.partitions() == ControllerCommand.CreateTopic.DEFAULT
+              ? control.defaultPartitions()
+              : create.partitions();
+    } else if (command instanceof ControllerCommand.DeleteTopic delete) {
+      return partitionsOf(delete.name());
+    } else if (command instanceof ControllerCommand.CreatePartitions create) {
+      return create.totalPartitions() - partitionsOf(create.name());
+    }
+    return 0;
+  }
+
+  private int partitionsOf(TopicName topic) {
+    return control.image().topic(topic).map(known -> known.partitions().size()).orElse(0);
+  }
+
+  /**
+   * Allocates a producer id for a client that may write to some topic; fails with
+   * CLUSTER_AUTHORIZATION_FAILED for others.
+   */
+  public Future<Long> allocateProducerId() {
+    return access.mayWriteAny()
+        ? control.metadata().allocateProducerId()
+        : Future.failedFuture(
+            access.refusal(IDEMPOTENT_WRITE, CLUSTER, ResourcePattern.CLUSTER_NAME));
+  }
+}

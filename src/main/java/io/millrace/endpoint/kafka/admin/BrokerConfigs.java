@@ -1,0 +1,157 @@
+package io.millrace.endpoint.kafka.admin;
+
+import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.endpoint.kafka.admin.DescribedSetting.Level;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.TransactionSettings;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+
+/**
+ * The settings of this broker as Kafka clients see them: its own ones, and the values that tools
+ * expect of a Kafka broker under Kafka's names. None can be changed at run time.
+ */
+final class BrokerConfigs {
+  private static final int MOST_DEFAULT_REPLICAS = 3;
+
+  private final KafkaLoop loop;
+  private final SettingValues settings;
+  private final TopicConfigs topics;
+
+  BrokerConfigs(KafkaLoop loop, TopicConfigs topics) {
+    this.loop = loop;
+    this.settings = loop.settings();
+    this.topics = topics;
+  }
+
+  /** All settings, ordered by name. */
+  Collection<DescribedSetting> all() {
+    Map<String, DescribedSetting> all = new TreeMap<>();
+    int replicas = defaultReplicas();
+    topics.ofBroker(replicas).forEach(setting -> all.put(setting.name(), setting));
+    settings.settings().forEach(setting -> all.put(setting.name(), own(setting, replicas)));
+    named().forEach(setting -> all.put(setting.name(), setting));
+    return all.values();
+  }
+
+  private DescribedSetting own(Setting<?> setting, int replicas) {
+    List<Level> levels = new ArrayList<>();
+    String given = settings.given().get(setting.name());
+    if (given != null) {
+      levels.add(
+          new Level(
+              setting.name(),
+              inForce(setting, given, replicas),
+              ConfigSource.STATIC_BROKER_CONFIG));
+    }
+    levels.add(
+        new Level(
+            setting.name(),
+            inForce(setting, setting.defaultText(), replicas),
+            ConfigSource.DEFAULT_CONFIG));
+    return DescribedSetting.of(setting.name(), setting, true, levels);
+  }
+
+  /** The value in use where the setting leaves it to the server. */
+  private String inForce(Setting<?> setting, String text, int replicas) {
+    if (setting == ServerSettings.NODE_ID) {
+      return Integer.toString(loop.nodeId());
+    } else if (!text.equals(setting.defaultText())) {
+      return text;
+    } else if (setting == ControllerSettings.DEFAULT_REPLICATION_FACTOR) {
+      return Integer.toString(replicas);
+    } else if (setting == TransactionSettings.TRANSACTION_STATE_LOG_REPLICATION_FACTOR) {
+      return Integer.toString(replicas(InternalTopics.TRANSACTIONS));
+    } else if (setting == TransactionSettings.TRANSACTION_STATE_LOG_MIN_ISR) {
+      return Integer.toString(
+          TopicSettings.minInSyncReplicas(ofTopics(), replicas(InternalTopics.TRANSACTIONS)));
+    }
+    return text;
+  }
+
+  private SettingValues ofTopics() {
+    return TopicDefaults.of(settings).effective(TopicSettings.of(Map.of()));
+  }
+
+  /** The number of replicas of an internal topic, or that it will have when it is created. */
+  private int replicas(TopicName internal) {
+    return loop.image()
+        .topic(internal)
+        .map(topic -> topic.partitions().get(0).replicas().size())
+        .orElseGet(this::defaultReplicas);
+  }
+
+  /** The default number of replicas for a new topic. */
+  private int defaultReplicas() {
+    int given = settings.get(ControllerSettings.DEFAULT_REPLICATION_FACTOR);
+    return given > 0
+        ? given
+        : Math.max(1, Math.min(MOST_DEFAULT_REPLICAS, loop.image().brokers().size()));
+  }
+
+  /** Kafka's names for settings that have another name here, or a fixed value. */
+  private List<DescribedSetting> named() {
+    SettingValues topic = ofTopics();
+    long retentionMs = topic.get(TopicSettings.RETENTION_MS);
+    String directory = settings.get(ServerSettings.DATA_DIR);
+    return List.of(
+        fact("broker.id", ConfigType.INT, loop.nodeId(), "This node's id in its cluster."),
+        fact(
+            "process.roles",
+            ConfigType.LIST,
+            "broker,controller",
+            "The roles that this node can have."),
+        fact("log.dir", ConfigType.STRING, directory, "The directory of data.dir."),
+        fact("log.dirs", ConfigType.LIST, directory, "The directory of data.dir."),
+        fact(
+            "log.retention.minutes",
+            ConfigType.INT,
+            retentionMs < 0 ? -1 : TimeUnit.MILLISECONDS.toMinutes(retentionMs),
+            "log.retention.ms in whole minutes."),
+        fact(
+            "log.retention.hours",
+            ConfigType.INT,
+            retentionMs < 0 ? -1 : TimeUnit.MILLISECONDS.toHours(retentionMs),
+            "log.retention.ms in whole hours."),
+        fact(
+            "log.roll.hours",
+            ConfigType.INT,
+            TimeUnit.MILLISECONDS.toHours(topic.get(TopicSettings.SEGMENT_MS)),
+            "log.roll.ms in whole hours."),
+        fact(
+            "offsets.topic.replication.factor",
+            ConfigType.SHORT,
+            replicas(InternalTopics.OFFSETS),
+            "Replicas of __consumer_offsets."),
+        fact("log.cleaner.enable", ConfigType.BOOLEAN, true, "Whether topics can be compacted."),
+        fact(
+            "remote.log.storage.system.enable",
+            ConfigType.BOOLEAN,
+            false,
+            "Whether there is tiered storage."),
+        fact("authorizer.class.name", ConfigType.STRING, "", "The authorizer; none."));
+  }
+
+  private static DescribedSetting fact(
+      String name, ConfigType type, Object value, String documentation) {
+    return new DescribedSetting(
+        name,
+        type,
+        true,
+        documentation,
+        List.of(new Level(name, value.toString(), ConfigSource.DEFAULT_CONFIG)));
+  }
+}

@@ -1,0 +1,130 @@
+package io.millrace.endpoint.kafka.admin;
+
+import static io.millrace.model.access.Operation.ALTER_CONFIGS;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.kafka.ConfigChanges;
+import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.GroupImage;
+import io.millrace.model.image.TopicImage;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.kafka.common.config.ConfigResource;
+
+/** The resources with settings, as requests name them: topics, groups and brokers. */
+final class ConfigResources {
+  private static final SettingValues NOTHING = SettingValues.of(List.of(), Map.of());
+
+  /**
+   * The settings of KIP-714, which only serve to report invalid values before the request is
+   * refused.
+   */
+  private static final SettingValues CLIENT_METRICS =
+      SettingValues.of(
+          List.of(
+              Setting.list("metrics", List.of()).doc("Prefixes of the metrics that clients push."),
+              Setting.integer("interval.ms", 300_000, 100, 3_600_000)
+                  .doc("How often clients push metrics."),
+              Setting.list("match", List.of()).doc("Which clients push metrics.")),
+          Map.of());
+
+  private final KafkaLoop loop;
+
+  ConfigResources(KafkaLoop loop) {
+    this.loop = loop;
+  }
+
+  /**
+   * @throws StreamException INVALID_REQUEST if the name is not this node's number
+   */
+  void checkBroker(String name) {
+    if (!name.equals(Integer.toString(loop.nodeId()))) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "broker '" + name + "', expected '" + loop.nodeId() + "', the id of this broker");
+    }
+  }
+
+  /**
+   * Changes a resource's settings, or with {@code validateOnly} only checks the changes. Only
+   * topics and groups have settings that can be changed. Other resources have no values set, so
+   * resetting one succeeds.
+   */
+  Future<?> alter(
+      ClientAccess access,
+      byte resourceType,
+      String name,
+      boolean validateOnly,
+      Consumer<ConfigChanges> changing) {
+    try {
+      ConfigResource.Type type = ConfigResource.Type.forId(resourceType);
+      if (type == ConfigResource.Type.TOPIC) {
+        return alterTopic(access, access.requireTopic(ALTER_CONFIGS, name), validateOnly, changing);
+      }
+      if (type == ConfigResource.Type.GROUP) {
+        return alterGroup(access, access.group(ALTER_CONFIGS, name), validateOnly, changing);
+      }
+      access.require(ALTER_CONFIGS);
+      if (type == ConfigResource.Type.BROKER && !name.isEmpty()) {
+        checkBroker(name);
+      }
+      boolean isMetrics = type == ConfigResource.Type.CLIENT_METRICS;
+      ConfigChanges changes = new ConfigChanges(isMetrics ? CLIENT_METRICS : NOTHING);
+      changing.accept(changes);
+      if (isMetrics) {
+        changes.checked();
+      }
+      if (type == ConfigResource.Type.UNKNOWN || !changes.isEmpty()) {
+        throw new StreamException(
+            ErrorCode.INVALID_REQUEST,
+            "settings of resource type "
+                + type
+                + " cannot be changed at run time; only those of topics and groups can. Set server"
+                + " settings in the configuration file, the environment or by flags, then restart");
+      }
+      return Future.succeededFuture();
+    } catch (StreamException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  private Future<?> alterGroup(
+      ClientAccess access,
+      GroupImage group,
+      boolean validateOnly,
+      Consumer<ConfigChanges> changing) {
+    ConfigChanges collected = new ConfigChanges(group.settings());
+    changing.accept(collected);
+    Map<String, String> changes = collected.checked();
+    OwnGroupSettings.check(group.settings().with(changes), loop.settings());
+    if (changes.isEmpty() || validateOnly) {
+      return Future.succeededFuture();
+    }
+    // Before it is sent: a controller of an earlier release cannot read the question either.
+    OwnGroupSettings.checkReadable(
+        loop.image().brokers().stream().mapToInt(BrokerImage::supportedVersion).min().orElse(0));
+    return access.controller().execute(new ControllerCommand.AlterGroup(group.groupId(), changes));
+  }
+
+  private Future<?> alterTopic(
+      ClientAccess access,
+      TopicImage topic,
+      boolean validateOnly,
+      Consumer<ConfigChanges> changing) {
+    ConfigChanges collected = new ConfigChanges(topic.settings());
+    changing.accept(collected);
+    Map<String, String> changes = collected.checked();
+    return changes.isEmpty() || validateOnly
+        ? Future.succeededFuture()
+        : access.controller().alterTopic(topic.name(), changes);
+  }
+}

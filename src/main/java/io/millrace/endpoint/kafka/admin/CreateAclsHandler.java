@@ -1,0 +1,68 @@
+package io.millrace.endpoint.kafka.admin;
+
+import static io.millrace.model.access.Operation.ALTER;
+import static io.millrace.model.access.ResourceType.CLUSTER;
+
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.kafka.ApiHandler;
+import io.millrace.endpoint.kafka.KafkaCall;
+import io.millrace.endpoint.kafka.KafkaErrors;
+import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.AccessChange;
+import io.millrace.model.access.Acl;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+
+/** Adds ACLs: all valid ones of a request together. */
+final class CreateAclsHandler extends ApiHandler<CreateAclsRequestData> {
+  CreateAclsHandler(KafkaLoop loop) {
+    super(
+        loop,
+        ApiMessageType.CREATE_ACLS,
+        CreateAclsRequestData::new,
+        1,
+        3,
+        Needs.to(ALTER, CLUSTER));
+  }
+
+  @Override
+  protected void handle(CreateAclsRequestData request, KafkaCall call) {
+    call.access().require(ALTER);
+    List<Acl> valid = new ArrayList<>();
+    List<AclCreationResult> results = new ArrayList<>();
+    List<AclCreationResult> ofValid = new ArrayList<>();
+    for (AclCreation creation : request.creations()) {
+      AclCreationResult result = new AclCreationResult();
+      try {
+        valid.add(AclBindings.toAcl(CreateAclsRequest.aclBinding(creation)));
+        ofValid.add(result);
+      } catch (StreamException e) {
+        fail(result, e);
+      }
+      results.add(result);
+    }
+    Future<Integer> added =
+        valid.isEmpty()
+            ? Future.succeededFuture(0)
+            : call.access().administration().changeUsers(new AccessChange.AddAcls(valid));
+    call.answerWith(
+        added.otherwise(
+            failure -> {
+              ofValid.forEach(result -> fail(result, failure));
+              return 0;
+            }),
+        count -> new CreateAclsResponseData().setResults(results));
+  }
+
+  private static void fail(AclCreationResult result, Throwable failure) {
+    result.setErrorCode(KafkaErrors.of(failure).code()).setErrorMessage(failure.getMessage());
+  }
+}

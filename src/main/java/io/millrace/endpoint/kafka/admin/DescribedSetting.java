@@ -1,0 +1,91 @@
+package io.millrace.endpoint.kafka.admin;
+
+import io.millrace.model.config.Setting;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+
+/**
+ * A setting as Kafka clients see it.
+ *
+ * @param readOnly whether it cannot be changed, or tools should treat it so
+ * @param levels the values at all levels; the first one is in use
+ */
+record DescribedSetting(
+    String name, ConfigType type, boolean readOnly, String documentation, List<Level> levels) {
+  private static final Set<String> SENSITIVE_WORDS = Set.of("password", "secret");
+
+  /** A value with the name and the source of the setting that it is from. */
+  record Level(String name, String value, ConfigSource source) {}
+
+  /** Describes one of this server's settings. */
+  static DescribedSetting of(
+      String name, Setting<?> setting, boolean readOnly, List<Level> levels) {
+    return new DescribedSetting(
+        name,
+        type(setting),
+        readOnly,
+        setting.documentation() + " Accepted: " + setting.range() + ".",
+        levels);
+  }
+
+  private static ConfigType type(Setting<?> setting) {
+    return switch (setting.type()) {
+      case "boolean" -> ConfigType.BOOLEAN;
+      case "int" -> ConfigType.INT;
+      case "long" -> ConfigType.LONG;
+      case "double" -> ConfigType.DOUBLE;
+      case "list" -> ConfigType.LIST;
+      default -> ConfigType.STRING;
+    };
+  }
+
+  private Level inForce() {
+    return levels.get(0);
+  }
+
+  private boolean isSensitive() {
+    return SENSITIVE_WORDS.stream().anyMatch(name::contains);
+  }
+
+  /**
+   * Converts it for the DescribeConfigs response.
+   *
+   * @param synonyms whether to include all levels
+   * @param texts whether to include the documentation
+   */
+  DescribeConfigsResourceResult result(boolean synonyms, boolean texts) {
+    DescribeConfigsResourceResult result =
+        new DescribeConfigsResourceResult()
+            .setName(name)
+            .setValue(isSensitive() ? null : inForce().value())
+            .setReadOnly(readOnly)
+            .setIsSensitive(isSensitive())
+            .setConfigSource(inForce().source().id())
+            .setConfigType(type.id());
+    if (synonyms) {
+      result.setSynonyms(levels.stream().map(this::synonym).toList());
+    }
+    return texts ? result.setDocumentation(documentation) : result;
+  }
+
+  private DescribeConfigsSynonym synonym(Level level) {
+    return new DescribeConfigsSynonym()
+        .setName(level.name())
+        .setValue(isSensitive() ? null : level.value())
+        .setSource(level.source().id());
+  }
+
+  /** Converts it for the CreateTopics response. */
+  CreatableTopicConfigs ofNewTopic() {
+    return new CreatableTopicConfigs()
+        .setName(name)
+        .setValue(inForce().value())
+        .setReadOnly(readOnly)
+        .setConfigSource(inForce().source().id());
+  }
+}

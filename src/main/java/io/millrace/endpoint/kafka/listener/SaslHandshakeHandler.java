@@ -1,0 +1,48 @@
+package io.millrace.endpoint.kafka.listener;
+
+import io.millrace.access.login.Authenticator;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.kafka.ApiHandler;
+import io.millrace.endpoint.kafka.KafkaCall;
+import io.millrace.endpoint.kafka.KafkaConnection;
+import io.millrace.endpoint.kafka.KafkaLoop;
+import java.util.List;
+import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * Begins a log-in by the mechanism that the client chooses. After version 0 the messages of the
+ * log-in would have no headers; it is not served, but librdkafka uses version 1 only if 0 is
+ * advertised.
+ */
+final class SaslHandshakeHandler extends ApiHandler<SaslHandshakeRequestData> {
+  SaslHandshakeHandler(KafkaLoop loop) {
+    super(loop, ApiMessageType.SASL_HANDSHAKE, SaslHandshakeRequestData::new, 1, 1, Needs.NOTHING);
+  }
+
+  @Override
+  protected short advertisedMinVersion() {
+    return 0;
+  }
+
+  @Override
+  protected void handle(SaslHandshakeRequestData request, KafkaCall call) {
+    KafkaConnection connection = call.connection();
+    if (!loop.logins().canCheck(request.mechanism())) {
+      // Clients try again, while they take an error for final.
+      call.close("log-ins by " + request.mechanism() + " cannot be checked at the moment");
+      return;
+    }
+    List<String> mechanisms = Authenticator.mechanisms(connection.isConfidential());
+    SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(mechanisms);
+    if (mechanisms.contains(request.mechanism())) {
+      connection.login().begin(loop.logins().begin(request.mechanism()));
+      call.answer(response);
+    } else {
+      call.answer(response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()));
+      connection.end();
+    }
+  }
+}

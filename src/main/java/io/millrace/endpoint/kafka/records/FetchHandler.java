@@ -1,0 +1,140 @@
+package io.millrace.endpoint.kafka.records;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.ResourceType.TOPIC;
+import static io.millrace.model.quota.QuotaKey.CONSUMER_BYTE_RATE;
+
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.kafka.ApiHandler;
+import io.millrace.endpoint.kafka.FetchContext;
+import io.millrace.endpoint.kafka.FetchedPartition;
+import io.millrace.endpoint.kafka.KafkaCall;
+import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.endpoint.kafka.ReplicaSelector;
+import io.millrace.endpoint.kafka.TopicLookup;
+import io.millrace.model.Isolation;
+import io.millrace.model.config.KafkaSettings;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.image.ClusterImage;
+import java.util.List;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+
+/**
+ * Reads records, and waits for more if there are too few; a waiting request uses no thread and no
+ * timer. Records go from the log's files to the socket without being read into memory. In a fetch
+ * session (KIP-227) a request lists only changed partitions and the response only those with news.
+ * A consumer that sends its rack may be directed to a replica there; followers serve reads
+ * (KIP-392).
+ */
+final class FetchHandler extends ApiHandler<FetchRequestData> {
+  private static final int TOPIC_ID_VERSION = 13;
+
+  private final int maxBytes;
+  private final int maxCopiedBytes;
+  private final ReplicaSelector selector;
+
+  FetchHandler(KafkaLoop loop) {
+    super(loop, ApiMessageType.FETCH, FetchRequestData::new, 4, 18, Needs.to(READ, TOPIC));
+    this.maxBytes = loop.settings().get(KafkaSettings.FETCH_MAX_BYTES);
+    this.selector =
+        new ReplicaSelector(
+            loop.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS), loop.nodeId());
+    this.maxCopiedBytes =
+        (int)
+            Math.min(maxBytes, loop.settings().get(ListenerSettings.CONNECTION_OUTSTANDING_BYTES));
+  }
+
+  @Override
+  protected void handle(FetchRequestData request, KafkaCall call) {
+    boolean byId = call.version() >= TOPIC_ID_VERSION;
+    FetchContext scope = loop.fetchSessions().scope(request, byId, call.connection());
+    TopicLookup topics = new TopicLookup(call.access(), READ, byId);
+    if (scope instanceof FetchContext.Refused refused) {
+      call.answer(new FetchResponseData().setErrorCode(refused.error().code()));
+    } else if (call.access().quotas().isExceeded(CONSUMER_BYTE_RATE)) {
+      answerNothing(scope, call);
+    } else if (scope instanceof FetchContext.Sessionless all) {
+      read(
+          request,
+          call,
+          topics,
+          all.partitions(),
+          FetchResponseBuilder.sessionless(call, topics, all));
+    } else if (scope instanceof FetchContext.InSession session) {
+      read(
+          request,
+          call,
+          topics,
+          session.partitions(),
+          FetchResponseBuilder.inSession(call, topics, session));
+    }
+  }
+
+  /**
+   * Answers without any partition, which clients accept together with a throttle time (KIP-219).
+   */
+  private void answerNothing(FetchContext scope, KafkaCall call) {
+    FetchResponseData nothing = new FetchResponseData();
+    if (scope instanceof FetchContext.InSession in) {
+      if (in.isIncremental()) {
+        nothing.setSessionId(in.session().id());
+      } else {
+        // The client begins another one after such an answer.
+        loop.fetchSessions().close(in.session());
+      }
+    }
+    call.answer(nothing);
+  }
+
+  /** The records that a consumer with this isolation level wants. */
+  static Isolation isolation(byte level) {
+    return level == IsolationLevel.READ_COMMITTED.id()
+        ? Isolation.COMMITTED
+        : Isolation.UNCOMMITTED;
+  }
+
+  private void read(
+      FetchRequestData request,
+      KafkaCall call,
+      TopicLookup topics,
+      List<FetchedPartition> partitions,
+      FetchResponseBuilder answer) {
+    ClusterImage image = loop.image();
+    Isolation isolation = isolation(request.isolationLevel());
+    partitions.forEach(
+        partition -> partition.lookUp(image, topics, request.rackId(), isolation, selector));
+    List<FetchRequest.Entry> entries = answer.entries();
+    if (entries.isEmpty()) {
+      answer.send(List.of());
+      return;
+    }
+    int most =
+        Math.min(
+            call.connection().copiesRecords() ? maxCopiedBytes : maxBytes,
+            call.access().quotas().burst(CONSUMER_BYTE_RATE));
+    // A preferred replica is told at once. A partition that does not exist has to wait for the
+    // others, as in Kafka: some clients go on asking for it, and would do so without a pause.
+    boolean isTold = partitions.stream().anyMatch(FetchedPartition::hasPreferredReplica);
+    int minBytes = isTold ? 0 : Math.max(0, Math.min(request.minBytes(), most));
+    long deadlineNanos = loop.inMs(Math.max(0, request.maxWaitMs()));
+    call.connection().fetches().onFetch(call.head().clientId(), partitions, deadlineNanos);
+    PartitionClient.Waiting waiting =
+        loop.partitions()
+            .fetch(
+                new FetchRequest(
+                    entries,
+                    minBytes,
+                    Math.max(0, Math.min(request.maxBytes(), most)),
+                    loop.image().version(),
+                    deadlineNanos),
+                reply -> call.guarded(() -> answer.send(reply.results())));
+    if (!call.isAnswered()) {
+      call.onCancel(waiting::cancel);
+    }
+  }
+}

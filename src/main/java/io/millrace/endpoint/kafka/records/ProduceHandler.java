@@ -1,0 +1,181 @@
+package io.millrace.endpoint.kafka.records;
+
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.TOPIC;
+import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
+
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.kafka.ApiHandler;
+import io.millrace.endpoint.kafka.KafkaCall;
+import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.endpoint.kafka.TopicLookup;
+import io.millrace.model.Acks;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.transaction.ProducerTransaction;
+import io.millrace.model.transaction.TransactionVersion;
+import io.millrace.protocol.kafka.RecordRange;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
+import io.netty.buffer.ByteBuf;
+import java.util.Iterator;
+import java.util.Optional;
+import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends record batches without copying them: the shard gets views of the frame, checks them and
+ * writes them. With acks=0 there is no response; an error then closes the connection, so that the
+ * client refreshes its metadata.
+ */
+final class ProduceHandler extends ApiHandler<ProduceRequestData> {
+  /** With a higher version librdkafka assumes a broker without record batches (KAFKA-18659). */
+  private static final short ADVERTISED_MIN_VERSION = 0;
+
+  private static final int TOPIC_ID_VERSION = 13;
+  private static final int ADDING_VERSION = 12;
+  private static final int ZSTD_VERSION = 7;
+  private static final short ALL = -1;
+
+  /** With a shorter timeout, batches would be refused whenever the node is busy. */
+  private static final int MIN_TIMEOUT_MS = 1_000;
+
+  ProduceHandler(KafkaLoop loop) {
+    super(
+        loop,
+        ApiMessageType.PRODUCE,
+        ProduceRequestData::new,
+        3,
+        13,
+        Needs.to(WRITE, TOPIC).and(WRITE, TRANSACTIONAL_ID));
+  }
+
+  @Override
+  protected short advertisedMinVersion() {
+    return ADVERTISED_MIN_VERSION;
+  }
+
+  @Override
+  protected boolean overlaps() {
+    return true;
+  }
+
+  @Override
+  protected void handle(ProduceRequestData request, KafkaCall call) {
+    ProduceResponseBuilder answer = new ProduceResponseBuilder(call, request.acks() == 0);
+    Errors whole = refusal(request, call.access());
+    Optional<ProducerTransaction> transaction = transaction(request, call.version());
+    Iterator<RecordRange> ranges = call.recordRanges().iterator();
+    TopicLookup topics = new TopicLookup(call.access(), WRITE, call.version() >= TOPIC_ID_VERSION);
+    for (TopicProduceData asked : request.topicData()) {
+      TopicImage topic = topics.find(asked.name(), asked.topicId());
+      Errors missing = topic == null ? topics.error(asked.name(), asked.topicId()) : Errors.NONE;
+      TopicProduceResponse answered =
+          answer.topic(
+              new TopicProduceResponse().setName(asked.name()).setTopicId(asked.topicId()));
+      for (PartitionProduceData data : asked.partitionData()) {
+        RecordRange range = data.records() == null ? null : ranges.next();
+        PartitionProduceResponse slot = new PartitionProduceResponse().setIndex(data.index());
+        answered.partitionResponses().add(slot);
+        Errors error = whole == Errors.NONE ? refusal(topic, missing, data, range, call) : whole;
+        if (error == Errors.NONE && topic != null && range != null) {
+          answer.expect(
+              slot, topic.partitionId(data.index()), batch(call.frame(), range), transaction);
+        } else {
+          answer.refuse(slot, error, reason(error));
+        }
+      }
+    }
+    send(request, answer);
+  }
+
+  private void send(ProduceRequestData request, ProduceResponseBuilder answer) {
+    if (answer.entries().isEmpty()) {
+      answer.send();
+      return;
+    }
+    Acks acks = Acks.ofWire(request.acks());
+    int timeoutMs =
+        acks == Acks.ALL
+            ? Math.max(request.timeoutMs(), MIN_TIMEOUT_MS)
+            : loop.settings().get(ServerSettings.REQUEST_TIMEOUT_MS);
+    long deadlineNanos = loop.inMs(timeoutMs);
+    loop.partitions()
+        .produce(
+            new ProduceRequest(answer.entries(), acks, loop.image().version(), deadlineNanos),
+            reply -> answer.fill(reply, loop.nowNanos() - deadlineNanos >= 0));
+  }
+
+  private static OwnedBuffer batch(ByteBuf frame, RecordRange range) {
+    return new OwnedBuffer(
+        frame.retainedSlice(frame.readerIndex() + range.offset(), range.sizeBytes()));
+  }
+
+  /** The error if the whole request is refused, otherwise NONE. */
+  private Errors refusal(ProduceRequestData request, ClientAccess access) {
+    if (request.acks() < -1 || request.acks() > 1) {
+      return Errors.INVALID_REQUIRED_ACKS;
+    } else if (request.transactionalId() == null) {
+      return Errors.NONE;
+    } else if (!access.allows(WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
+      return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    } else if (!loop.image().hasTransactions()) {
+      return Errors.INVALID_REQUEST;
+    }
+    // A batch that is lost after the commit would tear the transaction.
+    return request.acks() == ALL ? Errors.NONE : Errors.INVALID_REQUIRED_ACKS;
+  }
+
+  /** From version 12 on, the client leaves it to the server to add partitions (KIP-890). */
+  private static Optional<ProducerTransaction> transaction(
+      ProduceRequestData request, short version) {
+    return Optional.ofNullable(request.transactionalId())
+        .map(
+            id ->
+                new ProducerTransaction(
+                    id, version >= ADDING_VERSION ? TransactionVersion.V2 : TransactionVersion.V1));
+  }
+
+  private static Errors refusal(
+      @Nullable TopicImage topic,
+      Errors missing,
+      PartitionProduceData data,
+      @Nullable RecordRange range,
+      KafkaCall call) {
+    if (topic == null) {
+      return missing;
+    }
+    if (!topic.hasPartition(data.index())) {
+      return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+    if (range == null || range.sizeBytes() < BatchHeader.SIZE_BYTES) {
+      return Errors.INVALID_RECORD;
+    }
+    return call.version() < ZSTD_VERSION && isZstd(call.frame(), range)
+        ? Errors.UNSUPPORTED_COMPRESSION_TYPE
+        : Errors.NONE;
+  }
+
+  /** Clients with older versions could not read these records (KIP-110). */
+  private static boolean isZstd(ByteBuf frame, RecordRange range) {
+    return BatchHeader.compressionId(KafkaCall.bytes(frame), range.offset())
+        == CompressionType.ZSTD.id();
+  }
+
+  private static String reason(Errors error) {
+    return switch (error) {
+      case INVALID_REQUEST -> "this broker does not support transactions";
+      case INVALID_RECORD -> "expected exactly one record batch in format v2";
+      default -> error.message();
+    };
+  }
+}

@@ -1,0 +1,160 @@
+package io.millrace.endpoint.kafka.records;
+
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceReply;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.endpoint.kafka.Brokers;
+import io.millrace.endpoint.kafka.ClientAddress;
+import io.millrace.endpoint.kafka.KafkaCall;
+import io.millrace.endpoint.kafka.KafkaErrors;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.RecordError;
+import io.millrace.model.transaction.ProducerTransaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.NodeEndpoint;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The response to one produce request while it is being built.
+ *
+ * <p>Threading: its connection's event loop.
+ */
+final class ProduceResponseBuilder {
+  private static final int CURRENT_LEADER_VERSION = 10;
+  private static final int ABORTABLE_VERSION = 11;
+  private static final long NO_OFFSET = -1;
+  private static final long NO_TIMESTAMP = -1;
+
+  private final KafkaCall call;
+  private final boolean silent;
+  private final ProduceResponseData response = new ProduceResponseData();
+  private final List<ProduceRequest.Entry> entries = new ArrayList<>(1);
+  private final List<PartitionProduceResponse> expected = new ArrayList<>(1);
+  private String failure = "";
+
+  /**
+   * @param silent whether the client wants no response
+   */
+  ProduceResponseBuilder(KafkaCall call, boolean silent) {
+    this.call = call;
+    this.silent = silent;
+  }
+
+  TopicProduceResponse topic(TopicProduceResponse topic) {
+    response.responses().mustAdd(topic.setPartitionResponses(new ArrayList<>(1)));
+    return topic;
+  }
+
+  /** The batches to append, by partition. */
+  List<ProduceRequest.Entry> entries() {
+    return entries;
+  }
+
+  /** Adds a batch to append; a request may have one for each partition. */
+  void expect(
+      PartitionProduceResponse slot,
+      PartitionId partition,
+      OwnedBuffer batch,
+      Optional<ProducerTransaction> transaction) {
+    for (ProduceRequest.Entry entry : entries) {
+      if (entry.partition().equals(partition)) {
+        batch.cancel();
+        refuse(slot, Errors.INVALID_REQUEST, "the request has the partition twice");
+        return;
+      }
+    }
+    entries.add(
+        new ProduceRequest.Entry(
+            partition, batch, Optional.empty(), AppendOrigin.CLIENT, transaction));
+    expected.add(slot);
+  }
+
+  void refuse(PartitionProduceResponse slot, Errors error, String reason) {
+    failure = error + ": " + reason;
+    slot.setErrorCode(error.code())
+        .setErrorMessage(reason)
+        .setBaseOffset(NO_OFFSET)
+        .setLogAppendTimeMs(NO_TIMESTAMP)
+        .setLogStartOffset(NO_OFFSET);
+  }
+
+  /** Lists the invalid records, so that the client does not blame the others (KIP-467). */
+  private void refuse(PartitionProduceResponse slot, Errors error, BatchResult result) {
+    refuse(slot, error, result.reason());
+    slot.setLogStartOffset(result.logStartOffset());
+    for (RecordError wrong : result.recordErrors()) {
+      slot.recordErrors()
+          .add(
+              new BatchIndexAndErrorMessage()
+                  .setBatchIndex(wrong.index())
+                  .setBatchIndexErrorMessage(wrong.reason()));
+    }
+  }
+
+  /**
+   * Fills in the partitions' results, in the order of the entries.
+   *
+   * @param isLate whether the client's timeout has passed
+   */
+  void fill(ProduceReply reply, boolean isLate) {
+    for (int i = 0; i < expected.size(); i++) {
+      BatchResult result = reply.results().get(i);
+      PartitionProduceResponse slot = expected.get(i);
+      if (result.error() == ErrorCode.NONE) {
+        slot.setBaseOffset(result.baseOffset())
+            .setLogAppendTimeMs(result.logAppendTimeMs())
+            .setLogStartOffset(result.logStartOffset());
+      } else {
+        Errors error = error(result.error(), isLate);
+        refuse(slot, error, result);
+        call.connection()
+            .loop()
+            .onRefusedRecords(call, entries.get(i).partition(), result.error(), result.reason());
+        if (error == Errors.NOT_LEADER_OR_FOLLOWER && call.version() >= CURRENT_LEADER_VERSION) {
+          addCurrentLeader(slot, entries.get(i).partition());
+        }
+      }
+    }
+    send();
+  }
+
+  /** Older clients know no error after which they must abort (KIP-890). */
+  private Errors error(ErrorCode error, boolean isLate) {
+    return error == ErrorCode.TRANSACTION_ABORTABLE && call.version() < ABORTABLE_VERSION
+        ? Errors.INVALID_TXN_STATE
+        : KafkaErrors.ofProduce(error, isLate);
+  }
+
+  /** Adds the new leader, which saves the client a metadata request (KIP-951). */
+  private void addCurrentLeader(PartitionProduceResponse slot, PartitionId partition) {
+    Brokers.of(call).ledElsewhere(partition).ifPresent(leader -> addCurrentLeader(slot, leader));
+  }
+
+  private void addCurrentLeader(PartitionProduceResponse slot, Brokers.Leader leader) {
+    slot.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
+    ClientAddress address = leader.address().orElse(null);
+    if (address != null && response.nodeEndpoints().find(leader.id()) == null) {
+      NodeEndpoint endpoint = new NodeEndpoint().setNodeId(leader.id());
+      response.nodeEndpoints().add(endpoint.setHost(address.host()).setPort(address.port()));
+    }
+  }
+
+  void send() {
+    if (!silent) {
+      call.answer(response);
+    } else if (failure.isEmpty()) {
+      call.answerNothing();
+    } else {
+      call.close("a produce request without acks failed: " + failure);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.BrokerEndpoint;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ReplicationSummary;
+import io.millrace.model.image.ReplicationSummary.NodeShare;
+import io.millrace.protocol.stream.message.ClusterDescribed;
+import io.millrace.protocol.stream.message.ClusterRebalanced;
+import io.millrace.protocol.stream.message.DescribeCluster;
+import io.millrace.protocol.stream.message.DrainNode;
+import io.millrace.protocol.stream.message.NodeChanged;
+import io.millrace.protocol.stream.message.NodeDescription;
+import io.millrace.protocol.stream.message.NodeRemovalDescribed;
+import io.millrace.protocol.stream.message.RebalanceCluster;
+import io.millrace.protocol.stream.message.RemoveNode;
+import io.netty.buffer.ByteBuf;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The handlers of requests that describe the cluster and move replicas between brokers. */
+final class ClusterHandlers {
+  private ClusterHandlers() {}
+
+  /** Moves the replicas of a node to other nodes. */
+  static void drainNode(
+      StreamSession session, DrainNode message, ByteBuf frame, ClientAccess access) {
+    NodeId node = node(message.getNodeId());
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().execute(new ControllerCommand.DrainBroker(node, message.getDraining())),
+        done ->
+            new NodeChanged(
+                message.getRequestId(),
+                message.getNodeId(),
+                message.getDraining(),
+                ReplicationSummary.of(session.loop().image()).of(node).replicas()));
+  }
+
+  /** Drains or forgets a node, and tells the consequences. */
+  static void removeNode(
+      StreamSession session, RemoveNode message, ByteBuf frame, ClientAccess access) {
+    NodeId node = node(message.getNodeId());
+    access.require(Operation.ALTER);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().removeNode(node, message.getForget(), message.getDryRun()),
+        report ->
+            new NodeRemovalDescribed(
+                message.getRequestId(),
+                report.replicas(),
+                report.voters(),
+                report.reducedTopics(),
+                report.warnings()));
+  }
+
+  private static NodeId node(int id) {
+    if (id < 0) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "nodeId is " + id + ", expected 0 or larger");
+    }
+    return new NodeId(id);
+  }
+
+  /** Distributes replicas and leaders evenly over the brokers. */
+  static void rebalanceCluster(
+      StreamSession session, RebalanceCluster message, ByteBuf frame, ClientAccess access) {
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().execute(new ControllerCommand.Rebalance()),
+        answer ->
+            new ClusterRebalanced(
+                message.getRequestId(), ((ControllerResult.Done) answer).count()));
+  }
+
+  /** Describes the cluster. */
+  static void describeCluster(
+      StreamSession session, DescribeCluster message, ByteBuf frame, ClientAccess access) {
+    access.require(Operation.DESCRIBE);
+    ClusterImage image = session.loop().image();
+    ReplicationSummary summary = ReplicationSummary.of(image, session.loop().metadata().unserved());
+    session.send(
+        new ClusterDescribed(
+            message.getRequestId(),
+            image.clusterId(),
+            session.loop().services().lease().lapsedMs() > 0
+                ? -1
+                : image.controller().map(NodeId::value).orElse(-1),
+            image.version(),
+            ids(image.voters()),
+            ids(image.learners()),
+            access.topics(Operation.DESCRIBE).size(),
+            image.partitionCount(),
+            summary.offline(),
+            summary.underReplicated(),
+            image.brokers().stream()
+                .map(broker -> node(broker, summary.of(broker.id())))
+                .toList()));
+  }
+
+  private static List<Integer> ids(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).sorted().toList();
+  }
+
+  private static NodeDescription node(BrokerImage broker, NodeShare share) {
+    Map<String, String> endpoints = new TreeMap<>();
+    for (BrokerEndpoint endpoint : broker.endpoints()) {
+      endpoints.put(endpoint.listener().name().toLowerCase(Locale.ROOT), endpoint.address());
+    }
+    return new NodeDescription(
+        broker.id().value(),
+        broker.fenced(),
+        broker.draining(),
+        broker.rack().orElse(""),
+        endpoints,
+        share.leads(),
+        share.replicas(),
+        share.outOfSync());
+  }
+}

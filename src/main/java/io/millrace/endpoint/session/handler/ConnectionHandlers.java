@@ -1,0 +1,85 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.CloseCode;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.ErrorCode;
+import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.Ping;
+import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.Welcome;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+
+/** The handlers of messages about the connection itself. */
+final class ConnectionHandlers {
+  private static final int OLDEST = 1;
+  private static final int NEWEST = 1;
+
+  private ConnectionHandlers() {}
+
+  /** Answers a ping with a pong. */
+  static void ping(StreamSession session, Ping message, ByteBuf frame, ClientAccess access) {
+    session.send(new Pong(message.getNonce()));
+  }
+
+  /** Accepts a pong. Nothing to do: every received message counts as activity of the client. */
+  static void pong(StreamSession session, Pong message, ByteBuf frame, ClientAccess access) {
+    session.onSignOfLife();
+  }
+
+  /** Negotiates the newest protocol version that both sides support. */
+  static void hello(StreamSession session, Hello message, ByteBuf frame, ClientAccess access) {
+    int version = Math.min(NEWEST, message.getMaxVersion());
+    if (message.getMinVersion() > message.getMaxVersion()
+        || version < OLDEST
+        || version < message.getMinVersion()) {
+      String text =
+          "the client supports versions "
+              + message.getMinVersion()
+              + " to "
+              + message.getMaxVersion()
+              + ", this server "
+              + OLDEST
+              + " to "
+              + NEWEST;
+      session.sendError(null, null, ErrorCode.UNSUPPORTED_VERSION, text);
+      session.close(CloseCode.UNSUPPORTED_VERSION, text);
+      return;
+    }
+    if (message.getFeatures().contains(Features.AUTH)) {
+      session.toAuthenticating(() -> welcome(session, message, version));
+    } else if (session.loop().limits().loginRequired() && access.identity().isAnonymous()) {
+      session
+          .login()
+          .refuse(
+              ErrorCode.AUTHENTICATION_FAILED, "clients must log in (hello with the feature auth)");
+    } else {
+      welcome(session, message, version);
+    }
+  }
+
+  private static void welcome(StreamSession session, Hello message, int version) {
+    SessionLoop loop = session.loop();
+    session.toOpen(message.getClientId(), message.getFeatures());
+    session.send(
+        new Welcome(
+            version,
+            loop.image().clusterId(),
+            loop.services().nodeId().getAsInt(),
+            loop.services().serverVersion(),
+            loop.limits().maxFrameBytes(),
+            List.of(
+                Features.HEARTBEAT,
+                Features.UNCOMMITTED,
+                Features.DECODE_SCHEMA,
+                Features.TOPIC_LOADS,
+                Features.TRANSACTIONS,
+                Features.ACCESS,
+                Features.PROBLEMS,
+                Features.SAFE_OPERATIONS,
+                Features.AUTH)));
+  }
+}

@@ -1,0 +1,213 @@
+package io.millrace.endpoint.session.handler;
+
+import static io.millrace.model.access.Operation.ALTER;
+import static io.millrace.model.access.Operation.ALTER_CONFIGS;
+import static io.millrace.model.access.Operation.CREATE;
+import static io.millrace.model.access.Operation.DELETE;
+import static io.millrace.model.access.Operation.DESCRIBE;
+import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
+import static io.millrace.model.access.Operation.IDEMPOTENT_WRITE;
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.CLUSTER;
+import static io.millrace.model.access.ResourceType.GROUP;
+import static io.millrace.model.access.ResourceType.TOPIC;
+import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
+
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.MessageDispatcher;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.MessageType;
+import io.millrace.protocol.stream.message.AcceptLoss;
+import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.AlterTopic;
+import io.millrace.protocol.stream.message.Authenticate;
+import io.millrace.protocol.stream.message.ChangeAcls;
+import io.millrace.protocol.stream.message.ChangeQuotas;
+import io.millrace.protocol.stream.message.Commit;
+import io.millrace.protocol.stream.message.CreatePartitions;
+import io.millrace.protocol.stream.message.CreateReplicatedTopic;
+import io.millrace.protocol.stream.message.CreateTopic;
+import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.DeleteGroup;
+import io.millrace.protocol.stream.message.DeleteOffsets;
+import io.millrace.protocol.stream.message.DeleteRecords;
+import io.millrace.protocol.stream.message.DeleteTopic;
+import io.millrace.protocol.stream.message.DeleteUser;
+import io.millrace.protocol.stream.message.DescribeAccess;
+import io.millrace.protocol.stream.message.DescribeCluster;
+import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeProblems;
+import io.millrace.protocol.stream.message.DescribeQuotas;
+import io.millrace.protocol.stream.message.DescribeTopicLoads;
+import io.millrace.protocol.stream.message.DrainNode;
+import io.millrace.protocol.stream.message.ExplainAccess;
+import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.GetMetadata;
+import io.millrace.protocol.stream.message.GetPosition;
+import io.millrace.protocol.stream.message.Hello;
+import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.ListBlockingTransactions;
+import io.millrace.protocol.stream.message.ListGroups;
+import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.Pause;
+import io.millrace.protocol.stream.message.Ping;
+import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceTransaction;
+import io.millrace.protocol.stream.message.RebalanceCluster;
+import io.millrace.protocol.stream.message.Released;
+import io.millrace.protocol.stream.message.RemoveNode;
+import io.millrace.protocol.stream.message.RenewTicketKey;
+import io.millrace.protocol.stream.message.ResetOffsets;
+import io.millrace.protocol.stream.message.Resume;
+import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.StoreUser;
+import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.Unsubscribe;
+import io.netty.buffer.ByteBuf;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.avro.specific.SpecificRecord;
+
+/** The registry of message handlers by message type. */
+public final class MessageHandlers implements MessageDispatcher {
+  private final Map<Class<?>, Registered> byMessage = new HashMap<>();
+
+  /** A handler, and the rights that its messages need. */
+  private record Registered(MessageHandler<?> handler, Needs needs) {}
+
+  public MessageHandlers() {
+    addTopics();
+    add(
+        Authenticate.class,
+        Needs.NOTHING,
+        (session, message, frame, access) -> session.login().evaluate(message));
+    add(Commit.class, Needs.to(READ, GROUP).and(READ, TOPIC), SubscriptionHandlers::commit);
+    add(Credit.class, Needs.PRINCIPAL, SubscriptionHandlers::credit);
+    add(DeleteGroup.class, Needs.to(DELETE, GROUP), GroupHandlers::deleteGroup);
+    add(
+        DeleteOffsets.class,
+        Needs.to(DELETE, GROUP).and(READ, TOPIC),
+        GroupHandlers::deleteOffsets);
+    add(DeleteRecords.class, Needs.to(DELETE, TOPIC), OffsetHandlers::deleteRecords);
+    add(DeleteTopic.class, Needs.to(DELETE, TOPIC), TopicHandlers::deleteTopic);
+    add(
+        DescribeGroup.class,
+        Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC),
+        new DescribeGroupHandler());
+    add(
+        FetchOffsets.class,
+        Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC),
+        GroupHandlers::fetchOffsets);
+    add(
+        GetMetadata.class,
+        Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC),
+        TopicHandlers::getMetadata);
+    add(GetPosition.class, Needs.PRINCIPAL, SubscriptionHandlers::getPosition);
+    add(Hello.class, Needs.NOTHING, ConnectionHandlers::hello);
+    add(
+        InitProducer.class,
+        Needs.to(WRITE, TOPIC).or(IDEMPOTENT_WRITE, CLUSTER),
+        ProducerHandlers::initProducer);
+    add(
+        ListBlockingTransactions.class,
+        Needs.to(DESCRIBE, TOPIC).and(DESCRIBE, TRANSACTIONAL_ID),
+        TopicHandlers::listBlockingTransactions);
+    add(
+        ListGroups.class,
+        Needs.to(DESCRIBE, GROUP).or(DESCRIBE, CLUSTER),
+        GroupHandlers::listGroups);
+    add(ListOffsets.class, Needs.to(DESCRIBE, TOPIC), OffsetHandlers::listOffsets);
+    add(Pause.class, Needs.PRINCIPAL, SubscriptionHandlers::pause);
+    add(Ping.class, Needs.NOTHING, ConnectionHandlers::ping);
+    add(Pong.class, Needs.NOTHING, ConnectionHandlers::pong);
+    add(Produce.class, Needs.to(WRITE, TOPIC), new ProduceHandler());
+    add(ProduceRecords.class, Needs.to(WRITE, TOPIC), ProducerHandlers::produceRecords);
+    add(
+        ProduceTransaction.class,
+        Needs.to(WRITE, TOPIC).and(WRITE, TRANSACTIONAL_ID).and(READ, GROUP).and(READ, TOPIC),
+        ProducerHandlers::produceTransaction);
+    add(Released.class, Needs.to(READ, GROUP), SubscriptionHandlers::released);
+    add(ResetOffsets.class, Needs.to(READ, GROUP).and(READ, TOPIC), GroupHandlers::resetOffsets);
+    add(Resume.class, Needs.PRINCIPAL, SubscriptionHandlers::resume);
+    add(Seek.class, Needs.PRINCIPAL, SubscriptionHandlers::seek);
+    add(Subscribe.class, Needs.to(READ, TOPIC).and(READ, GROUP), SubscriptionHandlers::subscribe);
+    add(Unsubscribe.class, Needs.PRINCIPAL, SubscriptionHandlers::unsubscribe);
+    addCluster();
+    addAccess();
+  }
+
+  private void addTopics() {
+    add(AlterTopic.class, Needs.to(ALTER_CONFIGS, TOPIC), TopicHandlers::alterTopic);
+    add(
+        AlterReplicationFactor.class,
+        Needs.to(ALTER, TOPIC),
+        TopicHandlers::alterReplicationFactor);
+    add(CreatePartitions.class, Needs.to(ALTER, TOPIC), TopicHandlers::createPartitions);
+    add(
+        CreateReplicatedTopic.class,
+        Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER),
+        TopicHandlers::createReplicatedTopic);
+    add(CreateTopic.class, Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER), TopicHandlers::createTopic);
+    add(DescribeTopicLoads.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeTopicLoads);
+  }
+
+  private void addCluster() {
+    add(DescribeCluster.class, Needs.to(DESCRIBE, CLUSTER), ClusterHandlers::describeCluster);
+    add(
+        DescribeProblems.class,
+        Needs.to(DESCRIBE, CLUSTER)
+            .and(DESCRIBE, TOPIC)
+            .and(DESCRIBE, GROUP)
+            .and(DESCRIBE, TRANSACTIONAL_ID),
+        new DescribeProblemsHandler());
+    add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
+    add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
+    add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);
+    add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
+  }
+
+  private void addAccess() {
+    add(ChangeAcls.class, Needs.to(ALTER, CLUSTER), AccessHandlers::changeAcls);
+    add(ChangeQuotas.class, Needs.to(ALTER_CONFIGS, CLUSTER), AccessHandlers::changeQuotas);
+    add(DescribeQuotas.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), AccessHandlers::describeQuotas);
+    add(DeleteUser.class, Needs.to(ALTER, CLUSTER), AccessHandlers::deleteUser);
+    add(DescribeAccess.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::describeAccess);
+    add(ExplainAccess.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::explainAccess);
+    add(RenewTicketKey.class, Needs.to(ALTER, CLUSTER), AccessHandlers::renewTicketKey);
+    add(StoreUser.class, Needs.to(ALTER, CLUSTER), AccessHandlers::storeUser);
+  }
+
+  private <T extends SpecificRecord> void add(
+      Class<T> message, Needs needs, MessageHandler<T> handler) {
+    byMessage.put(message, new Registered(handler, needs));
+  }
+
+  /** The rights that each message of clients needs. */
+  Map<Class<?>, Needs> needs() {
+    return byMessage.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().needs()));
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // add() pairs each class with a handler of it
+  public void dispatch(StreamSession session, SpecificRecord message, ByteBuf frame) {
+    Registered registered = byMessage.get(message.getClass());
+    if (registered == null) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          MessageType.of(message).jsonName() + " is sent by the server, not by clients");
+    }
+    ((MessageHandler<SpecificRecord>) registered.handler())
+        .handle(
+            session,
+            message,
+            frame,
+            session.access(registered.needs(), message.getClass().getSimpleName()));
+  }
+}

@@ -1,0 +1,79 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.Topics;
+import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.Produced;
+import io.millrace.protocol.stream.message.ProducedRange;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+
+/**
+ * Appends a batch as the client built it. The server never resends it to the partition: the client
+ * decides whether that is safe. The answers for one partition are sent in the order of its
+ * requests.
+ */
+final class ProduceHandler implements MessageHandler<Produce> {
+  @Override
+  public void handle(StreamSession session, Produce message, ByteBuf frame, ClientAccess access) {
+    SessionLoop loop = session.loop();
+    Acks acks = Acks.ofWire(message.getAcks());
+    TopicImage topic = access.requireTopic(Operation.WRITE, message.getTopic());
+    PartitionId partition = Topics.requirePartition(topic, message.getPartition());
+    long deadline = Request.deadline(loop, message.getTimeoutMs());
+    Request request = Request.begin(session, message, frame.readableBytes());
+    // The batch is the last field, so it is at the end of the frame.
+    int size = message.getBatch().remaining();
+    OwnedBuffer batch = new OwnedBuffer(batch(session.format(), message, frame, size));
+    ProduceRequest produce =
+        new ProduceRequest(
+            List.of(new ProduceRequest.Entry(partition, batch)),
+            acks,
+            loop.image().version(),
+            deadline);
+    // A batch from JSON is not a view of the frame, but counts against the same memory.
+    ByteBuf counted = session.format() == WireFormat.JSON ? frame.retain() : Unpooled.EMPTY_BUFFER;
+    loop.partitions()
+        .produce(
+            produce,
+            reply -> {
+              counted.release();
+              answer(request, message, acks, reply.results().get(0));
+            });
+  }
+
+  private static ByteBuf batch(WireFormat format, Produce message, ByteBuf frame, int size) {
+    // In JSON the batch is base64, decoded into separate memory.
+    return format == WireFormat.AVRO
+        ? frame.retainedSlice(frame.writerIndex() - size, size)
+        : Unpooled.wrappedBuffer(message.getBatch());
+  }
+
+  private static void answer(Request request, Produce message, Acks acks, BatchResult result) {
+    if (result.error() != ErrorCode.NONE) {
+      request.refuseRecords(
+          message.getTopic(), new StreamException(result.error(), result.reason()));
+    } else if (acks == Acks.NONE) {
+      request.endSilently();
+    } else {
+      ProducedRange range =
+          new ProducedRange(
+              message.getPartition(), result.baseOffset(), 0, result.logAppendTimeMs(), List.of());
+      request.succeed(new Produced(message.getRequestId(), List.of(range)));
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.millrace.endpoint.session.handler;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.GROUP;
+import static io.millrace.model.access.ResourceType.TOPIC;
+import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.GroupPositions;
+import io.millrace.endpoint.session.PlainRequest;
+import io.millrace.endpoint.session.PlainTransaction;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.transaction.TransactionContent.CommitId;
+import io.millrace.endpoint.transaction.TransactionWriter;
+import io.millrace.model.Acks;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.group.GroupRequest.CommitOffsets;
+import io.millrace.model.group.GroupRequest.Member;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.ProduceRecords;
+import io.millrace.protocol.stream.message.ProduceTransaction;
+import io.millrace.protocol.stream.message.ProducerInitialized;
+import io.millrace.protocol.stream.message.TransactionProduced;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The handlers of messages from producers that have the server build their batches, or ask for a
+ * producer id.
+ */
+final class ProducerHandlers {
+  private static final int MAX_COMMIT_ID_LENGTH = 200;
+
+  private ProducerHandlers() {}
+
+  /** Allocates a producer id. */
+  static void initProducer(
+      StreamSession session, InitProducer message, ByteBuf frame, ClientAccess access) {
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        access.controller().allocateProducerId(),
+        id -> new ProducerInitialized(message.getRequestId(), id, 0));
+  }
+
+  /** Appends plain records; in each partition they keep their order. */
+  static void produceRecords(
+      StreamSession session, ProduceRecords message, ByteBuf frame, ClientAccess access) {
+    TopicImage topic = access.requireTopic(WRITE, message.getTopic());
+    Acks acks = Acks.ofWire(message.getAcks());
+    if (message.getRecords().isEmpty()) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "produceRecords has no records");
+    }
+    PlainRequest plain = new PlainRequest(session, message, topic, acks);
+    plain.begin(frame);
+  }
+
+  /** Writes plain records and positions of a group as one transaction. */
+  static void produceTransaction(
+      StreamSession session, ProduceTransaction message, ByteBuf frame, ClientAccess access) {
+    SessionLoop loop = session.loop();
+    if (!loop.image().hasTransactions()) {
+      throw new StreamException(
+          ErrorCode.UNSUPPORTED_VERSION, "this cluster does not support transactions yet");
+    }
+    session.requireNotDraining();
+    if (!message.getTransactionalId().isEmpty()) {
+      access.require(WRITE, TRANSACTIONAL_ID, message.getTransactionalId());
+    }
+    int records = message.getTopics().stream().mapToInt(one -> one.getRecords().size()).sum();
+    if (records == 0 && message.getOffsets().isEmpty()) {
+      beginTransactions(session, message, frame);
+      return;
+    }
+    Optional<CommitId> commitId = commitId(message);
+    Optional<CommitOffsets> offsets = offsets(message);
+    if (offsets.isPresent()) {
+      access.require(READ, GROUP, message.getGroup());
+      message.getOffsets().forEach(one -> access.require(READ, TOPIC, one.getTopic()));
+    }
+    PlainTransaction transaction = new PlainTransaction(loop, access, message.getTopics());
+    long costBytes = PlainRequest.costBytes(frame.readableBytes(), records);
+    loop.producers().reserve(costBytes);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    frame.retain();
+    request.answer(
+        transaction.write(offsets, commitId),
+        outcome -> {
+          boolean isResend = outcome == TransactionWriter.Outcome.COMMITTED_BEFORE;
+          return new TransactionProduced(
+              message.getRequestId(),
+              isResend ? List.of() : transaction.results(),
+              isResend,
+              message.getCommitId());
+        },
+        () -> {
+          loop.producers().giveBack(costBytes);
+          frame.release();
+        });
+  }
+
+  /** Says which transaction was the last of a client that has restarted. */
+  private static void beginTransactions(
+      StreamSession session, ProduceTransaction message, ByteBuf frame) {
+    if (message.getTransactionalId().isEmpty() || !message.getCommitId().isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "the transaction has neither records nor offsets");
+    }
+    SessionLoop loop = session.loop();
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        loop.services().transactions().begin(message.getTransactionalId(), loop.requestDeadline()),
+        lastCommitId ->
+            new TransactionProduced(message.getRequestId(), List.of(), false, lastCommitId));
+  }
+
+  private static Optional<CommitId> commitId(ProduceTransaction message) {
+    String transactionalId = message.getTransactionalId();
+    String id = message.getCommitId();
+    if (transactionalId.isEmpty() != id.isEmpty() || id.length() > MAX_COMMIT_ID_LENGTH) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "expected both transactionalId and commitId, of at most "
+              + MAX_COMMIT_ID_LENGTH
+              + " characters, or neither");
+    }
+    return id.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new CommitId(transactionalId, id, message.getPreviousCommitId()));
+  }
+
+  private static Optional<CommitOffsets> offsets(ProduceTransaction message) {
+    if (message.getGroup().isEmpty() != message.getOffsets().isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "expected both a group and its offsets, or neither");
+    }
+    return message.getGroup().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new CommitOffsets(
+                message.getGroup(),
+                new Member(message.getMemberId(), Optional.empty()),
+                message.getMemberEpoch(),
+                message.getOffsets().stream().map(GroupPositions::toCommit).toList()));
+  }
+}

@@ -1,0 +1,109 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.OffsetCommitter;
+import io.millrace.endpoint.session.RecordStream;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.StartSpec;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.StreamSubscription;
+import io.millrace.model.group.GroupRequest.OffsetCommit;
+import io.millrace.protocol.stream.message.Commit;
+import io.millrace.protocol.stream.message.Committed;
+import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.GetPosition;
+import io.millrace.protocol.stream.message.Pause;
+import io.millrace.protocol.stream.message.PositionReply;
+import io.millrace.protocol.stream.message.Released;
+import io.millrace.protocol.stream.message.Resume;
+import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.Sought;
+import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.Unsubscribe;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+
+/**
+ * The handlers of messages about one subscription: its start and end, credit, position and commits.
+ */
+final class SubscriptionHandlers {
+  private SubscriptionHandlers() {}
+
+  /** Opens a stream. */
+  static void subscribe(
+      StreamSession session, Subscribe message, ByteBuf frame, ClientAccess access) {
+    session.streams().subscribe(message, false, access);
+  }
+
+  /** Closes a stream. */
+  static void unsubscribe(
+      StreamSession session, Unsubscribe message, ByteBuf frame, ClientAccess access) {
+    session.streams().end(message.getStreamId(), "");
+  }
+
+  /** Grants a stream more credit. */
+  static void credit(StreamSession session, Credit message, ByteBuf frame, ClientAccess access) {
+    RecordStream stream = session.streams().get(message.getStreamId()).stream();
+    stream.grant(message.getRecords(), message.getBytes());
+  }
+
+  /** Pauses a stream or some of its partitions. */
+  static void pause(StreamSession session, Pause message, ByteBuf frame, ClientAccess access) {
+    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    subscription.onActivity();
+    subscription.stream().pause(message.getPartitions());
+  }
+
+  /** Resumes a stream or some of its partitions. */
+  static void resume(StreamSession session, Resume message, ByteBuf frame, ClientAccess access) {
+    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    subscription.onActivity();
+    subscription.stream().resume(message.getPartitions());
+  }
+
+  /** Moves a stream's position. */
+  static void seek(StreamSession session, Seek message, ByteBuf frame, ClientAccess access) {
+    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    StartSpec start = StartSpec.of(message);
+    subscription.onActivity();
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        subscription.seek(start),
+        positions -> new Sought(message.getRequestId(), message.getStreamId(), positions),
+        subscription.stream()::pump);
+  }
+
+  /** Returns a stream's position and resume token, after all seeks before it have been done. */
+  static void getPosition(
+      StreamSession session, GetPosition message, ByteBuf frame, ClientAccess access) {
+    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    if (subscription.isMoving()) {
+      Request request = Request.begin(session, message, frame.readableBytes());
+      request.answer(subscription.whenMoved(), moved -> reply(message, subscription.stream()));
+    } else {
+      session.send(reply(message, subscription.stream()));
+    }
+  }
+
+  private static PositionReply reply(GetPosition message, RecordStream stream) {
+    return new PositionReply(
+        message.getRequestId(), stream.id(), stream.positions(), stream.resumeToken().toText());
+  }
+
+  /** Commits the positions of a stream in a group. */
+  static void commit(StreamSession session, Commit message, ByteBuf frame, ClientAccess access) {
+    OffsetCommitter committer =
+        session.streams().get(message.getStreamId()).requireGroup().committer();
+    List<OffsetCommit> offsets = committer.toCommit(message.getOffsets());
+    Request request = Request.begin(session, message, frame.readableBytes());
+    request.answer(
+        committer.commit(offsets),
+        positions -> new Committed(message.getRequestId(), message.getStreamId(), positions));
+  }
+
+  /** Lets the group assign revoked partitions to others, since the client has released them. */
+  static void released(
+      StreamSession session, Released message, ByteBuf frame, ClientAccess access) {
+    session.streams().get(message.getStreamId()).requireGroup().released(message.getPartitions());
+  }
+}

@@ -1,0 +1,96 @@
+package io.millrace.endpoint.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.access.login.LoginReply.LoggedIn;
+import io.millrace.access.login.TestIssuer;
+import io.millrace.access.login.TokenValidator;
+import io.millrace.log.ManualTime;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestLoop;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TokenKeysTest {
+  private final Vertx vertx = Vertx.vertx();
+  private final ManualTime time = new ManualTime();
+  private final AtomicInteger requests = new AtomicInteger();
+  private volatile TestIssuer issuer = new TestIssuer("first");
+  private HttpServer server;
+  private TokenValidator tokens;
+  private TokenKeys keys;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/jwks",
+        exchange -> {
+          requests.incrementAndGet();
+          byte[] body = issuer.jwks().getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    server.start();
+    SettingValues settings =
+        BrokerSettings.of(
+            SettingPairs.of(
+                TestIssuer.settings(
+                    "http://127.0.0.1:" + server.getAddress().getPort() + "/jwks")));
+    tokens = new TokenValidator(settings, TimeSource.SYSTEM);
+    keys = new TokenKeys(vertx, tokens, settings, time);
+  }
+
+  @AfterEach
+  void stop() {
+    server.stop(0);
+    TestLoop.get(vertx.close());
+  }
+
+  @Test
+  void shouldFetchNewKeysWhenATokenNamesOneButNotTooOften() {
+    // given
+    TestLoop.get(keys.awaitKeyOf(issuer.token("alice", 10_000)));
+    issuer = new TestIssuer("second");
+    String token = issuer.token("alice", 10_000);
+
+    // when
+    TestLoop.get(keys.awaitKeyOf(token));
+    boolean tooEarly = tokens.lacksKeyOf(token);
+    time.advanceMs(10_000);
+    TestLoop.get(keys.awaitKeyOf(token));
+
+    // then
+    assertThat(tooEarly).isTrue();
+    assertThat(tokens.check(token)).isInstanceOf(LoggedIn.class);
+    assertThat(requests).hasValue(2);
+  }
+
+  @Test
+  void shouldNotJudgeATokenWhileTheIssuerDoesNotAnswer() {
+    // given
+    TestLoop.get(keys.awaitKeyOf(issuer.token("alice", 10_000)));
+    String known = issuer.token("alice", 10_000);
+    server.stop(0);
+    time.advanceMs(10_000);
+
+    // when // then
+    assertThatThrownBy(
+            () -> TestLoop.get(keys.awaitKeyOf(new TestIssuer("new").token("alice", 10_000))))
+        .hasStackTraceContaining("tokens cannot be checked at the moment");
+    TestLoop.get(keys.awaitKeyOf(known));
+  }
+}
