@@ -3,7 +3,7 @@
 //
 //   node watch.mjs TOPIC [ws://127.0.0.1:8080/v1/stream]
 //
-// Written against docs/stream-protocol.md. Node 22 and later have WebSocket; before that: npm install ws
+// Written against docs/reference/stream-protocol.md. Node 22 and later have WebSocket; before that: npm install ws
 import { once } from 'node:events';
 
 const [topic, url = 'ws://127.0.0.1:8080/v1/stream'] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Packages the clients as the README says, and lets a program that depends on each write and read a record: the Java client from a Maven
+# Packages the clients as docs/clients.md says, and lets a program that depends on each write and read a record: the Java client from a Maven
 # repository of its own, the JavaScript client from the file of "npm pack", with TypeScript's check of its types.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -24,7 +24,7 @@ cat >"$work/app/pom.xml" <<POM
   <modelVersion>4.0.0</modelVersion><groupId>app</groupId><artifactId>app</artifactId><version>1</version>
   <properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target><project.build.sourceEncoding>UTF-8</project.build.sourceEncoding></properties>
   <dependencies>
-$(sed -n '/^```xml$/,/^```$/{/^```/!p}' README.md)
+$(sed -n '/^```xml$/,/^```$/{/^```/!p}' docs/clients.md)
   </dependencies>
 </project>
 POM
@@ -39,13 +39,13 @@ in_java() {
   grep -q '^ATL boarding$' "$work/said"
 }
 
-# The README's program, with the package in place of the broker's address for it.
+# The manual's program, with the package in place of the broker's address for it.
 in_javascript() {
   npm pack --silent --pack-destination "$work" ./src/main/resources/io/millrace/javascript
   mkdir "$work/js" && cd "$work/js"
   npm install --silent --no-fund --no-audit "$work"/millrace-*.tgz typescript@5
   # shellcheck disable=SC2154
-  sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/README.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
+  sed -n '/^```js$/,/^```$/{/^```/!p}' "$root/docs/clients.md" | sed "s|'http://.*/millrace.js'|'millrace'|; s|127.0.0.1:8080|$http|; \$aexport {};" >app.mts
   npx tsc --strict --module nodenext --target es2022 app.mts
   timeout 20 node --experimental-websocket app.mjs >said || [[ $? -eq 124 ]] # It would go on.
   grep '^JFK boarding$' said

@@ -58,7 +58,7 @@ final class WebSocketMember extends StreamMember implements WebSocket.Listener {
   }
 
   /**
-   * The JDK's WebSocket tells nobody of an end that comes while onText runs ("Lost connections" in docs/stream-protocol.md), but a ping
+   * The JDK's WebSocket tells nobody of an end that comes while onText runs ("Lost connections" in docs/reference/stream-protocol.md), but a ping
    * fails then.
    */
   private static void awaitEnd(WebSocket open, CountDownLatch over) throws InterruptedException {

@@ -60,7 +60,7 @@ export interface Options {
   WebSocket?: unknown;
 }
 
-/** What to read; each field is one of the message subscribe in docs/stream-protocol.md, which has them all. */
+/** What to read; each field is one of the message subscribe in docs/reference/stream-protocol.md, which has them all. */
 export interface Subscription {
   topics?: string[];
   /** Instead of topics: a regular expression for their names. */
@@ -98,7 +98,7 @@ export interface Reader extends AsyncIterable<ReceivedRecord> {
 }
 
 export class MillraceError extends Error {
-  /** A name from the table of errors in docs/stream-protocol.md. */
+  /** A name from the table of errors in docs/reference/stream-protocol.md. */
   name: string;
   retriable: boolean;
 }

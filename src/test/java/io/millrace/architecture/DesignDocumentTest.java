@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DesignDocumentTest {
 
   private static final Path DESIGN = Path.of("DESIGN.md");
+  private static final Path PACKAGES = Path.of("docs/reference/packages.md");
   private static final Path AS_IT_SHOULD_BE = Path.of("target/package-table.md");
   private static final Path MAIN = Path.of("src/main/java/io/millrace");
   private static final Path TESTS = Path.of("src/test/java/io/millrace");
@@ -39,12 +40,12 @@ class DesignDocumentTest {
     List<String> expected = PackagePlan.ROWS.stream().map(PackageRow::toMarkdown).toList();
 
     // when
-    List<String> shown = tableRows(Files.readAllLines(DESIGN));
+    List<String> shown = tableRows(Files.readAllLines(PACKAGES));
 
     // then
     Files.write(AS_IT_SHOULD_BE, expected);
     assertThat(shown)
-        .as("the table in %s (as it should be, to copy: %s)", DESIGN, AS_IT_SHOULD_BE)
+        .as("the table in %s (as it should be, to copy: %s)", PACKAGES, AS_IT_SHOULD_BE)
         .isEqualTo(expected);
   }
 
@@ -101,7 +102,8 @@ class DesignDocumentTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"DESIGN.md", "CONTRIBUTING.md", "docs/design-notes.md"})
+  @ValueSource(
+      strings = {"DESIGN.md", "CONTRIBUTING.md", "docs/design-notes.md", "docs/testing.md"})
   void shouldNameOnlyClassesThatExist(String page) throws IOException {
     // given
     Set<String> classes = new HashSet<>();
@@ -140,7 +142,7 @@ class DesignDocumentTest {
 
   private static List<String> tableRows(List<String> lines) {
     int header = lines.indexOf(HEADER);
-    assertThat(header).as("line '%s' in %s", HEADER, DESIGN).isNotNegative();
+    assertThat(header).as("line '%s' in %s", HEADER, PACKAGES).isNotNegative();
     return lines.stream().skip(header + 2L).takeWhile(line -> line.startsWith("|")).toList();
   }
 }

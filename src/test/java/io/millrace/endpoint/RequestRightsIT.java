@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the page about rights with those that the requests are registered with. */
 class RequestRightsIT {
-  private static final Path PAGE = Path.of("docs/access.md");
+  private static final Path PAGE = Path.of("docs/reference/rights.md");
   private static final Path AS_IT_SHOULD_BE = Path.of("target/request-rights.md");
 
   @Test
@@ -41,10 +41,7 @@ class RequestRightsIT {
 
     // when
     List<String> shown =
-        Files.readAllLines(PAGE).stream()
-            .dropWhile(line -> !line.equals("## Rights that requests need"))
-            .filter(line -> line.startsWith("|"))
-            .toList();
+        Files.readAllLines(PAGE).stream().filter(line -> line.startsWith("|")).toList();
 
     // then
     Files.write(AS_IT_SHOULD_BE, expected);

@@ -11,7 +11,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
 
-/** The Java part of the README's tour; {@link ReadmeIT} runs it and holds the page to it. */
+/** The first Java example of docs/clients.md; {@link ReadmeIT} runs it and holds the page to it. */
 final class ClientTour {
   private ClientTour() {}
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three processes of the jar and the README's application, which is killed (SIGKILL) and started
+ * Three processes of the jar and the manual's application, which is killed (SIGKILL) and started
  * again, as the node is that leads the topic it writes. {@code -Dmillrace.exactly.once.rounds} says
  * how often the application is killed.
  */

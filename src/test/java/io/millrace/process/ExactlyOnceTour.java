@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The README's application that processes each record exactly once; {@link ExactlyOnceIT} kills it.
+ * The manual's application that processes each record exactly once; {@link ExactlyOnceIT} kills it.
  */
 final class ExactlyOnceTour {
   private ExactlyOnceTour() {}
@@ -36,7 +36,7 @@ final class ExactlyOnceTour {
         BlockingProducer bills = BlockingProducer.open(Map.of("bootstrap.servers", address))) {
       while (true) {
         try {
-          orders.subscribe(Subscription.topics("orders")); // From the committed positions.
+          orders.subscribe(Subscription.topics("orders")); // From the committed offsets.
           while (true) {
             List<ProducerRecord> made = new ArrayList<>();
             for (ConsumerRecord order : orders.poll(Duration.ofSeconds(1))) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a topic over WebSocket as a stranger would: the JDK's WebSocket and the JSON of
- * docs/stream-protocol.md, nothing of ours. When the connection breaks it connects again and goes
- * on from the positions that it has seen.
+ * docs/reference/stream-protocol.md, nothing of ours. When the connection breaks it connects again
+ * and goes on from the positions that it has seen.
  *
  * <p>The JDK's WebSocket does not tell its listener of every end. It asks its transport for the
  * next message only after {@code onText} has returned, however much was requested; if the peer

@@ -7,16 +7,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What the README shows. */
+/** The examples of the README, and of the page that continues its tour in programs. */
 final class Readme {
-  private static final Path FILE = Path.of("README.md");
+  private static final Path TOUR = Path.of("README.md");
+  private static final Path CLIENTS = Path.of("docs/clients.md");
 
   private Readme() {}
 
   /** The lines of each fenced block of a language. */
   static List<List<String>> blocks(String language) throws IOException {
     return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
-        .matcher(Files.readString(FILE))
+        .matcher(Files.readString(TOUR) + Files.readString(CLIENTS))
         .results()
         .map(block -> Arrays.asList(block.group(1).split("\n")))
         .toList();

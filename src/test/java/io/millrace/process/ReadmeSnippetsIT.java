@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's {@code curl} lines and its JavaScript, run as they stand against a broker. */
+/**
+ * The {@code curl} lines and the JavaScript of docs/clients.md, run as they stand against a broker.
+ */
 class ReadmeSnippetsIT {
   private static final String ADDRESS = "127.0.0.1:8080";
   private static final Path CLIENT =

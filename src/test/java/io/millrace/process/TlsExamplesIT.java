@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The TLS examples of the operating guide, run as they stand: certificates made by its {@code
- * openssl} lines, a broker with the settings of its {@code serve} line, and clients of it.
+ * The TLS examples of the manual, run as they stand: certificates made by its {@code openssl}
+ * lines, a broker with the settings of its {@code serve} line, and clients of it.
  */
 class TlsExamplesIT {
-  private static final Path GUIDE = Path.of("docs/operating.md");
+  private static final Path GUIDE = Path.of("docs/tls.md");
   private static final Pattern SETTING = Pattern.compile("--set (\\S+)=(\\S+)");
   private static final Pattern KAFKA_PORT = Pattern.compile("kafka localhost:(\\d+)");
   private static final long LIMIT_SECONDS = 60;
@@ -37,7 +37,7 @@ class TlsExamplesIT {
     run(block("sh", "openssl req -x509"));
     String[] settings =
         SETTING
-            .matcher(block("sh", "scripts/millrace serve --set tcp.tls"))
+            .matcher(block("sh", "millrace serve --set tcp.tls"))
             .results()
             .map(setting -> setting.group(1) + "=" + inFolder(setting.group(2)))
             .toArray(String[]::new);
@@ -61,7 +61,7 @@ class TlsExamplesIT {
 
     // when
     String overHttp = run(line(clients, "curl").replace("localhost:8080", http));
-    String overTcp = run(line(clients, "scripts/millrace").replace("localhost:7070", tcp));
+    String overTcp = run(line(clients, "millrace").replace("localhost:7070", tcp));
     Properties kafka = kafkaProperties();
 
     // then
@@ -111,7 +111,7 @@ class TlsExamplesIT {
     Path errors = folder.resolve("errors");
     ProcessBuilder bash =
         new ProcessBuilder(
-                Arrays.asList("bash", "-ec", lines.replace("scripts/millrace", here + "millrace")))
+                Arrays.asList("bash", "-ec", lines.replaceFirst("^millrace ", here + "millrace ")))
             .directory(folder.toFile())
             .redirectError(errors.toFile());
     bash.environment().put("MILLRACE_JAR", BrokerProcess.JAR.toString());

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 final class CloseCodeTest {
-  private static final Path PAGE = Path.of("docs/stream-protocol.md");
+  private static final Path PAGE = Path.of("docs/reference/stream-protocol.md");
 
   @Test
   void shouldStayWithinTheRangeOfThisProtocolAndDiffer() {

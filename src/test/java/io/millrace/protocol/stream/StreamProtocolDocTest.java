@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The page that strangers write clients from says what the codecs do. */
 final class StreamProtocolDocTest {
-  private static final Path PAGE = Path.of("docs/stream-protocol.md");
+  private static final Path PAGE = Path.of("docs/reference/stream-protocol.md");
   private static final Pattern EXAMPLES = Pattern.compile("```json\n(.*?)\n```", Pattern.DOTALL);
 
   @Test
