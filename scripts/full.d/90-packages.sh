@@ -70,6 +70,7 @@ TOUR
   grep -q '^0@0.*delayed$' "$work/tour" || { cat "$work/tour" >&2; fail 'the tour did not show its record'; }
 }
 
+rm -f target/millrace_*_all.deb target/millrace-*.tar.gz # Those of other versions would match below.
 # shellcheck disable=SC2086
 mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} --quiet -Pquick,packages package
 package=$(ls target/millrace_*_all.deb)
@@ -94,6 +95,7 @@ echo 'ATL:delayed' | inside millrace produce installed --key-separator : -b "$ad
 stop_broker
 say 'installed, and run on data of the last release'
 
+diff -r target/packages/manual/debian "$root/usr/share/doc/millrace" --exclude=copyright || fail 'the package lacks files of its manual'
 tour "$root" /usr/share/doc/millrace millrace
 say "the README's tour runs from the package"
 
