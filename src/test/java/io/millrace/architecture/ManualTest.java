@@ -1,0 +1,202 @@
+package io.millrace.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.Released;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The rules of the manual: its length, its links in the clone and the packages, its version. */
+class ManualTest {
+  private static final int MAX_GUIDE_WORDS = 16_000;
+  private static final Path CLONE = Path.of("").toAbsolutePath();
+  private static final Path CHANGELOG = CLONE.resolve("CHANGELOG.md");
+  private static final Pattern WORD = Pattern.compile("\\S+");
+  private static final Pattern LINK =
+      Pattern.compile("\\]\\((?!https?:)(?<file>[^)\\s#]*)(?:#(?<anchor>[^)\\s]+))?\\)");
+  private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+
+  @TempDir private Path folder;
+
+  @Test
+  void shouldKeepTheGuidesShort() throws IOException {
+    // given
+    List<Path> guides =
+        pages(CLONE).stream()
+            .filter(page -> !page.equals(CHANGELOG))
+            .filter(page -> !page.startsWith(CLONE.resolve("docs/reference")))
+            .toList();
+
+    // when
+    long words = 0;
+    for (Path guide : guides) {
+      words += WORD.matcher(Files.readString(guide)).results().count();
+    }
+
+    // then
+    assertThat(words)
+        .as("words of the guides: wc -w README.md DESIGN.md CONTRIBUTING.md docs/*.md")
+        .isLessThanOrEqualTo(MAX_GUIDE_WORDS);
+  }
+
+  @Test
+  void shouldLinkToFilesAndHeadingsThatExist() throws IOException {
+    assertThat(brokenLinks(CLONE)).isEmpty();
+  }
+
+  @Test
+  void shouldFindBrokenLinks() throws IOException {
+    // given
+    Files.createDirectory(folder.resolve("docs"));
+    Files.writeString(
+        folder.resolve("docs/a.md"), "# Why not?\n<a id=\"old\"></a>\n```\n# comment\n```\n");
+    Files.writeString(
+        folder.resolve("README.md"),
+        "[a](docs/a.md#why-not) [a](docs/a.md#old) [a](docs/a.md#comment) [b](docs/b.md) [c](..)");
+
+    // when // then
+    assertThat(brokenLinks(folder))
+        .containsExactly(
+            "README.md: ](docs/a.md#comment)", "README.md: ](docs/b.md)", "README.md: ](..)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "README.md, start a-tour kafkas-clients http javascript java a-cluster settings",
+    "docs/access.md, a-running-cluster web-pages users acls quotas rights-that-requests-need",
+    "docs/benchmarks.md, method",
+    "docs/design-notes.md, producers-and-groups replication the-raft-library",
+    "docs/file-format.md, file-format",
+    "docs/http.md, http",
+    "docs/kafka.md, what-is-tested what-is-missing what-differs",
+    "docs/operating.md, installing settings running-a-cluster tls monitoring why disks",
+    "docs/operating.md, stopping-draining-and-balancing upgrading-a-cluster-node-by-node",
+    "docs/reliability.md, what-is-promised rules history-format fault-tests simulations",
+    "docs/schemas.md, records-as-json rights from-another-registry limits",
+    "docs/stream-protocol.md, the-stream-protocol"
+  })
+  void shouldKeepLinksToReleasedPagesWorking(Path page, String anchors) throws IOException {
+    for (String anchor : anchors.split(" ", -1)) {
+      assertThat(hasAnchor(page, anchor)).as("%s#%s", page, anchor).isTrue();
+    }
+  }
+
+  @Test
+  void shouldLeadToEveryPageFromTheReadme() throws IOException {
+    // given
+    String readme = Files.readString(CLONE.resolve("README.md"));
+
+    // when
+    List<Path> unlisted = new ArrayList<>();
+    for (Path page : pages(CLONE)) {
+      boolean hasMoved = Files.readString(page).contains("This page is now [");
+      if (!hasMoved && !readme.contains("](" + CLONE.relativize(page) + ")")) {
+        unlisted.add(page);
+      }
+    }
+
+    // then
+    assertThat(unlisted).containsExactly(CLONE.resolve("README.md"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"archive, bin/millrace serve", "debian, systemctl status millrace"})
+  void shouldGiveEachPackageItsOwnCommandsAndWorkingLinks(String kind, String firstCommand)
+      throws Exception {
+    // when
+    Process staging =
+        new ProcessBuilder("packaging/stage-manual.sh", folder.toString())
+            .redirectErrorStream(true)
+            .start();
+    String printed = new String(staging.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    // then
+    assertThat(staging.waitFor()).as(printed).isZero();
+    Path manual = folder.resolve(kind);
+    String readme = Files.readString(manual.resolve("README.md"));
+    assertThat(readme).startsWith("# Millrace").contains("## A tour").doesNotContain("scripts/");
+    assertThat(readme.substring(readme.indexOf("```"))).startsWith("```sh\n" + firstCommand);
+    assertThat(pages(manual)).hasSameSizeAs(pages(CLONE));
+    assertThat(brokenLinks(manual)).isEmpty();
+    assertThat(manual.resolve("packaging/Containerfile")).content().contains("\nCOPY millrace.jar");
+  }
+
+  @Test
+  void shouldCallReleasesByTheirNames() throws IOException {
+    for (Path page : pages(CLONE)) {
+      if (!page.equals(CHANGELOG)) {
+        assertThat(Released.COMMITS)
+            .as(page.toString())
+            .noneMatch(Files.readString(page)::contains);
+      }
+    }
+  }
+
+  @Test
+  void shouldNameTheVersionOfTheBuildEverywhere() throws IOException {
+    // given
+    String version =
+        Pattern.compile("<version>(.+?)</version>")
+            .matcher(Files.readString(CLONE.resolve("pom.xml")))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1);
+
+    // when // then
+    assertThat(CHANGELOG).content().contains("\n## " + version + "\n");
+    assertThat(CLONE.resolve("docs/clients.md")).content().contains(">" + version + "<");
+    assertThat(CLONE.resolve("src/main/resources/io/millrace/javascript/package.json"))
+        .content()
+        .contains("\"version\": \"" + version + "\"");
+  }
+
+  /** The pages at the top of a clone or package, and all below its {@code docs}. */
+  private static List<Path> pages(Path root) throws IOException {
+    try (Stream<Path> top = Files.list(root);
+        Stream<Path> docs = Files.walk(root.resolve("docs"))) {
+      return Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md")).toList();
+    }
+  }
+
+  private static List<String> brokenLinks(Path root) throws IOException {
+    List<String> broken = new ArrayList<>();
+    for (Path page : pages(root)) {
+      for (MatchResult link : LINK.matcher(Files.readString(page)).results().toList()) {
+        Path file = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1)).normalize();
+        boolean exists = file.startsWith(root) && Files.exists(file);
+        if (!exists || (link.group(2) != null && !hasAnchor(file, link.group(2)))) {
+          broken.add(root.relativize(page) + ": " + link.group());
+        }
+      }
+    }
+    return broken;
+  }
+
+  private static boolean hasAnchor(Path page, String anchor) throws IOException {
+    String text = CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
+    return text.contains("<a id=\"" + anchor + "\">")
+        || HEADING
+            .matcher(text)
+            .results()
+            .anyMatch(found -> anchorOf(found.group(1)).equals(anchor));
+  }
+
+  /** The anchor that GitHub gives a heading. */
+  private static String anchorOf(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w\\- ]", "").replace(' ', '-');
+  }
+}
