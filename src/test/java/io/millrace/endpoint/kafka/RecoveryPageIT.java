@@ -140,8 +140,8 @@ class RecoveryPageIT {
 
   private void removeADeadNode() throws Exception {
     stop(3);
-    assertThat(follow("A dead node", 1)).contains("orders");
-    follow("A dead node", 1);
+    assertThat(follow("A node is down", 1)).contains("orders");
+    follow("A node is down", 1);
     assertThat(online("cluster", "nodes", "--output", "json").out()).doesNotContain("\"nodeId\":3");
     assertThat(read("orders")).isEqualTo(RECORDS);
   }
