@@ -38,8 +38,12 @@ record SchemaIds(
 
   private static final long OBJECT_BYTES = 100;
 
-  /** A schema with the number of versions that use it. */
-  record UsedSchema(SchemaContent content, int versions) {
+  /**
+   * A schema with the number of versions that use its id.
+   *
+   * @param contested whether versions with other schemas have had the id, in another registry
+   */
+  record UsedSchema(SchemaContent content, int versions, boolean contested) {
     /** The two images of a node share the texts, so each counts half of them. */
     long sizeBytes() {
       long texts =
@@ -92,14 +96,19 @@ record SchemaIds(
     UsedSchema used = schemas.get(key).orElse(null);
     if (used != null) {
       return new SchemaIds(
-          schemas.with(key, new UsedSchema(used.content(), used.versions() + 1)),
+          schemas.with(
+              key,
+              new UsedSchema(
+                  used.content(),
+                  used.versions() + 1,
+                  used.contested() || !used.content().equals(content))),
           ids,
           highest,
           referrers);
     }
     String contentKey = contentKey(SchemaGuid.of(content), content.type(), context);
     return new SchemaIds(
-            schemas.with(key, new UsedSchema(content, 1)),
+            schemas.with(key, new UsedSchema(content, 1, false)),
             ids.get(contentKey).isPresent() ? ids : ids.with(contentKey, id),
             highest,
             referrers)
@@ -112,7 +121,7 @@ record SchemaIds(
     UsedSchema used = schemas.get(key).orElseThrow();
     if (used.versions() > 1) {
       return new SchemaIds(
-          schemas.with(key, new UsedSchema(used.content(), used.versions() - 1)),
+          schemas.with(key, new UsedSchema(used.content(), used.versions() - 1, used.contested())),
           ids,
           highest,
           referrers);
@@ -122,6 +131,25 @@ record SchemaIds(
     boolean known = ids.get(contentKey).filter(one -> one == id).isPresent();
     return new SchemaIds(
         schemas.with(key, null), known ? ids.with(contentKey, null) : ids, highest, referrers);
+  }
+
+  boolean isContested(String context, int id) {
+    return schemas.get(idKey(context, id)).filter(UsedSchema::contested).isPresent();
+  }
+
+  /** A copy in which a contested id stands for this one of its schemas. */
+  SchemaIds withSchema(String context, int id, SchemaContent content) {
+    String key = idKey(context, id);
+    UsedSchema used = schemas.get(key).orElseThrow();
+    String before = contentKey(SchemaGuid.of(used.content()), used.content().type(), context);
+    String after = contentKey(SchemaGuid.of(content), content.type(), context);
+    TextMap<Integer> rest =
+        ids.get(before).filter(one -> one == id).isPresent() ? ids.with(before, null) : ids;
+    return new SchemaIds(
+        schemas.with(key, new UsedSchema(content, used.versions(), true)),
+        rest.get(after).isPresent() ? rest : rest.with(after, id),
+        highest,
+        referrers);
   }
 
   /** A copy after a version with this content has come (1) or gone (-1). */

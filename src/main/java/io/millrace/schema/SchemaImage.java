@@ -91,11 +91,29 @@ public final class SchemaImage {
 
   /** The versions in a context that have this schema; those that are deleted are among them. */
   public Stream<SchemaVersion> versions(String context, int id) {
+    Optional<SchemaContent> schema = schema(context, id);
+    return users(context, id).filter(version -> schema.equals(Optional.of(version.content())));
+  }
+
+  private Stream<SchemaVersion> users(String context, int id) {
     return subjects.values().stream()
         .flatMap(List::stream)
         .filter(
             version ->
                 version.id() == id && SubjectName.of(version.subject()).context().equals(context));
+  }
+
+  /**
+   * The context in which a subject has a schema with this id: the default one, or else the first
+   * other one. Deserializers name the subject without its context.
+   */
+  public Optional<String> contextOf(String subjectName, int id) {
+    return Stream.concat(Stream.of(SubjectName.DEFAULT_CONTEXT), contexts().stream())
+        .filter(
+            context ->
+                versions(new SubjectName(context, subjectName).toString()).stream()
+                    .anyMatch(version -> version.id() == id))
+        .findFirst();
   }
 
   /**
@@ -261,8 +279,10 @@ public final class SchemaImage {
     SchemaVersion version = given == null ? null : given.with(shared(context, given));
     List<SchemaVersion> versions = new ArrayList<>();
     SchemaIds used = version == null ? ids : ids.withUse(context, version.id(), version.content());
+    int replacedId = 0;
     for (SchemaVersion other : versions(subject)) {
       if (other.version() == number) {
+        replacedId = other.id();
         used = used.withoutUse(context, other.id()).withReferrer(context, other.content(), -1);
       } else {
         versions.add(other);
@@ -273,12 +293,39 @@ public final class SchemaImage {
       used = used.withReferrer(context, version.content(), 1);
     }
     versions.sort(Comparator.comparingInt(SchemaVersion::version));
+    SchemaImage next =
+        new SchemaImage(
+                subjects.with(subject, versions.isEmpty() ? null : List.copyOf(versions)),
+                used,
+                configs,
+                modes,
+                foreignKeys)
+            .withOwner(context, replacedId, null);
+    return version == null ? next : next.withOwner(context, version.id(), version);
+  }
+
+  /**
+   * Decides which schema an id stands for if versions with different ones have it. Confluent's
+   * registry frees the ids of deleted versions when it begins to import, and keeps those versions
+   * in its log. So a live version goes before a deleted one; among live ones the id stays where it
+   * is, and among deleted ones the later record counts.
+   *
+   * @param written the version of the latest record, if it has this id
+   */
+  private SchemaImage withOwner(String context, int id, @Nullable SchemaVersion written) {
+    if (!ids.isContested(context, id)) {
+      return this;
+    }
+    SchemaContent present = schema(context, id).orElseThrow();
+    SchemaVersion owner =
+        users(context, id)
+            .max(
+                Comparator.comparing((SchemaVersion one) -> !one.deleted())
+                    .thenComparing(one -> one.deleted() && one.equals(written))
+                    .thenComparing(one -> one.content().equals(present)))
+            .orElseThrow();
     return new SchemaImage(
-        subjects.with(subject, versions.isEmpty() ? null : List.copyOf(versions)),
-        used,
-        configs,
-        modes,
-        foreignKeys);
+        subjects, ids.withSchema(context, id, owner.content()), configs, modes, foreignKeys);
   }
 
   /**

@@ -210,6 +210,51 @@ class SchemaCoordinatorTest {
   }
 
   @Test
+  void shouldServeTheImportedSchemaOfAnIdThatAnotherRegistryHasFreed() {
+    // given
+    appendVersion("before", "int", true);
+    log.append("{\"keytype\":\"CLEAR_SUBJECT\",\"magic\":0}".getBytes(UTF_8), "{}".getBytes(UTF_8));
+    appendVersion("imported", "long", false);
+    appendVersion("late", "string", false);
+
+    // when
+    log.compactAndReload();
+
+    // then
+    assertThat(log.image().schema(".", 1)).contains(SchemaLog.avro("\"long\""));
+    assertThat(log.image().versions(".", 1))
+        .extracting(SchemaVersion::subject)
+        .containsExactly("imported");
+    assertThat(log.register("again", INT).id()).isEqualTo(2);
+    assertThat(log.register("same", SchemaLog.avro("\"long\"")).id()).isEqualTo(1);
+    log.delete("before", 1, true);
+    assertThat(log.image().schema(".", 1)).contains(SchemaLog.avro("\"long\""));
+  }
+
+  @Test
+  void shouldServeTheSchemaThatIsImportedInPlaceOfADeletedVersion() {
+    // given
+    SchemaKey key = new SchemaKey(SchemaKey.Kind.SCHEMA, "s", 1);
+    SchemaContent imported = SchemaLog.avro("\"long\"");
+
+    // when
+    SchemaImage image =
+        SchemaImage.EMPTY
+            .with(new SchemaRecord(key, new SchemaVersion("s", 1, 1, INT).toDeleted()))
+            .with(new SchemaRecord(key, new SchemaVersion("s", 1, 1, imported)));
+
+    // then
+    assertThat(image.schema(".", 1)).contains(imported);
+    assertThat(image.idOf(".", INT)).isZero();
+  }
+
+  private void appendVersion(String subject, String type, boolean deleted) {
+    String key = "{'keytype':'SCHEMA','subject':'%s','version':1,'magic':1}".formatted(subject);
+    String value = "{'id':1,'schema':'\\'%s\\'','deleted':%s}".formatted(type, deleted);
+    log.append(key.replace('\'', '"').getBytes(UTF_8), value.replace('\'', '"').getBytes(UTF_8));
+  }
+
+  @Test
   void shouldCountTheFirstRecordOfASequenceOnly() {
     // given
     String key =
