@@ -19,6 +19,9 @@ public enum CompatibilityLevel {
   FULL(true, true, false),
   FULL_TRANSITIVE(true, true, true);
 
+  /** The problem of schemas whose types lead to each other in a chain that is too long. */
+  static final String TOO_DEEP = "the schemas are nested too deeply to compare";
+
   private static final String NEW = "the new schema";
 
   private final boolean backward;

@@ -2,7 +2,6 @@ package io.millrace.schema.format;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +54,7 @@ final class JsonSchema implements ParsedSchema {
   @Override
   public JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException {
     JsonTree.requireValue(value);
-    ByteBuffer bytes =
-        isOneLine(value)
-            ? value.slice()
-            : StandardCharsets.UTF_8.encode(JsonTree.parseValue(value, maxBytes).toString());
+    ByteBuffer bytes = isOneLine(value) ? value.slice() : JsonTree.oneLine(value, maxBytes);
     ValueTooLargeException.requireOutput(bytes.remaining(), maxBytes);
     return new JsonValue(bytes);
   }

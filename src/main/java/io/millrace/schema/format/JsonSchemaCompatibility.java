@@ -8,8 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,11 @@ final class JsonSchemaCompatibility {
   /** Branches within branches multiply. */
   private static final int MAX_STEPS = 100_000;
 
+  /** Each level takes up to ten frames of a worker's stack. */
+  private static final int MAX_DEPTH = 400;
+
+  private static final List<String> UNEVALUATED =
+      List.of("unevaluatedProperties", "unevaluatedItems");
   private static final List<String> TOO_COMPLEX =
       List.of("the schemas have too many alternatives to compare");
 
@@ -46,6 +53,10 @@ final class JsonSchemaCompatibility {
   private final IdentityHashMap<JsonNode, JsonSchemaNode> withoutChoice = new IdentityHashMap<>();
   private final boolean sameDocuments;
   private int steps;
+  private int depth;
+
+  /** The plain forms of the keywords that begin with "unevaluated", by their schema's number. */
+  private final Map<String, Optional<JsonSchemaNode>> unevaluated = new HashMap<>();
 
   JsonSchemaCompatibility(JsonSchemaDocuments reader, JsonSchemaDocuments writer) {
     this.reader = reader.rootNode();
@@ -99,7 +110,22 @@ final class JsonSchemaCompatibility {
       String path, @Nullable JsonSchemaNode part, List<JsonSchemaNode> writers) {
     return part == null || part.isAnything()
         ? List.of()
-        : compareExpanded(path, part, JsonSchemaNode.expand(writers));
+        : compareExpanded(path, part, expand(writers));
+  }
+
+  private List<JsonSchemaNode> expand(List<JsonSchemaNode> writers) {
+    List<JsonSchemaNode> all = JsonSchemaNode.expand(writers);
+    for (JsonSchemaNode record : List.copyOf(all)) {
+      UNEVALUATED.forEach(keyword -> unevaluated(record, keyword).ifPresent(all::add));
+    }
+    return all;
+  }
+
+  private Optional<JsonSchemaNode> unevaluated(JsonSchemaNode schema, String keyword) {
+    return schema.json().has(keyword)
+        ? unevaluated.computeIfAbsent(
+            keyword + numberOf(schema), key -> Optional.ofNullable(schema.unevaluated(keyword)))
+        : Optional.empty();
   }
 
   /** Compares with schemas that are expanded, less the choices that are made. */
@@ -118,7 +144,11 @@ final class JsonSchemaCompatibility {
     compared.put(pair, List.of());
     List<String> problems = List.of();
     if (records.stream().noneMatch(record -> record.isFalse() || isUnchanged(part, record))) {
-      problems = compareChoices(path, part, records);
+      problems =
+          ++depth > MAX_DEPTH
+              ? List.of(CompatibilityLevel.TOO_DEEP)
+              : compareChoices(path, part, records);
+      depth--;
     }
     compared.put(pair, problems);
     return problems;
@@ -145,7 +175,7 @@ final class JsonSchemaCompatibility {
             List<JsonSchemaNode> next = new ArrayList<>(records);
             next.set(
                 at, withoutChoice.computeIfAbsent(record.json(), json -> record.without(choice)));
-            next.addAll(JsonSchemaNode.expand(List.of(branch)));
+            next.addAll(expand(List.of(branch)));
             problems.addAll(compareExpanded(path, part, next));
           }
           return problems;
@@ -162,11 +192,7 @@ final class JsonSchemaCompatibility {
     }
     List<String> problems = new ArrayList<>();
     if (part.json().has("$ref")) {
-      JsonSchemaNode target = part.target();
-      problems.addAll(
-          target == null
-              ? List.of(where(path) + " refers to a schema that is missing")
-              : compareExpanded(path, target, records));
+      problems.addAll(compareTarget(path, part, records));
       if (part.isReferenceAlone()) {
         return problems;
       }
@@ -180,6 +206,20 @@ final class JsonSchemaCompatibility {
       }
     }
     return problems;
+  }
+
+  private List<String> compareTarget(
+      String path, JsonSchemaNode part, List<JsonSchemaNode> records) {
+    JsonSchemaNode target = part.target();
+    if (target != null) {
+      return compareExpanded(path, target, records);
+    }
+    JsonNode ref = part.json().get("$ref");
+    return JsonSchemaValidator.isDraft(ref.asText())
+        ? problemUnless(
+            records.stream().anyMatch(record -> ref.equals(record.json().get("$ref"))),
+            where(path) + " must be a schema itself, unlike the records")
+        : List.of(where(path) + " refers to a schema that is missing");
   }
 
   /** The rules for keywords with schemas in them; the others are in {@link JsonSchemaLimits}. */
@@ -201,7 +241,10 @@ final class JsonSchemaCompatibility {
       case "additionalProperties" -> compareAdditionalProperties(path, part, records);
       case "patternProperties" -> comparePatterns(path, part, records);
       case "items", "prefixItems", "additionalItems" -> compareItems(path, part, records);
-      case "propertyNames", "contains" ->
+      case "dependencies", "dependentRequired", "dependentSchemas" ->
+          compareDependencies(path, keyword, part, records);
+      case "contains" -> compareContains(path, part, records);
+      case "propertyNames" ->
           problemUnless(
               JsonSchemaNode.all(records, keyword).stream()
                   .anyMatch(has -> compare(path, part.get(keyword), List.of(has)).isEmpty()),
@@ -214,10 +257,59 @@ final class JsonSchemaCompatibility {
                           compare(path, has, JsonSchemaNode.all(List.of(part), "not")).isEmpty()),
               where(path) + " excludes other values than in the records");
       default -> {
+        Optional<JsonSchemaNode> plain =
+            UNEVALUATED.contains(keyword) ? unevaluated(part, keyword) : Optional.empty();
+        if (plain.isPresent()) {
+          yield compareExpanded(path, plain.get(), records);
+        }
         String problem = JsonSchemaLimits.problem(keyword, part, records, types, sameDocuments);
         yield problemUnless(problem.isEmpty(), where(path) + " " + problem);
       }
     };
+  }
+
+  private List<String> compareContains(
+      String path, JsonSchemaNode part, List<JsonSchemaNode> records) {
+    boolean allowsAll = JsonSchemaLimits.minContains(part) == 0 && !part.json().has("maxContains");
+    return problemUnless(
+        allowsAll
+            || records.stream()
+                .filter(record -> record.json().has("contains"))
+                .filter(record -> JsonSchemaLimits.hasContainsCounts(part, record, sameDocuments))
+                .map(record -> JsonSchemaNode.all(List.of(record), "contains"))
+                .anyMatch(has -> compare(path, part.get("contains"), has).isEmpty()),
+        where(path) + " has another contains than the records");
+  }
+
+  /** Compares what must hold for an object that has a certain property. */
+  private List<String> compareDependencies(
+      String path, String keyword, JsonSchemaNode part, List<JsonSchemaNode> records) {
+    List<String> problems = new ArrayList<>();
+    for (String name : part.names(keyword)) {
+      JsonSchemaNode wanted = Objects.requireNonNull(part.child(keyword, name));
+      if (property(records, name).stream().anyMatch(JsonSchemaNode::isFalse)) {
+        continue;
+      }
+      if (wanted.json().isArray()) {
+        Set<String> missing = new TreeSet<>();
+        wanted.json().forEach(other -> missing.add(other.asText()));
+        missing.removeAll(JsonSchemaLimits.requiredWith(name, records));
+        problems.addAll(
+            problemUnless(
+                missing.isEmpty(),
+                "%s requires %s beside %s, which the records may lack"
+                    .formatted(where(path), String.join(", ", missing), name)));
+      } else {
+        List<JsonSchemaNode> known = new ArrayList<>(records);
+        for (JsonSchemaNode record : records) {
+          Stream.of(record.child("dependencies", name), record.child("dependentSchemas", name))
+              .filter(has -> has != null && !has.json().isArray())
+              .forEach(has -> known.addAll(expand(List.of(has))));
+        }
+        problems.addAll(compareExpanded(path, wanted, known));
+      }
+    }
+    return problems;
   }
 
   /** The problems of the branch that has fewest; most often one is as it was. */

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The rules that compare keywords of JSON Schema without other schemas in them, such as {@code
@@ -52,14 +53,9 @@ final class JsonSchemaLimits {
           unless(
               !value.asBoolean() || hasAny(records, keyword, JsonNode::asBoolean), part, keyword);
       case "pattern", "format" -> unless(hasAny(records, keyword, value::equals), part, keyword);
-      case "dependencies",
-          "dependentRequired",
-          "dependentSchemas",
-          "if",
+      case "if",
           "then",
           "else",
-          "minContains",
-          "maxContains",
           "unevaluatedItems",
           "unevaluatedProperties",
           "$dynamicRef",
@@ -70,6 +66,36 @@ final class JsonSchemaLimits {
       // A title says nothing of values, and neither does a keyword that no draft knows.
       default -> "";
     };
+  }
+
+  /** Whether the records have as many items as {@code contains} wants, and no more. */
+  static boolean hasContainsCounts(
+      JsonSchemaNode part, JsonSchemaNode record, boolean sameDocuments) {
+    JsonNode most = part.json().path("maxContains");
+    // More items may fit another schema than were counted.
+    return minContains(record) >= minContains(part)
+        && (most.isMissingNode()
+            || (record.json().path("maxContains").asLong(Long.MAX_VALUE) <= most.asLong()
+                && isUnchanged("contains", part, List.of(record), sameDocuments)));
+  }
+
+  static long minContains(JsonSchemaNode schema) {
+    return schema.json().path("minContains").asLong(1);
+  }
+
+  /** The properties that the records have whenever they have this one. */
+  static Set<String> requiredWith(String name, List<JsonSchemaNode> records) {
+    Set<String> required = new HashSet<>(Set.of(name));
+    for (JsonSchemaNode record : records) {
+      JsonNode json = record.json();
+      Stream.of(
+              json.path("required"),
+              json.path("dependencies").path(name),
+              json.path("dependentRequired").path(name))
+          .filter(JsonNode::isArray)
+          .forEach(names -> names.forEach(other -> required.add(other.asText())));
+    }
+    return required;
   }
 
   private static String unless(boolean fine, JsonSchemaNode part, String keyword) {

@@ -1,6 +1,7 @@
 package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
@@ -26,6 +27,18 @@ import org.jspecify.annotations.Nullable;
 record JsonSchemaNode(JsonNode json, JsonNode document, JsonSchemaDocuments documents) {
   static final Set<String> TYPES =
       Set.of("null", "boolean", "integer", "number", "string", "array", "object");
+
+  /** Keywords by which it depends on the value what is evaluated. */
+  private static final List<String> CONDITIONAL =
+      List.of(
+          "anyOf",
+          "oneOf",
+          "if",
+          "dependentSchemas",
+          "dependencies",
+          "contains",
+          "$dynamicRef",
+          "$recursiveRef");
 
   /** A bound of a number's value. */
   record Bound(BigDecimal value, boolean exclusive) {
@@ -59,13 +72,51 @@ record JsonSchemaNode(JsonNode json, JsonNode document, JsonSchemaDocuments docu
 
   /** Whether a {@code $ref} stands alone, as up to draft 7; its neighbours count for nothing. */
   boolean isReferenceAlone() {
-    return json.has("$ref") && !document.path("$schema").asText().contains("/draft/20");
+    return json.has("$ref") && !isSince2019();
+  }
+
+  private boolean isSince2019() {
+    return document.path("$schema").asText().contains("/draft/20");
+  }
+
+  /**
+   * A schema that says the same as {@code unevaluatedProperties} or {@code unevaluatedItems} with
+   * the keywords of older drafts; null if there is none, as where branches decide what is
+   * evaluated.
+   */
+  @Nullable JsonSchemaNode unevaluated(String keyword) {
+    if (!json.has(keyword) || !isSince2019()) {
+      return null;
+    }
+    boolean ofItems = keyword.equals("unevaluatedItems");
+    ObjectNode plain = JsonNodeFactory.instance.objectNode();
+    int itemCount = 0;
+    for (JsonSchemaNode part : expand(List.of(this))) {
+      if (CONDITIONAL.stream().anyMatch(part.json::has)
+          || (part.json.has("$ref") && part.target() == null)) {
+        return null;
+      }
+      boolean evaluatesAll =
+          ofItems ? part.item(part.itemCount()) != null : part.json.has("additionalProperties");
+      if (evaluatesAll || (!part.json.equals(json) && part.json.has(keyword))) {
+        return at(JsonNodeFactory.instance.objectNode());
+      }
+      itemCount = Math.max(itemCount, part.itemCount());
+      for (String names :
+          ofItems ? List.<String>of() : List.of("properties", "patternProperties")) {
+        part.names(names).forEach(name -> plain.withObjectProperty(names).put(name, true));
+      }
+    }
+    for (int at = 0; ofItems && at < itemCount; at++) {
+      plain.withArrayProperty("prefixItems").add(true);
+    }
+    return at(plain.set(ofItems ? "items" : "additionalProperties", json.get(keyword)));
   }
 
   /** What a {@code $ref} points to, null if there is none or it is lost. */
   @Nullable JsonSchemaNode target() {
     JsonNode ref = json.get("$ref");
-    return ref == null || !ref.isTextual() ? null : documents.resolve(ref.textValue(), document);
+    return ref == null || !ref.isTextual() ? null : documents.resolve(ref, document);
   }
 
   /** The types that a value may have; integers are numbers too. */
@@ -197,6 +248,10 @@ record JsonSchemaNode(JsonNode json, JsonNode document, JsonSchemaDocuments docu
         if (!next.isReferenceAlone()) {
           all.add(next);
           left.addAll(next.list("allOf"));
+        } else if (target == null) {
+          // Such as the schema of a draft, of which only the name is compared.
+          all.add(
+              next.at(JsonNodeFactory.instance.objectNode().set("$ref", next.json.get("$ref"))));
         }
       }
     }

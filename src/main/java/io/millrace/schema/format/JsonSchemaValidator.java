@@ -1,8 +1,6 @@
 package io.millrace.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.AbsoluteIri;
 import com.networknt.schema.JsonMetaSchema;
 import com.networknt.schema.JsonSchema;
@@ -21,15 +19,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A validator of values with a JSON Schema, and of schemas with that of their draft. It finds
- * references among those of the schema and fetches nothing. Patterns run in linear time; one that
- * needs more, such as a lookahead, is not checked.
+ * references among those of the schema and fetches nothing. Patterns run in linear time; a value
+ * that meets one that needs more is refused.
  *
  * <p>Threading: immutable.
  */
@@ -62,6 +63,9 @@ final class JsonSchemaValidator {
               JsonMetaSchema.getV202012())
           .map(JsonSchemaValidator::withBoundedReferences)
           .toList();
+
+  /** For a {@code $schema} that names no draft, as in Confluent's registry. */
+  private static final JsonMetaSchema DEFAULT_DRAFT = withBoundedReferences(JsonMetaSchema.getV7());
 
   private static final Map<String, JsonSchema> SCHEMAS_OF_DRAFTS = schemasOfDrafts();
 
@@ -102,6 +106,7 @@ final class JsonSchemaValidator {
         builder ->
             builder
                 .metaSchemas(DRAFTS)
+                .metaSchemaFactory((iri, factory, config) -> DEFAULT_DRAFT)
                 .schemaLoaders(loaders -> loaders.add(iri -> find(iri, documents))));
   }
 
@@ -120,26 +125,32 @@ final class JsonSchemaValidator {
   }
 
   private static RegularExpression pattern(String regex) {
-    try {
-      Pattern pattern = Pattern.compile(regex);
-      return text -> pattern.matcher(text).find();
-    } catch (PatternSyntaxException e) {
-      return text -> true;
-    }
+    Optional<Predicate<String>> pattern = JsonPattern.of(regex);
+    return text ->
+        pattern
+            .orElseThrow(
+                () ->
+                    new JsonSchemaException(
+                        "the pattern " + regex + " needs backtracking, or is too large or invalid"))
+            .test(text);
   }
 
-  /** Whether a property's name has a pattern. */
+  /** Whether a property's name may have a pattern. */
   static boolean matches(String regex, String name) {
-    return pattern(regex).matches(name);
+    return JsonPattern.of(regex).map(pattern -> pattern.test(name)).orElse(true);
+  }
+
+  /** Whether a {@code $ref} points into the schema of a draft, which needs no reference. */
+  static boolean isDraft(String ref) {
+    return SCHEMAS_OF_DRAFTS.containsKey(plain(ref.replaceFirst("#.*", "")));
   }
 
   static void requireValidSchema(JsonNode schema) throws InvalidSchemaException {
-    String named = schema.path("$schema").asText(VersionFlag.V7.getId());
-    JsonSchema draft = SCHEMAS_OF_DRAFTS.get(plain(named));
-    if (draft == null) {
-      throw new InvalidSchemaException(
-          "the $schema " + named + " is no known draft; known are 4, 6, 7, 2019-09 and 2020-12");
-    }
+    String named = schema.path("$schema").asText();
+    JsonSchema draft =
+        Objects.requireNonNull(
+            SCHEMAS_OF_DRAFTS.get(
+                plain(isDraft(named) ? named.replaceFirst("#.*", "") : DEFAULT_DRAFT.getIri())));
     Set<ValidationMessage> faults = draft.validate(schema);
     if (!faults.isEmpty()) {
       throw new InvalidSchemaException("the schema is not valid: " + text(faults));

@@ -134,6 +134,22 @@ final class JsonTree {
     }
   }
 
+  /** A value without white space, with its numbers as they are written. */
+  static ByteBuffer oneLine(ByteBuffer json, int maxBytes) throws IOException {
+    BoundedOutput line = new BoundedOutput(maxBytes);
+    try (JsonParser in = MAPPER.createParser(new ByteBufferBackedInputStream(json.duplicate()));
+        JsonGenerator out = writer(line)) {
+      while (in.nextToken() != null) {
+        if (in.currentToken().isNumeric()) {
+          out.writeNumber(in.getText());
+        } else {
+          out.copyCurrentEvent(in);
+        }
+      }
+    }
+    return line.toBuffer();
+  }
+
   /** A copy of an object with the same members. */
   static ObjectNode copy(JsonNode object) {
     return MAPPER.createObjectNode().setAll((ObjectNode) object);

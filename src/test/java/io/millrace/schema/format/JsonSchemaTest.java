@@ -101,7 +101,7 @@ class JsonSchemaTest {
     // when // then
     assertThatThrownBy(() -> slow.fromJson(json("'" + "a".repeat(5_000) + "b'"), MAX_BYTES))
         .isInstanceOf(IOException.class);
-    assertThat(lookahead.fromJson(json("'x'"), MAX_BYTES)).isNotEmpty();
+    assertThat(lookahead.fromJson(json("'ba'"), MAX_BYTES)).isNotEmpty();
   }
 
   @ParameterizedTest
