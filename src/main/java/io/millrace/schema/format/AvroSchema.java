@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
+import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryEncoder;
@@ -31,18 +32,21 @@ final class AvroSchema implements ParsedSchema {
   }
 
   static AvroSchema parse(SchemaSource source) throws InvalidSchemaException {
-    JsonTree.parse(source.text());
+    String text = AvroNames.plain(source.text());
     Schema.Parser references =
         new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
     for (SchemaSource.Reference reference : source.references()) {
-      parse(references, reference.text(), "the referenced schema " + reference.name());
+      parse(
+          references,
+          AvroNames.plain(reference.text()),
+          "the referenced schema " + reference.name());
     }
     Set<Schema> referenced = Set.copyOf(references.getTypes().values());
     Schema.Parser parser =
         source.stored()
             ? references
             : new Schema.Parser(NameValidator.STRICT_VALIDATOR).addTypes(referenced);
-    return new AvroSchema(parse(parser, source.text(), "the schema"), referenced);
+    return new AvroSchema(parse(parser, text, "the schema"), referenced);
   }
 
   private static Schema parse(Schema.Parser parser, String text, String name)
@@ -67,12 +71,42 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public String normalizedText() {
+    return normalized(canonicalText, referenced);
+  }
+
+  private static String normalized(String text, Set<Schema> referenced) {
     Schema.Parser parser =
         new Schema.Parser(NameValidator.NO_VALIDATION)
             .setValidateDefaults(false)
             .addTypes(referenced);
     // Avro writes the members that it knows in an order of its own.
-    return text(parser.parse(JsonTree.sorted(canonicalText, Set.of("aliases"))), referenced);
+    return text(parser.parse(JsonTree.sorted(text, Set.of("aliases"))), referenced);
+  }
+
+  /** Generated classes have the types written out that a stored schema refers to. */
+  @Override
+  public boolean isSame(ParsedSchema stored, boolean normalize) {
+    AvroSchema other = (AvroSchema) stored;
+    if (!referenced.isEmpty() || other.referenced.isEmpty()) {
+      return ParsedSchema.super.isSame(stored, normalize);
+    }
+    // Equal types first: these are nested no deeper than this schema, so they can be written out.
+    if (!schema.equals(other.schema)) {
+      return false;
+    }
+    String resolved = text(other.schema, Set.of());
+    return normalize
+        ? normalizedText().equals(normalized(resolved, Set.of()))
+        : canonicalText.equals(resolved);
+  }
+
+  @Override
+  public String resolvedText() throws InvalidSchemaException {
+    try {
+      return text(schema, Set.of());
+    } catch (AvroRuntimeException | StackOverflowError e) {
+      throw new InvalidSchemaException("the schema is nested too deeply to be written out", e);
+    }
   }
 
   @SuppressWarnings("deprecation") // What replaces it writes out referenced types too.
@@ -82,7 +116,12 @@ final class AvroSchema implements ParsedSchema {
 
   @Override
   public List<String> problemsReading(ParsedSchema written) {
-    return new AvroCompatibility().problems(schema, ((AvroSchema) written).schema);
+    try {
+      return new AvroCompatibility().problems(schema, ((AvroSchema) written).schema);
+    } catch (StackOverflowError e) {
+      // Avro's own comparison recurses along a chain of types, without a bound.
+      return List.of(CompatibilityLevel.TOO_DEEP);
+    }
   }
 
   @Override

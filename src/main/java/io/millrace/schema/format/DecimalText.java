@@ -26,11 +26,8 @@ record DecimalText(int precision, int scale) {
     if (unscaled.length == 0 || unscaled.length > MAX_BYTES) {
       throw new IOException("a decimal of " + unscaled.length + " bytes, expected 1 to 1024");
     }
-    BigDecimal number = new BigDecimal(new BigInteger(unscaled), scale);
-    if (number.precision() > precision) {
-      throw new IOException("a decimal has more than " + precision + " digits");
-    }
-    return number.toPlainString();
+    // Some writers exceed the precision, and Avro's own reader takes that.
+    return new BigDecimal(new BigInteger(unscaled), scale).toPlainString();
   }
 
   byte[] unscaled(JsonNode value) throws InvalidValueException {

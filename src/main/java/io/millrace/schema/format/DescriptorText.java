@@ -104,12 +104,24 @@ final class DescriptorText {
     message.getReservedNameList().forEach(name -> line("reserved " + quoted(name)));
     message.getExtensionList().forEach(this::extension);
     message.getEnumTypeList().forEach(this::enumeration);
+    boolean listsEntries = shiftsMessage(message);
     for (DescriptorProto nested : message.getNestedTypeList()) {
-      if (!nested.getOptions().getMapEntry()) {
+      if (listsEntries || !nested.getOptions().getMapEntry()) {
         message(nested);
       }
     }
     end();
+  }
+
+  /**
+   * Whether the entry of a map comes before a nested message. Records name a message by its index,
+   * in which entries count, while the entry of a {@code map<>} in a text comes last. Such a message
+   * is written with its entries as messages, as Confluent's registry writes it.
+   */
+  private static boolean shiftsMessage(DescriptorProto message) {
+    return message.getNestedTypeList().stream()
+        .dropWhile(nested -> !nested.getOptions().getMapEntry())
+        .anyMatch(nested -> !nested.getOptions().getMapEntry());
   }
 
   private void oneOf(DescriptorProto message, int index) {
@@ -150,7 +162,8 @@ final class DescriptorText {
   private String typeOf(FieldDescriptorProto field, DescriptorProto message) {
     for (DescriptorProto nested : message.getNestedTypeList()) {
       if (nested.getOptions().getMapEntry()
-          && field.getTypeName().endsWith("." + message.getName() + "." + nested.getName())) {
+          && field.getTypeName().endsWith("." + message.getName() + "." + nested.getName())
+          && !shiftsMessage(message)) {
         return "map<" + typeName(nested.getField(0)) + ", " + typeName(nested.getField(1)) + ">";
       }
     }

@@ -7,7 +7,9 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * The ISO 8601 form of times that are stored as a number of units. Numbers that are no such time
@@ -17,6 +19,8 @@ import java.util.concurrent.TimeUnit;
  */
 record IsoTime(Kind kind, long unitsPerSecond) {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
+  private static final Pattern DIGITS = Pattern.compile("-?[0-9]+");
+  private static final long LAST_TIME_AS_DIGITS = 240_000;
 
   enum Kind {
     /** Since 1970 in UTC. */
@@ -72,15 +76,21 @@ record IsoTime(Kind kind, long unitsPerSecond) {
     if (isNumber(value)) {
       return JsonValues.readInt(value);
     }
+    // Other digits may be anything, such as the days that spreadsheets count from 1900.
+    String text = value.textValue();
+    DateTimeFormatter form =
+        text.matches("[12][0-9]{7}")
+            ? DateTimeFormatter.BASIC_ISO_DATE
+            : DateTimeFormatter.ISO_LOCAL_DATE;
     try {
-      return Math.toIntExact(LocalDate.parse(value.textValue()).toEpochDay());
+      return Math.toIntExact(LocalDate.parse(text, form).toEpochDay());
     } catch (DateTimeException | ArithmeticException e) {
       throw invalid("date such as 2026-01-31", e);
     }
   }
 
   long parse(JsonNode value) throws InvalidValueException {
-    if (isNumber(value)) {
+    if (isNumber(value) || isCount(value)) {
       return JsonValues.readLong(value);
     }
     String text = value.textValue();
@@ -116,7 +126,21 @@ record IsoTime(Kind kind, long unitsPerSecond) {
   /** Whether a value gives the number itself. */
   private static boolean isNumber(JsonNode value) throws InvalidValueException {
     JsonValues.require(value.isTextual() || value.isNumber(), value, "a time as text");
-    return value.isNumber() || value.textValue().matches("-?[0-9]+");
+    return value.isNumber();
+  }
+
+  /**
+   * Whether a text gives the number of units, as it must for 64 bits and for numbers that are no
+   * time of day. Digits such as 0730 or 073000 are a time of day in some other form.
+   */
+  private boolean isCount(JsonNode text) throws InvalidValueException {
+    if (!DIGITS.matcher(text.textValue()).matches()) {
+      return false;
+    } else if (kind != Kind.TIME) {
+      return true;
+    }
+    long count = JsonValues.readLong(text);
+    return count < 0 || count > LAST_TIME_AS_DIGITS || text.textValue().equals("0");
   }
 
   private static InvalidValueException invalid(String expected, RuntimeException cause) {

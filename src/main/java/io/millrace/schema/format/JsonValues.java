@@ -88,7 +88,11 @@ final class JsonValues {
 
   static float readFloat(JsonNode value) throws InvalidValueException {
     float number = value.isTextual() ? (float) textNumber(value) : value.floatValue();
-    require(value.isTextual() || isFinite(value, number), value, "a 32-bit number");
+    boolean isNamed = value.isTextual() && !NUMBER.matcher(value.textValue()).matches();
+    require(
+        isNamed || ((value.isNumber() || value.isTextual()) && Float.isFinite(number)),
+        value,
+        "a 32-bit number");
     return number;
   }
 
@@ -146,5 +150,10 @@ final class JsonValues {
   static byte[] readText(JsonNode value) throws InvalidValueException {
     require(value.isTextual(), value, "a text");
     return utf8(value.textValue());
+  }
+
+  /** The text itself, if it has bytes. */
+  static String unicode(String text) throws InvalidValueException {
+    return new String(utf8(text), StandardCharsets.UTF_8);
   }
 }

@@ -24,6 +24,30 @@ public interface ParsedSchema {
   /** The canonical text with all that has no order sorted. */
   String normalizedText();
 
+  /**
+   * Whether a stored schema of the same format says the same as this one, which a request brings.
+   *
+   * @param normalize whether to ignore order where it has no meaning, and how types are named
+   */
+  default boolean isSame(ParsedSchema stored, boolean normalize) {
+    return normalize
+        ? normalizedText().equals(stored.normalizedText())
+        : canonicalText().equals(stored.canonicalText());
+  }
+
+  /**
+   * Whether a look-up that finds nothing the same may answer with a stored schema: in Protobuf, one
+   * that differs only in where the entries of maps stand among nested messages.
+   */
+  default boolean resembles(ParsedSchema stored, boolean normalize) {
+    return false;
+  }
+
+  /** The text for {@code format=resolved}: in Avro, with the referenced types written out. */
+  default String resolvedText() throws InvalidSchemaException {
+    return canonicalText();
+  }
+
   /** The text for {@code format=serialized}: Protobuf's descriptor as base64. */
   default String serializedText() {
     return canonicalText();

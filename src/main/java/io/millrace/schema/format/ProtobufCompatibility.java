@@ -4,7 +4,10 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,29 +48,59 @@ final class ProtobufCompatibility {
     }
   }
 
+  /** A path of fields that is longer begins anew with the name of its last message. */
+  private static final int MAX_PATH_LENGTH = 200;
+
+  /** Two messages to compare, and the fields that lead to them. */
+  private record Pair(String path, Descriptor reader, Descriptor writer) {}
+
   private final Set<List<Descriptor>> compared = new HashSet<>();
+
+  /** A queue in place of recursion, since a chain of messages may be thousands long. */
+  private final Deque<Pair> left = new ArrayDeque<>();
+
   private final List<String> problems = new ArrayList<>();
 
   /** Why one schema cannot read what was written with the other. */
   List<String> problems(FileDescriptor reader, FileDescriptor writer) {
-    for (Descriptor written : writer.getMessageTypes()) {
-      Descriptor read =
-          reader.getPackage().equals(writer.getPackage())
-              ? reader.findMessageTypeByName(written.getName())
-              : null;
-      if (read == null) {
-        problems.add("the message " + written.getFullName() + " is missing");
-      } else {
-        compare(read.getName(), read, written);
-      }
+    List<String> missing = new ArrayList<>();
+    boolean samePackage = reader.getPackage().equals(writer.getPackage());
+    pair("", samePackage ? reader.getMessageTypes() : List.of(), writer.getMessageTypes(), missing);
+    while (!left.isEmpty()) {
+      Pair next = left.remove();
+      compare(next.path(), next.reader(), next.writer());
     }
+    missing.forEach(name -> problems.add("the message " + name + " is missing"));
     return problems;
   }
 
-  private void compare(String path, Descriptor reader, Descriptor writer) {
-    if (!compared.add(List.of(reader, writer))) {
-      return;
+  /** Pairs messages by name. A record may be of any of them, also of one that no field has. */
+  private void pair(
+      String scope, List<Descriptor> readers, List<Descriptor> writers, List<String> missing) {
+    Map<String, Descriptor> byName = new HashMap<>();
+    readers.forEach(read -> byName.put(read.getName(), read));
+    for (Descriptor written : writers) {
+      Descriptor read = byName.get(written.getName());
+      if (written.getOptions().getMapEntry()) {
+        continue;
+      }
+      if (read == null) {
+        missing.add(written.getFullName());
+      } else {
+        enqueue(scope + read.getName(), read, written);
+        pair(
+            scope + read.getName() + ".", read.getNestedTypes(), written.getNestedTypes(), missing);
+      }
     }
+  }
+
+  private void enqueue(String path, Descriptor reader, Descriptor writer) {
+    if (compared.add(List.of(reader, writer))) {
+      left.add(new Pair(path.length() > MAX_PATH_LENGTH ? reader.getName() : path, reader, writer));
+    }
+  }
+
+  private void compare(String path, Descriptor reader, Descriptor writer) {
     for (FieldDescriptor field : reader.getFields()) {
       String name = "'" + path + "." + field.getName() + "'";
       FieldDescriptor written = writer.findFieldByNumber(field.getNumber());
@@ -79,6 +112,25 @@ final class ProtobufCompatibility {
       }
     }
     compareOneOfs(path, reader, writer);
+    compareRemoved(path, reader, writer);
+  }
+
+  /** Other fields may go, but without these a record would seem to say something else. */
+  private void compareRemoved(String path, Descriptor reader, Descriptor writer) {
+    Set<String> oneOfs = new HashSet<>();
+    reader.getRealOneofs().forEach(oneOf -> oneOfs.add(oneOf.getName()));
+    for (FieldDescriptor field : writer.getFields()) {
+      OneofDescriptor oneOf = field.getRealContainingOneof();
+      boolean isRemoved = reader.findFieldByNumber(field.getNumber()) == null;
+      if (isRemoved && field.isRequired()) {
+        problems.add(
+            "'%s.%s' is missing, but required in the records".formatted(path, field.getName()));
+      } else if (isRemoved && oneOf != null && oneOfs.contains(oneOf.getName())) {
+        problems.add(
+            "'%s.%s' lacks %s, which the records may have"
+                .formatted(path, oneOf.getName(), field.getName()));
+      }
+    }
   }
 
   private void compare(String path, String name, FieldDescriptor reader, FieldDescriptor writer) {
@@ -91,7 +143,7 @@ final class ProtobufCompatibility {
       problems.add(
           name + (reader.isRepeated() ? " is" : " is not") + " repeated, unlike in the records");
     } else if (encoding == Encoding.MESSAGE || encoding == Encoding.GROUP) {
-      compare(path + "." + reader.getName(), reader.getMessageType(), writer.getMessageType());
+      enqueue(path + "." + reader.getName(), reader.getMessageType(), writer.getMessageType());
     }
   }
 

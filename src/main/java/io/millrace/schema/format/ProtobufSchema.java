@@ -25,18 +25,26 @@ final class ProtobufSchema implements ParsedSchema {
   private final ProtoFileElement source;
   private final FileDescriptor file;
 
-  private ProtobufSchema(ProtoFileElement source, FileDescriptor file) {
+  private final MessageTypes types;
+
+  /** Whether it came as a descriptor, whose custom options are not kept. */
+  private final boolean wasCompiled;
+
+  private ProtobufSchema(ProtoFileElement source, FileDescriptor file, boolean wasCompiled) {
     this.source = source;
     this.file = file;
+    this.types = new MessageTypes(file);
+    this.wasCompiled = wasCompiled;
   }
 
   static ProtobufSchema parse(SchemaSource source) throws InvalidSchemaException {
     try {
-      ProtoFileElement file = parseFile(ProtobufCompiler.NAME, source.text());
+      ProtobufCompiler compiler = new ProtobufCompiler(source.references());
+      ProtoFileElement file = parseFile(compiler.ownPath(), source.text());
       if (ProtobufText.of(file).isEmpty()) {
         throw new InvalidSchemaException("the schema is empty");
       }
-      return new ProtobufSchema(file, new ProtobufCompiler(source.references()).compile(file));
+      return new ProtobufSchema(file, compiler.compile(file), !isText(source.text()));
     } catch (RuntimeException | InvalidProtocolBufferException | DescriptorValidationException e) {
       throw new InvalidSchemaException("the schema is not valid: " + e.getMessage(), e);
     }
@@ -91,6 +99,33 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   @Override
+  public boolean isSame(ParsedSchema stored, boolean normalize) {
+    ProtobufSchema other = (ProtobufSchema) stored;
+    if (!normalize && !wasCompiled) {
+      return ProtobufText.withoutComments(source)
+          .equals(ProtobufText.withoutComments(other.source));
+    }
+    ProtobufOutline own = outline();
+    ProtobufOutline others = other.outline();
+    return own.hasDeclarationsOf(others)
+        && own.hasMessageIndexesOf(others)
+        && (wasCompiled || own.hasCustomOptionsOf(others));
+  }
+
+  /** The text of a file, and one that an earlier release made of a descriptor, lists no entries. */
+  @Override
+  public boolean resembles(ParsedSchema stored, boolean normalize) {
+    ProtobufOutline own = outline();
+    ProtobufOutline others = ((ProtobufSchema) stored).outline();
+    return own.hasDeclarationsOf(others)
+        && (wasCompiled || (normalize && own.hasCustomOptionsOf(others)));
+  }
+
+  private ProtobufOutline outline() {
+    return new ProtobufOutline(source, file);
+  }
+
+  @Override
   public String serializedText() {
     return Base64.getEncoder().encodeToString(file.toProto().toByteArray());
   }
@@ -124,7 +159,7 @@ final class ProtobufSchema implements ParsedSchema {
 
   private JsonValue toJson(Descriptor message, ByteBuffer value, int maxBytes) throws IOException {
     boolean first = message == file.getMessageTypes().get(0);
-    return new ProtobufToJson()
+    return new ProtobufToJson(types)
         .convert(message, value, first ? "" : message.getFullName(), maxBytes);
   }
 
@@ -133,7 +168,7 @@ final class ProtobufSchema implements ParsedSchema {
     Descriptor message = MessageIndexes.find(value.message(), file);
     byte[] indexes = MessageIndexes.write(message);
     byte[] bytes =
-        new ProtobufFromJson(value.unknownFields()).convert(message, value.json(), maxBytes);
+        new ProtobufFromJson(types, value.unknownFields()).convert(message, value.json(), maxBytes);
     ValueTooLargeException.requireOutput(indexes.length + bytes.length, maxBytes);
     return ByteBuffer.allocate(indexes.length + bytes.length).put(indexes).put(bytes).array();
   }

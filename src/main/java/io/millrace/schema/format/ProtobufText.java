@@ -64,6 +64,10 @@ final class ProtobufText {
   }
 
   private static FieldElement sorted(FieldElement field) {
+    return withOptions(field, sorted(field.getOptions()));
+  }
+
+  static FieldElement withOptions(FieldElement field, List<OptionElement> options) {
     return field.copy(
         field.getLocation(),
         field.getLabel(),
@@ -73,6 +77,11 @@ final class ProtobufText {
         field.getJsonName(),
         field.getTag(),
         field.getDocumentation(),
-        sorted(field.getOptions()));
+        options);
+  }
+
+  /** The lines of the text; Wire gives each comment lines of its own. */
+  static List<String> withoutComments(ProtoFileElement file) {
+    return of(file).lines().filter(line -> !line.stripLeading().startsWith("//")).toList();
   }
 }

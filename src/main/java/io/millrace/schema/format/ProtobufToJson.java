@@ -14,23 +14,34 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A converter of one Protobuf message to JSON: an object with the fields that are set, under their
- * JSON names. Messages of Google's {@code Timestamp} are a text.
+ * JSON names. A {@link WellKnownType} has a form of its own.
  *
  * <p>Threading: one thread, one message.
  */
 final class ProtobufToJson {
-  /** Since 1970 in UTC, whose seconds and nanoseconds are apart. */
-  static final String TIMESTAMP = "google.protobuf.Timestamp";
+  /** Each {@code Any} within another is parsed again; deeper ones are shown as bytes. */
+  private static final int MAX_ANY_DEPTH = 3;
 
   private static final char REPLACEMENT = '\uFFFD';
 
+  private final MessageTypes types;
   private final Map<String, String> unknownFields = new HashMap<>();
   private boolean mayLackBytes;
   private int maxBytes;
   private long pointerBytes;
+  private int anyDepth;
+
+  /** Whether this is within a {@code Struct} or the like that is shown by its fields. */
+  private boolean byFields;
+
+  ProtobufToJson(MessageTypes types) {
+    this.types = types;
+  }
 
   JsonValue convert(Descriptor type, ByteBuffer value, String messageName, int maxBytes)
       throws IOException {
@@ -50,16 +61,94 @@ final class ProtobufToJson {
   }
 
   private void writeMessage(Message message, String pointer, JsonGenerator out) throws IOException {
+    WellKnownType kind = WellKnownType.of(message.getDescriptorForType());
+    if (byFields
+        || !message.getUnknownFields().isEmpty()
+        || !writeWellKnown(kind, message, pointer, out)) {
+      boolean before = byFields;
+      byFields |= kind.holdsJson();
+      out.writeStartObject();
+      writeFields(message, pointer, out);
+      out.writeEndObject();
+      byFields = before;
+    }
+  }
+
+  /** Writes a message in the form of its own, if it has one that loses nothing. */
+  private boolean writeWellKnown(
+      WellKnownType kind, Message message, String pointer, JsonGenerator out) throws IOException {
+    return switch (kind) {
+      case NONE -> false;
+      case TIMESTAMP -> writeText(WellKnownText.ofTimestamp(message), out);
+      case DURATION -> writeText(WellKnownText.ofDuration(message), out);
+      case FIELD_MASK -> writeText(WellKnownText.ofFieldMask(message), out);
+      case WRAPPER -> {
+        FieldDescriptor field = message.getDescriptorForType().findFieldByNumber(1);
+        writeValue(field, message.getField(field), pointer, out);
+        yield true;
+      }
+      case STRUCT, VALUE, LIST_VALUE -> {
+        boolean hasJson = ProtobufStructs.hasJson(kind, message);
+        if (hasJson) {
+          ProtobufStructs.write(kind, message, out);
+        }
+        yield hasJson;
+      }
+      case ANY -> writeAny(message, pointer, out);
+    };
+  }
+
+  private static boolean writeText(Optional<String> text, JsonGenerator out) throws IOException {
+    if (text.isPresent()) {
+      out.writeString(text.get());
+    }
+    return text.isPresent();
+  }
+
+  private boolean writeAny(Message any, String pointer, JsonGenerator out) throws IOException {
+    String url = (String) WellKnownText.field(any, 1);
+    Message content = contentOf(types.find(url), (ByteString) WellKnownText.field(any, 2));
+    if (content == null) {
+      return false;
+    }
+    anyDepth++;
+    out.writeStartObject();
+    out.writeStringField(WellKnownType.TYPE_MEMBER, url);
+    if (WellKnownType.of(content.getDescriptorForType()) == WellKnownType.NONE) {
+      writeFields(content, pointer, out);
+    } else {
+      out.writeFieldName("value");
+      writeMessage(content, pointer + "/value", out);
+    }
+    out.writeEndObject();
+    anyDepth--;
+    return true;
+  }
+
+  /** The message in an {@code Any}; null unless it would be written as the same bytes again. */
+  private @Nullable Message contentOf(@Nullable Descriptor type, ByteString bytes)
+      throws ValueTooLargeException {
+    if (type == null || anyDepth == MAX_ANY_DEPTH) {
+      return null;
+    }
+    try {
+      ProtobufParts.requireRoom(type, bytes.asReadOnlyByteBuffer(), maxBytes / MAX_ANY_DEPTH);
+      Message content = DynamicMessage.parseFrom(type, bytes);
+      return content.toByteString().equals(bytes) ? content : null;
+    } catch (ValueTooLargeException e) {
+      throw e;
+    } catch (IOException e) {
+      return null; // No message of that type: its bytes are shown.
+    }
+  }
+
+  private void writeFields(Message message, String pointer, JsonGenerator out) throws IOException {
     if (!message.getUnknownFields().isEmpty()) {
       pointerBytes += pointer.length();
       ValueTooLargeException.requireOutput(pointerBytes, maxBytes);
       unknownFields.put(
           pointer, Base64.getEncoder().encodeToString(message.getUnknownFields().toByteArray()));
-    } else if (message.getDescriptorForType().getFullName().equals(TIMESTAMP)
-        && writeTimestamp(message, out)) {
-      return;
     }
-    out.writeStartObject();
     for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
       FieldDescriptor field = entry.getKey();
       out.writeFieldName(field.getJsonName());
@@ -72,19 +161,6 @@ final class ProtobufToJson {
         writeValue(field, entry.getValue(), inner, out);
       }
     }
-    out.writeEndObject();
-  }
-
-  private static boolean writeTimestamp(Message message, JsonGenerator out) throws IOException {
-    Descriptor type = message.getDescriptorForType();
-    long seconds = (Long) message.getField(type.findFieldByNumber(1));
-    int nanos = (Integer) message.getField(type.findFieldByNumber(2));
-    String text = IsoTime.ofInstant(seconds, nanos);
-    if (text.isEmpty()) {
-      return false;
-    }
-    out.writeString(text);
-    return true;
   }
 
   private void writeList(FieldDescriptor field, List<?> items, String pointer, JsonGenerator out)
@@ -134,15 +210,18 @@ final class ProtobufToJson {
         out.writeString((String) value);
       }
       case BYTES -> JsonValues.writeBytes(out, ((ByteString) value).toByteArray());
-      case ENUM -> writeEnum((EnumValueDescriptor) value, out);
+      case ENUM -> writeEnum(field, (EnumValueDescriptor) value, out);
       case MESSAGE, GROUP -> writeMessage((Message) value, pointer, out);
     }
   }
 
-  private static void writeEnum(EnumValueDescriptor value, JsonGenerator out) throws IOException {
+  private void writeEnum(FieldDescriptor field, EnumValueDescriptor value, JsonGenerator out)
+      throws IOException {
     // A number that the schema lacks has no place in it.
     if (value.getIndex() < 0) {
       out.writeNumber(value.getNumber());
+    } else if (!byFields && value.getNumber() == 0 && WellKnownType.takesNull(field)) {
+      out.writeNull();
     } else {
       out.writeString(value.getName());
     }

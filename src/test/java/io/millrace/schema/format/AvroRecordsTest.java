@@ -62,6 +62,9 @@ class AvroRecordsTest {
         "'int' | 1e2 | c801",
         "'double' | '12.5' | 0000000000002940",
         "'float' | '-2e0' | 000000c0",
+        "{'type':'int','logicalType':'date'} | '19700103' | 04",
+        "{'type':'int','logicalType':'date'} | 2 | 04",
+        "{'type':'long','logicalType':'time-micros'} | '1000000' | 80897a",
       })
   void shouldTakeNumbersAsSpreadsheetsWriteThem(String schema, String json, String hex)
       throws Exception {
@@ -96,6 +99,11 @@ class AvroRecordsTest {
             + " digits",
         "'string' | '\\ud800' | not valid Unicode",
         "'string' | ` ` | is empty",
+        "'float' | '6.4e41' | the value must be a 32-bit number",
+        "{'type':'int','logicalType':'date'} | '46053' | is no date such as 2026-01-31",
+        "{'type':'int','logicalType':'date'} | '31012026' | is no date such as 2026-01-31",
+        "{'type':'int','logicalType':'time-millis'} | '0730' | is no time such as 12:00:00",
+        "{'type':'long','logicalType':'time-micros'} | '073000' | is no time such as 12:00:00",
       })
   void shouldSayWhatTheSchemaDoesNotAllow(String schema, String json, String problem)
       throws Exception {
@@ -107,6 +115,17 @@ class AvroRecordsTest {
     assertThatThrownBy(() -> parsed.fromJson(value, MAX_BYTES))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(problem);
+  }
+
+  @Test
+  void shouldShowADecimalWithMoreDigitsThanItsPrecision() throws Exception {
+    // given
+    ParsedSchema parsed = parse("{'type':'bytes','logicalType':'decimal','precision':2,'scale':1}");
+
+    // when // then
+    assertThat(toJson(parsed, HexFormat.of().parseHex("0404e2"))).isEqualTo("\"125.0\"");
+    assertThatThrownBy(() -> parsed.fromJson(json("'125.0'"), MAX_BYTES))
+        .hasMessageContaining("more than 2 digits");
   }
 
   @Test

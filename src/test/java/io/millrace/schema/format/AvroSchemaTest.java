@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,60 @@ class AvroSchemaTest {
     assertThatThrownBy(() -> parse(text))
         .isInstanceOf(InvalidSchemaException.class)
         .hasMessageContaining(cause);
+  }
+
+  @Test
+  void shouldTakeANameInAnObjectForTheName() throws Exception {
+    // given
+    String text =
+        "{'type':'record','name':'R','fields':[{'name':'a','type':['null',%s]},"
+            + "{'name':'b','type':{'type':'map','values':%<s},'default':{}}]}";
+
+    // when // then
+    assertThat(parse(text.formatted("{'type':'R'}")).canonicalText())
+        .isEqualTo(parse(text.formatted("'R'")).canonicalText());
+  }
+
+  @Test
+  void shouldGiveAVerdictOnAChainOfRecordsThatFillsTheStack() throws Exception {
+    // given
+    ParsedSchema reader = chain(1_000);
+    ParsedSchema writer = chain(1_000);
+    // No class is to be loaded first on a full stack.
+    assertThat(chain(2).problemsReading(chain(2))).isEmpty();
+    FutureTask<List<String>> problems = new FutureTask<>(() -> reader.problemsReading(writer));
+
+    // when: with the smallest stack, since a longer chain takes Avro long to parse
+    new Thread(null, problems, "small stack", 1).start();
+
+    // then
+    assertThat(problems.get()).containsExactly("the schemas are nested too deeply to compare");
+  }
+
+  private static ParsedSchema chain(int length) throws InvalidSchemaException {
+    StringBuilder chain = new StringBuilder("[{'type':'record','name':'R0','fields':[]}");
+    for (int at = 1; at <= length; at++) {
+      chain.append(
+          ",{'type':'record','name':'R%s','fields':[{'name':'a','type':'R%s'}]}"
+              .formatted(at, at - 1));
+    }
+    return Schemas.parse(
+        SchemaFormat.AVRO, "'R" + length + "'", Schemas.reference("R" + length, chain + "]"));
+  }
+
+  @Test
+  void shouldBeTheSameWithItsReferencesWrittenOut() throws Exception {
+    // given
+    String user = "{'type':'record','name':'User','fields':[{'name':'home','type':%s}]}";
+    ParsedSchema stored = Schemas.parse(SchemaFormat.AVRO, user.formatted("'a.Address'"), ADDRESS);
+    ParsedSchema writtenOut = parse(user.formatted(ADDRESS.text()));
+    ParsedSchema other = parse(user.formatted(ADDRESS.text().replace("DE", "FR")));
+
+    // when // then
+    assertThat(writtenOut.isSame(stored, false)).isTrue();
+    assertThat(writtenOut.isSame(stored, true)).isTrue();
+    assertThat(other.isSame(stored, true)).isFalse();
+    assertThat(stored.resolvedText()).isEqualTo(writtenOut.canonicalText());
   }
 
   @Test

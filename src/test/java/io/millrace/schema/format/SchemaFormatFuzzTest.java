@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,7 +23,7 @@ final class SchemaFormatFuzzTest {
           {"type":"record","name":"R","fields":[
             {"name":"a","type":["null","R",{"type":"map","values":"string"}]},
             {"name":"b","type":{"type":"array","items":"double"}},
-            {"name":"c","type":{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}},
+            {"name":"c","type":{"type":"bytes","logicalType":"decimal","precision":2500,"scale":2}},
             {"name":"d","type":{"type":"long","logicalType":"timestamp-micros"}}]}\
           """,
           SchemaFormat.JSON,
@@ -30,9 +31,19 @@ final class SchemaFormatFuzzTest {
           SchemaFormat.PROTOBUF,
           """
           syntax = "proto3";
-          message M { M a = 1; repeated sint64 b = 2; map<string, M> c = 3; string d = 4; }
+          import "google/protobuf/any.proto";
+          import "google/protobuf/duration.proto";
+          import "google/protobuf/field_mask.proto";
+          import "google/protobuf/struct.proto";
+          message M {
+            M a = 1; repeated sint64 b = 2; map<string, M> c = 3; string d = 4;
+            google.protobuf.Duration e = 5; google.protobuf.FieldMask f = 6;
+            google.protobuf.Value g = 7; google.protobuf.Any h = 8;
+          }
           message N { bytes a = 1; }\
           """);
+
+  private static final Map<SchemaFormat, ParsedSchema> PARSED = new EnumMap<>(SchemaFormat.class);
 
   @FuzzTest
   void shouldReadOrRefuseAnyBytes(byte[] data) throws Exception {
@@ -44,11 +55,17 @@ final class SchemaFormatFuzzTest {
     if (data[0] < 0) {
       readSchema(format, UTF_8.decode(input).toString());
     } else {
-      readValue(parse(format, SCHEMAS.get(format)), input);
+      if (!PARSED.containsKey(format)) {
+        PARSED.put(format, parse(format, SCHEMAS.get(format)));
+      }
+      readValue(PARSED.get(format), input);
     }
   }
 
   private static void readSchema(SchemaFormat format, String text) throws Exception {
+    if (format == SchemaFormat.JSON) {
+      JsonPattern.of(text).ifPresent(pattern -> pattern.test("a1"));
+    }
     ParsedSchema schema;
     try {
       schema = parse(format, text);
@@ -56,6 +73,7 @@ final class SchemaFormatFuzzTest {
       return;
     }
     requireSame(schema.canonicalText(), parse(format, schema.canonicalText()).canonicalText());
+    requireSame("true", String.valueOf(schema.isSame(schema, format == SchemaFormat.PROTOBUF)));
     requireSame("[]", schema.problemsReading(schema).toString());
   }
 
