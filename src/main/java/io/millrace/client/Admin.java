@@ -297,19 +297,12 @@ public final class Admin {
    */
   public Future<ClusterProblems> problems(String about) {
     return requests
-        .isSupported(Features.PROBLEMS)
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(
-                        id -> new DescribeProblems(id, about),
-                        true,
-                        ProblemsDescribed.class,
-                        ClusterProblems::of)
-                    : Future.failedFuture(
-                        new StreamException(
-                            ErrorCode.UNSUPPORTED_VERSION,
-                            "the broker runs a release that cannot explain problems; upgrade it")));
+        .requiring(Features.PROBLEMS, "explanations of problems")
+        .ask(
+            id -> new DescribeProblems(id, about),
+            true,
+            ProblemsDescribed.class,
+            ClusterProblems::of);
   }
 
   /**

@@ -46,10 +46,10 @@ final class AdminAccessRequests {
   private static final int SALT_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final AdminRequests requests;
+  private final AdminRequests.OfFeature requests;
 
   AdminAccessRequests(AdminRequests requests) {
-    this.requests = requests;
+    this.requests = requests.requiring(Features.ACCESS, "users and ACLs");
   }
 
   Future<List<UserDetails>> users() {
@@ -76,7 +76,7 @@ final class AdminAccessRequests {
   }
 
   private <T> Future<T> describe(Function<AccessDescribed, T> result) {
-    return ask(DescribeAccess::new, true, AccessDescribed.class, result);
+    return requests.ask(DescribeAccess::new, true, AccessDescribed.class, result);
   }
 
   Future<Void> storeUser(String name, String password, boolean onlyNew) {
@@ -114,11 +114,11 @@ final class AdminAccessRequests {
   }
 
   private Future<Integer> change(LongFunction<SpecificRecord> message, boolean repeatable) {
-    return ask(message, repeatable, AccessChanged.class, AccessChanged::getChanges);
+    return requests.ask(message, repeatable, AccessChanged.class, AccessChanged::getChanges);
   }
 
   Future<List<Quota>> quotas() {
-    return ask(
+    return requests.ask(
         DescribeQuotas::new,
         true,
         QuotasDescribed.class,
@@ -135,7 +135,7 @@ final class AdminAccessRequests {
 
   Future<AccessDecision> explain(
       String user, String host, Operation operation, ResourceType type, String name) {
-    return ask(
+    return requests.ask(
         id -> new ExplainAccess(id, user, host, operation.name(), type.name(), name),
         true,
         AccessExplained.class,
@@ -144,15 +144,5 @@ final class AdminAccessRequests {
                 explained.getAllowed(),
                 AclEntries.constant(AccessDecision.Rule.class, explained.getRule()),
                 Optional.ofNullable(explained.getAcl()).map(AclEntries::toAcl)));
-  }
-
-  private <R extends SpecificRecord, T> Future<T> ask(
-      LongFunction<SpecificRecord> message,
-      boolean repeatable,
-      Class<R> expected,
-      Function<R, T> result) {
-    return requests
-        .require(Features.ACCESS, "users and ACLs")
-        .compose(supported -> requests.ask(message, repeatable, expected, result));
   }
 }

@@ -51,20 +51,40 @@ final class AdminRequests {
   }
 
   /**
-   * Fails with UNSUPPORTED_VERSION unless the broker has this optional feature.
+   * The requests of an optional feature.
    *
    * @param what the feature, for the error
    */
-  Future<Void> require(String feature, String what) {
-    return isSupported(feature)
-        .compose(
-            supported ->
-                supported
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(
-                        new StreamException(
-                            ErrorCode.UNSUPPORTED_VERSION,
-                            "the broker runs a release without " + what + "; upgrade it")));
+  OfFeature requiring(String feature, String what) {
+    return new OfFeature(feature, what);
+  }
+
+  /** Requests that fail with UNSUPPORTED_VERSION unless the broker has a feature. */
+  final class OfFeature {
+    private final String feature;
+    private final String what;
+
+    private OfFeature(String feature, String what) {
+      this.feature = feature;
+      this.what = what;
+    }
+
+    /** Sends a request as {@link AdminRequests#ask} does. */
+    <A extends SpecificRecord, T> Future<T> ask(
+        LongFunction<SpecificRecord> message,
+        boolean repeatable,
+        Class<A> expected,
+        Function<A, T> read) {
+      return isSupported(feature)
+          .compose(
+              supported ->
+                  supported
+                      ? AdminRequests.this.ask(message, repeatable, expected, read)
+                      : Future.failedFuture(
+                          new StreamException(
+                              ErrorCode.UNSUPPORTED_VERSION,
+                              "the broker runs a release without " + what + "; upgrade it")));
+    }
   }
 
   /** Waits for the first connection; completes and fails as {@link Admin#connected} says. */

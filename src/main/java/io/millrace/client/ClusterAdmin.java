@@ -12,9 +12,6 @@ import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.LongFunction;
-import org.apache.avro.specific.SpecificRecord;
 
 /**
  * The requests of an {@link Admin} that change which nodes hold the data. They fail with
@@ -23,10 +20,10 @@ import org.apache.avro.specific.SpecificRecord;
  * <p>Threading: as the admin client.
  */
 public final class ClusterAdmin {
-  private final AdminRequests requests;
+  private final AdminRequests.OfFeature requests;
 
   ClusterAdmin(AdminRequests requests) {
-    this.requests = requests;
+    this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
   }
 
   /**
@@ -52,7 +49,7 @@ public final class ClusterAdmin {
   }
 
   private Future<RemovalReport> remove(int nodeId, boolean forget, boolean dryRun) {
-    return ask(
+    return requests.ask(
         id -> new RemoveNode(id, nodeId, forget, dryRun),
         true,
         NodeRemovalDescribed.class,
@@ -71,7 +68,8 @@ public final class ClusterAdmin {
    *     if there are too few nodes
    */
   public Future<Void> alterReplicationFactor(TopicName topic, int replicationFactor) {
-    return ask(
+    return requests
+        .ask(
             id -> new AlterReplicationFactor(id, topic.value(), replicationFactor),
             true,
             TopicChanged.class,
@@ -92,7 +90,7 @@ public final class ClusterAdmin {
   public Future<List<LossReport>> acceptLoss(
       TopicName topic, List<Integer> partitions, boolean dryRun) {
     List<Integer> named = List.copyOf(partitions);
-    return ask(
+    return requests.ask(
         id -> new AcceptLoss(id, topic.value(), named, dryRun),
         dryRun,
         LossAccepted.class,
@@ -106,15 +104,5 @@ public final class ClusterAdmin {
                             each.getServed(),
                             each.getText()))
                 .toList());
-  }
-
-  private <R extends SpecificRecord, T> Future<T> ask(
-      LongFunction<SpecificRecord> message,
-      boolean repeatable,
-      Class<R> expected,
-      Function<R, T> result) {
-    return requests
-        .require(Features.SAFE_OPERATIONS, "this request")
-        .compose(supported -> requests.ask(message, repeatable, expected, result));
   }
 }
