@@ -151,6 +151,9 @@ final class PackagePlan {
           row("bus.client", "typed clients for partitions, coordinators and the controller")
               .importing("bus", "bus.request", "record", "model.*")
               .using(VERTX),
+          row("bus.report", "the reports of nodes on themselves, and their JSON")
+              .importing("bus.client", "diagnosis", "model.*")
+              .using(VERTX_CORE),
           row("verticle", "what all verticles share, and the gateway for other nodes")
               .importing("bus.*", "record", "model.*")
               .using(VERTX_CORE),
@@ -232,10 +235,14 @@ final class PackagePlan {
           row("endpoint.transaction", "transactions that the server writes for clients")
               .importing("bus.*", "record", "model.*")
               .using(VERTX_CORE),
+          row("endpoint.admin", "admin operations, once for the stream protocol and HTTP")
+              .importing("endpoint.access", "diagnosis", "bus.*", "model.*")
+              .using(VERTX_CORE),
           row("endpoint.session", "a stream session, whatever carries it")
               .importing(
                   "endpoint",
                   "endpoint.access",
+                  "endpoint.admin",
                   "endpoint.transaction",
                   "access.*",
                   "diagnosis",
@@ -250,6 +257,7 @@ final class PackagePlan {
           row("endpoint.session.handler", "the handlers of the stream protocol's messages")
               .importing(
                   "endpoint.access",
+                  "endpoint.admin",
                   "endpoint.session",
                   "endpoint.transaction",
                   "access.*",
@@ -264,7 +272,9 @@ final class PackagePlan {
               .importing(
                   "endpoint",
                   "endpoint.access",
+                  "endpoint.admin",
                   "endpoint.session.*",
+                  "diagnosis",
                   "quota",
                   "protocol.stream.*",
                   "bus.*",

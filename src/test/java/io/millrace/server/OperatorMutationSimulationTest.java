@@ -265,8 +265,8 @@ class OperatorMutationSimulationTest {
                 "Math.max(0, (time.monotonicNanos() - heldUntilNanos) / NANOS_PER_MS)",
                 "0"),
             piece(
-                "endpoint/session/DescribeProblemsHandler",
-                "problems.addAll(silentNodes(about, reports, loop))",
+                "endpoint/admin/ProblemAdmin",
+                "problems.addAll(silentNodes(about, reports))",
                 "{}")),
         mistake(
             "a node has caught up as soon as it is ready",

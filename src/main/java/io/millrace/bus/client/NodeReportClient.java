@@ -10,12 +10,8 @@ import java.util.Map;
  * The interface of endpoints to the reports that nodes make on themselves, so that any node can
  * answer for the whole cluster: the sizes of topics, disks, what is wrong.
  *
- * <p>To add a report, give {@code Server} what makes it on each node ({@code
- * NodeReportVerticle.Source}) under a name of its own, and ask all nodes for it by that name:
- *
- * <pre>
- *   reports.ask("disks", "").onSuccess(all -&gt; all.byNode().forEach((node, disk) -&gt; ...));
- * </pre>
+ * <p>To add a report, write its record in {@code bus.report}, which asks through this client, and
+ * give {@code Server} what makes it on each node ({@code NodeReportVerticle.Source}).
  *
  * <p>Threading: one client per event loop; called and completing on that loop.
  */

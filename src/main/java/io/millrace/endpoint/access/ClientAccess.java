@@ -80,6 +80,11 @@ public final class ClientAccess {
         : new ClientAccess(control, client, others, quotas, type, filtersKeys);
   }
 
+  /** The same access, with another name of the request in the audit log. */
+  public ClientAccess named(String type) {
+    return new ClientAccess(control, client, needs, quotas, type, filtersKeys);
+  }
+
   /**
    * The same access for a caller that shows the client only records whose keys it {@link
    * Identity#maySee}. Others cannot read for a client that is limited to some keys.

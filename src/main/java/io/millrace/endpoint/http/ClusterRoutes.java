@@ -4,20 +4,21 @@ import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.bus.report.LoadReport;
+import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.ClusterAdmin;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
-import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
@@ -27,28 +28,17 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
 
 /** Routes that show the cluster as this node knows it and change it: {@code /v1/cluster}. */
 final class ClusterRoutes implements HttpRoutes {
-  private static final List<String> SIZES =
-      List.of("startedMs", "diskBytes", "usedBytes", "recordsBytes");
-  private static final List<String> RATES =
-      List.of(
-          "cpu",
-          "recordsInPerSecond",
-          "bytesInPerSecond",
-          "recordsOutPerSecond",
-          "bytesOutPerSecond");
-
   private final SessionServices services;
-  private final MetadataClient metadata;
+  private final AdminServices admin;
   private final NodeState state;
 
-  ClusterRoutes(SessionServices services, NodeState state) {
+  ClusterRoutes(SessionServices services, AdminServices admin, NodeState state) {
     this.services = services;
-    this.metadata = services.metadata();
+    this.admin = admin;
     this.state = state;
   }
 
@@ -88,64 +78,50 @@ final class ClusterRoutes implements HttpRoutes {
   }
 
   private void rebalance(RoutingContext context, ClientAccess access) {
-    access
-        .controller()
-        .execute(new ControllerCommand.Rebalance())
-        .onSuccess(
-            answer ->
-                JsonReply.send(
-                    context,
-                    200,
-                    new JsonObject().put("moves", ((ControllerResult.Done) answer).count())))
-        .onFailure(context::fail);
+    JsonReply.answer(
+        context,
+        new ClusterAdmin(admin, access)
+            .rebalance()
+            .map(moves -> new JsonObject().put("moves", moves)));
   }
 
   /** Drains or forgets a broker; any request but a POST only tells what that would do. */
   private void remove(RoutingContext context, ClientAccess access, boolean forget) {
     NodeId node = node(context);
     boolean dryRun = !context.request().method().equals(HttpMethod.POST);
-    access
-        .controller()
-        .removeNode(node, forget, dryRun)
-        .onSuccess(
-            report ->
-                JsonReply.send(
-                    context,
-                    200,
+    JsonReply.answer(
+        context,
+        new ClusterAdmin(admin, access)
+            .remove(node, forget, dryRun)
+            .map(
+                report ->
                     new JsonObject()
                         .put("nodeId", node.value())
                         .put(
                             forget ? "forgotten" : "draining",
-                            !dryRun
-                                || metadata
-                                    .image()
-                                    .broker(node)
-                                    .filter(broker -> !forget && broker.draining())
-                                    .isPresent())
+                            !dryRun || (!forget && isDraining(node)))
                         .put("replicas", report.replicas())
                         .put("voters", report.voters())
                         .put("reducedTopics", new JsonArray(report.reducedTopics()))
-                        .put("warnings", new JsonArray(report.warnings()))))
-        .onFailure(context::fail);
+                        .put("warnings", new JsonArray(report.warnings()))));
+  }
+
+  private boolean isDraining(NodeId node) {
+    return services.metadata().image().broker(node).filter(BrokerImage::draining).isPresent();
   }
 
   private void cancelDrain(RoutingContext context, ClientAccess access) {
     NodeId node = node(context);
-    access
-        .controller()
-        .execute(new ControllerCommand.DrainBroker(node, false))
-        .onSuccess(
-            done ->
-                JsonReply.send(
-                    context,
-                    200,
+    JsonReply.answer(
+        context,
+        new ClusterAdmin(admin, access)
+            .setDraining(node, false)
+            .map(
+                replicas ->
                     new JsonObject()
                         .put("nodeId", node.value())
                         .put("draining", false)
-                        .put(
-                            "replicas",
-                            ReplicationSummary.of(metadata.image()).of(node).replicas())))
-        .onFailure(context::fail);
+                        .put("replicas", replicas)));
   }
 
   /** The broker named in the path. */
@@ -160,22 +136,17 @@ final class ClusterRoutes implements HttpRoutes {
   }
 
   private void describe(RoutingContext context, ClientAccess access) {
-    access.require(DESCRIBE);
-    services
-        .reports()
-        .ask("load", "")
-        .onSuccess(loads -> JsonReply.send(context, 200, description(access, loads)))
-        .onFailure(context::fail);
+    ClusterAdmin cluster = new ClusterAdmin(admin, access);
+    JsonReply.answer(context, cluster.loads().map(loads -> description(cluster.status(), loads)));
   }
 
-  private JsonObject description(ClientAccess access, NodeReports loads) {
-    ClusterImage image = metadata.image();
-    ReplicationSummary summary = ReplicationSummary.of(image, metadata.unserved());
-    long lapsedMs = services.lease().lapsedMs();
+  private JsonObject description(ClusterAdmin.Status status, Reports<LoadReport> loads) {
+    ClusterImage image = status.image();
+    ReplicationSummary summary = status.replication();
     JsonArray brokers = new JsonArray();
     for (BrokerImage broker : image.brokers()) {
       JsonObject described = broker(broker, summary.of(broker.id()));
-      JsonObject load = loads.byNode().get(broker.id());
+      LoadReport load = loads.byNode().get(broker.id());
       brokers.add(load == null ? described : withLoad(described, load));
     }
     return new JsonObject()
@@ -186,13 +157,13 @@ final class ClusterRoutes implements HttpRoutes {
         .put("serverVersion", services.serverVersion())
         .put("metadataVersion", JsonReply.number(image.version()))
         .put("features", features(image))
-        .put("leaseLapsedMs", JsonReply.number(lapsedMs))
-        .put("controller", lapsedMs > 0 ? -1 : image.controller().map(NodeId::value).orElse(-1))
+        .put("leaseLapsedMs", JsonReply.number(status.leaseLapsedMs()))
+        .put("controller", status.controller())
         .put("voters", ids(image.voters()))
         .put("learners", ids(image.learners()))
         .put("brokers", brokers)
         .put("missing", ids(loads.missing()))
-        .put("topicCount", access.topics(DESCRIBE).size())
+        .put("topicCount", status.topicCount())
         .put("partitionCount", image.partitionCount())
         .put("offlinePartitionCount", summary.offline())
         .put("underReplicatedPartitionCount", summary.underReplicated());
@@ -228,10 +199,18 @@ final class ClusterRoutes implements HttpRoutes {
         .put("outOfSync", share.outOfSync());
   }
 
-  private static JsonObject withLoad(JsonObject broker, JsonObject load) {
-    SIZES.forEach(name -> broker.put(name, JsonReply.number(load.getLong(name, 0L))));
-    RATES.forEach(name -> broker.put(name, load.getDouble(name, 0.0)));
-    return broker;
+  private static JsonObject withLoad(JsonObject broker, LoadReport load) {
+    Traffic traffic = load.traffic();
+    return broker
+        .put("startedMs", JsonReply.number(load.startedMs()))
+        .put("diskBytes", JsonReply.number(load.diskBytes()))
+        .put("usedBytes", JsonReply.number(load.usedBytes()))
+        .put("recordsBytes", JsonReply.number(traffic.sizeBytes()))
+        .put("cpu", load.cpu())
+        .put("recordsInPerSecond", traffic.recordsInPerSecond())
+        .put("bytesInPerSecond", traffic.bytesInPerSecond())
+        .put("recordsOutPerSecond", traffic.recordsOutPerSecond())
+        .put("bytesOutPerSecond", traffic.bytesOutPerSecond());
   }
 
   private static JsonArray ids(Collection<NodeId> nodes) {

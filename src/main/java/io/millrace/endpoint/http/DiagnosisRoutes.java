@@ -1,22 +1,16 @@
 package io.millrace.endpoint.http;
 
-import static io.millrace.model.access.Operation.DESCRIBE;
-import static io.millrace.model.access.ResourceType.CLUSTER;
-import static io.millrace.model.access.ResourceType.GROUP;
-import static io.millrace.model.access.ResourceType.TOPIC;
-import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
-
-import io.millrace.bus.client.NodeReportClient;
-import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.diagnosis.ClusterEvent;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.access.NamedResources;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.ProblemAdmin;
+import io.millrace.endpoint.admin.ProblemAdmin.Diagnosis;
+import io.millrace.endpoint.admin.ProblemAdmin.Finding;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.TimeSource;
-import io.millrace.protocol.stream.message.DescribeProblems;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -27,60 +21,31 @@ import java.util.concurrent.TimeUnit;
 
 /** Routes that say what is wrong in the cluster and why, what has changed, and how rates were. */
 final class DiagnosisRoutes implements HttpRoutes {
-  private static final int MAX_EVENTS = 1_000;
+
   private static final int MAX_MINUTES = 60;
 
-  private final SessionRequests requests;
-  private final NodeReportClient reports;
-  private final TimeSource time;
+  private final AdminServices admin;
 
-  DiagnosisRoutes(SessionRequests requests, NodeReportClient reports, TimeSource time) {
-    this.requests = requests;
-    this.reports = reports;
-    this.time = time;
+  DiagnosisRoutes(AdminServices admin) {
+    this.admin = admin;
   }
 
   @Override
   public void mount(Resources resources) {
-    Needs needs =
-        Needs.to(DESCRIBE, CLUSTER)
-            .and(DESCRIBE, TOPIC)
-            .and(DESCRIBE, GROUP)
-            .and(DESCRIBE, TRANSACTIONAL_ID);
-    resources
-        .at("/v1/problems")
-        .on(
-            HttpMethod.GET,
-            needs,
-            (context, access) -> answer(context, problems(context, access, "")))
-        .end();
+    Needs needs = ProblemAdmin.NEEDS;
+    resources.at("/v1/problems").on(HttpMethod.GET, needs, this::problems).end();
     resources.at("/v1/why").on(HttpMethod.GET, needs, this::why).end();
     resources.at("/v1/events").on(HttpMethod.GET, needs, this::events).end();
     resources.at("/v1/history").on(HttpMethod.GET, needs, this::history).end();
   }
 
-  private static void answer(RoutingContext context, Future<JsonObject> reply) {
-    reply.onSuccess(json -> JsonReply.send(context, 200, json)).onFailure(context::fail);
+  /** The audit log names the question as the stream protocol does. */
+  private Future<Diagnosis> diagnose(ClientAccess access, String about) {
+    return new ProblemAdmin(admin, access.named("DescribeProblems")).problems(about);
   }
 
-  private Future<JsonObject> problems(RoutingContext context, ClientAccess access, String about) {
-    return requests
-        .ask(context, access, new DescribeProblems(GroupReports.REQUEST_ID, about))
-        .map(
-            described -> {
-              for (JsonObject problem : GroupReports.objects(described, "problems")) {
-                JsonArray pairs = new JsonArray();
-                GroupReports.objects(problem, "evidence")
-                    .forEach(
-                        each ->
-                            pairs.add(
-                                new JsonArray()
-                                    .add(each.getString("name"))
-                                    .add(each.getString("value"))));
-                problem.put("evidence", pairs);
-              }
-              return described;
-            });
+  private void problems(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(context, diagnose(access, "").map(DiagnosisRoutes::json));
   }
 
   private void why(RoutingContext context, ClientAccess access) {
@@ -88,79 +53,63 @@ final class DiagnosisRoutes implements HttpRoutes {
     if (about.isBlank()) {
       throw invalid("about is missing, such as ?about=group+G");
     }
-    answer(
-        context,
-        problems(context, access, about)
-            .map(described -> GroupReports.objects(described, "problems").get(0)));
+    JsonReply.answer(context, diagnose(access, about).map(found -> json(found.findings().get(0))));
   }
 
   private void events(RoutingContext context, ClientAccess access) {
-    int limit = number(context, "limit", 100, MAX_EVENTS);
-    answer(
+    int limit = number(context, "limit", 100, ProblemAdmin.MAX_EVENTS);
+    JsonReply.answer(
         context,
-        visibleEvents(access)
-            .map(
-                events ->
-                    new JsonObject()
-                        .put(
-                            "events",
-                            new JsonArray(
-                                events.stream()
-                                    .limit(limit)
-                                    .map(
-                                        event ->
-                                            new JsonObject()
-                                                .put("timeMs", event.getLong("timeMs").toString())
-                                                .put("what", event.getString("what"))
-                                                .put("text", event.getString("text")))
-                                    .toList()))));
+        new ProblemAdmin(admin, access)
+            .events()
+            .map(events -> events.stream().limit(limit).map(DiagnosisRoutes::json).toList())
+            .map(events -> new JsonObject().put("events", new JsonArray(events))));
   }
 
-  /** What the client may know of the changes that all nodes have seen, the newest first. */
-  private Future<List<JsonObject>> visibleEvents(ClientAccess access) {
-    return reports
-        .ask("events", String.valueOf(MAX_EVENTS))
-        .map(
-            all ->
-                ClusterEvents.of(all).stream()
-                    .filter(
-                        event -> NamedResources.areVisible(event.getJsonArray("resources"), access))
-                    .toList());
+  private static JsonObject json(Diagnosis found) {
+    return new JsonObject()
+        .put("sentence", found.sentence())
+        .put(
+            "problems",
+            new JsonArray(found.findings().stream().map(DiagnosisRoutes::json).toList()))
+        .put("missing", JsonReply.nodes(found.missing()));
+  }
+
+  private static JsonObject json(Finding finding) {
+    JsonArray evidence = new JsonArray();
+    finding.evidence().forEach(each -> evidence.add(JsonArray.of(each.name(), each.value())));
+    return new JsonObject()
+        .put("id", finding.id())
+        .put("level", finding.level())
+        .put("sinceMs", JsonReply.number(finding.sinceMs()))
+        .put("subject", finding.subject())
+        .put("text", finding.text())
+        .put("cause", finding.cause())
+        .put("evidence", evidence)
+        .put("todo", finding.todo())
+        .put("command", finding.command());
+  }
+
+  private static JsonObject json(ClusterEvent event) {
+    return new JsonObject()
+        .put("timeMs", JsonReply.number(event.timeMs()))
+        .put("what", event.what())
+        .put("text", event.text());
   }
 
   private void history(RoutingContext context, ClientAccess access) {
     String of = parameter(context, "of", "records");
     int minutes = number(context, "minutes", MAX_MINUTES, MAX_MINUTES);
-    String name = of.substring(of.indexOf(':') + 1);
-    String resource; // What the marks are about; empty for nodes.
-    if (of.startsWith("topic:")) {
-      resource = "TOPIC " + access.requireTopic(DESCRIBE, name).name();
-    } else if (of.startsWith("group:")) {
-      access.require(DESCRIBE, GROUP, name);
-      resource = "GROUP " + name;
-    } else if (of.equals("records") || of.equals("bytes")) {
-      access.require(DESCRIBE);
-      resource = "";
-    } else {
-      throw invalid("of is '" + of + "', expected records, bytes, topic:T or group:G");
-    }
     long firstSecond =
-        TimeUnit.MILLISECONDS.toSeconds(time.wallClockMs()) - TimeUnit.MINUTES.toSeconds(minutes);
-    Future<NodeReports> rates = reports.ask("history", of);
-    Future<List<JsonObject>> events = visibleEvents(access);
-    answer(
+        TimeUnit.MILLISECONDS.toSeconds(admin.time().wallClockMs())
+            - TimeUnit.MINUTES.toSeconds(minutes);
+    JsonReply.answer(
         context,
-        Future.all(rates, events)
+        new ProblemAdmin(admin, access)
+            .history(of)
             .map(
-                known ->
-                    new RateHistory(rates.result(), firstSecond)
-                        .mark(
-                            events.result(),
-                            event ->
-                                resource.isEmpty()
-                                    ? event.getString("what").equals("node")
-                                    : event.getJsonArray("resources").contains(resource))
-                        .json()));
+                history ->
+                    new RateHistory(history.rates(), firstSecond).mark(history.events()).json()));
   }
 
   private static String parameter(RoutingContext context, String name, String otherwise) {

@@ -69,7 +69,7 @@ final class GroupListing {
     omitted.forEach(
         group -> GroupCoordinators.nodeOf(metadata.image(), group).ifPresent(missing::add));
     return answer
-        .put("missing", TopicListing.missing(new NodeReports(all.byNode(), List.copyOf(missing))))
+        .put("missing", JsonReply.nodes(List.copyOf(missing)))
         .put("notExamined", omitted.size());
   }
 

@@ -147,7 +147,7 @@ public final class HttpEndpoint extends ListenerVerticle {
       return;
     }
     routes.add(new HealthRoutes(vertx, services.state(), shared, services.scrape()));
-    routes.add(new ClusterRoutes(shared, services.state()));
+    routes.add(new ClusterRoutes(shared, loop.admin(), services.state()));
     RecordDeletions deletions =
         new RecordDeletions(
             partitions, () -> metadata.image().version(), listener.time(), settings);
@@ -159,7 +159,7 @@ public final class HttpEndpoint extends ListenerVerticle {
             new GroupListing(requests, shared.reports(), metadata),
             new UnreadAges(partitions, metadata, listener.time()),
             bodies));
-    routes.add(new DiagnosisRoutes(requests, shared.reports(), listener.time()));
+    routes.add(new DiagnosisRoutes(loop.admin()));
     routes.add(
         new RecordRoutes(
             new RecordReads(

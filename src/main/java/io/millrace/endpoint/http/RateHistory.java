@@ -1,6 +1,8 @@
 package io.millrace.endpoint.http;
 
-import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.bus.report.HistoryReport;
+import io.millrace.bus.report.Reports;
+import io.millrace.diagnosis.ClusterEvent;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
@@ -10,7 +12,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /** The rates of a cluster over time: the sums of those that its nodes remember. */
 final class RateHistory {
@@ -26,31 +27,33 @@ final class RateHistory {
   /**
    * @param firstSecond since 1970; what is older is left out
    */
-  RateHistory(NodeReports reports, long firstSecond) {
+  RateHistory(Reports<HistoryReport> reports, long firstSecond) {
     this.firstSecond = firstSecond;
-    this.missing = TopicListing.missing(reports);
+    this.missing = JsonReply.nodes(reports.missing());
     reports.byNode().values().forEach(this::add);
   }
 
-  private void add(JsonObject report) {
-    for (String label : report.fieldNames()) {
-      Map<Long, Double> sums = series.computeIfAbsent(label, first -> new TreeMap<>());
-      for (Map.Entry<String, Object> value : report.getJsonObject(label)) {
-        long second = Long.parseLong(value.getKey());
-        if (second >= firstSecond) {
-          sums.merge(second, ((Number) value.getValue()).doubleValue(), Double::sum);
-          times.add(second);
-        }
-      }
-    }
+  private void add(HistoryReport report) {
+    report.series().forEach(this::add);
   }
 
-  /** Marks the times of some of these events. */
-  RateHistory mark(List<JsonObject> events, Predicate<JsonObject> which) {
-    for (JsonObject event : events) {
-      long second = TimeUnit.MILLISECONDS.toSeconds(event.getLong("timeMs"));
-      if (second >= firstSecond && which.test(event)) {
-        marks.add(new JsonObject().put("time", second).put("text", event.getString("text")));
+  private void add(String label, Map<Long, Double> values) {
+    Map<Long, Double> sums = series.computeIfAbsent(label, first -> new TreeMap<>());
+    values.forEach(
+        (second, value) -> {
+          if (second >= firstSecond) {
+            sums.merge(second, value, Double::sum);
+            times.add(second);
+          }
+        });
+  }
+
+  /** Marks the times of these events. */
+  RateHistory mark(List<ClusterEvent> events) {
+    for (ClusterEvent event : events) {
+      long second = TimeUnit.MILLISECONDS.toSeconds(event.timeMs());
+      if (second >= firstSecond) {
+        marks.add(new JsonObject().put("time", second).put("text", event.text()));
       }
     }
     return this;

@@ -2,7 +2,7 @@ package io.millrace.endpoint.http;
 
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.Topics;
+import io.millrace.endpoint.access.Topics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;

@@ -5,12 +5,12 @@ import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.NodeReportClient;
-import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.TopicReport;
+import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.TopicLoad;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
-import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicDefaults;
@@ -58,9 +58,9 @@ final class TopicListing {
     this.defaults = TopicDefaults.of(broker);
   }
 
-  private record Row(TopicImage topic, TopicLoad load) {
-    static Row of(TopicImage topic, NodeReports reports) {
-      return new Row(topic, TopicLoad.of(topic.name().value(), reports));
+  private record Row(TopicImage topic, Traffic load) {
+    static Row of(TopicImage topic, Reports<TopicReport> reports) {
+      return new Row(topic, TopicReport.total(topic.name().value(), reports));
     }
 
     String name() {
@@ -102,8 +102,7 @@ final class TopicListing {
                   return words.stream().allMatch(name::contains);
                 })
             .toList();
-    return reports
-        .ask(TopicLoad.REPORT, "")
+    return TopicReport.ask(reports, "")
         .map(
             all -> {
               JsonArray rows = new JsonArray();
@@ -116,19 +115,13 @@ final class TopicListing {
               return new JsonObject()
                   .put("count", found.size())
                   .put("topics", rows)
-                  .put("missing", missing(all));
+                  .put("missing", JsonReply.nodes(all.missing()));
             });
-  }
-
-  /** The nodes whose part is missing in an answer. */
-  static JsonArray missing(NodeReports reports) {
-    return new JsonArray(reports.missing().stream().map(NodeId::value).toList());
   }
 
   /** A topic as it is listed. */
   Future<JsonObject> row(TopicImage topic, ClientAccess access) {
-    return reports
-        .ask(TopicLoad.REPORT, topic.name().value())
+    return TopicReport.ask(reports, topic.name().value())
         .map(all -> json(Row.of(topic, all), access));
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -61,7 +62,7 @@ public final class GroupStream {
     this.session = stream.session();
     this.loop = session.loop();
     this.options = options;
-    GroupRequests requests = new GroupRequests(loop, access);
+    GroupRequests requests = new GroupRequests(loop.admin(), access);
     this.membership =
         new GroupMembership(
             loop,

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.GroupAccess;
+import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;

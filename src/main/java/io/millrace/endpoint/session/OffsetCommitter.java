@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;

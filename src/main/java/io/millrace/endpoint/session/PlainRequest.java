@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.access.Topics;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;

@@ -6,6 +6,7 @@ import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
@@ -55,6 +56,7 @@ public final class SessionLoop implements AutoCloseable {
   private final Set<StreamSession> sessions = new LinkedHashSet<>();
   private final IsolationDetector isolation;
   private final AccessControl access;
+  private final AdminServices admin;
   private final MetadataClient.Subscription imageSubscription;
   private byte[] scratch = {};
 
@@ -65,6 +67,18 @@ public final class SessionLoop implements AutoCloseable {
     this.access =
         new AccessControl(
             services.settings(), services.metadata(), services.quotas(), services.journal());
+    this.admin =
+        new AdminServices(
+            services.metadata(),
+            services.partitions(),
+            services.groups(),
+            services.reports(),
+            services.subscriptions(),
+            services.lease(),
+            services.time(),
+            services.nodeId(),
+            () -> limits().requestTimeoutMs(),
+            this::after);
     this.isolation = new IsolationDetector(services.lease());
     this.imageSubscription = services.metadata().onImage(this::onImage);
   }
@@ -174,6 +188,11 @@ public final class SessionLoop implements AutoCloseable {
   /** Access control for the clients of this loop. */
   public AccessControl access() {
     return access;
+  }
+
+  /** The dependencies of admin operations on this loop. */
+  public AdminServices admin() {
+    return admin;
   }
 
   /** The schemas of records. */

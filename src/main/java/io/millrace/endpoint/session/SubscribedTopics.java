@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Topics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;

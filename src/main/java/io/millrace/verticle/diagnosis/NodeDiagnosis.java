@@ -1,6 +1,9 @@
 package io.millrace.verticle.diagnosis;
 
-import io.millrace.diagnosis.ClusterEvent;
+import io.millrace.bus.report.EventReport;
+import io.millrace.bus.report.HistoryReport;
+import io.millrace.bus.report.ProblemReport;
+import io.millrace.bus.report.ReaderReport;
 import io.millrace.diagnosis.DiskStatus;
 import io.millrace.diagnosis.GroupRules;
 import io.millrace.diagnosis.GroupStatus;
@@ -13,7 +16,6 @@ import io.millrace.diagnosis.ProblemLog;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.QuotaRule;
 import io.millrace.diagnosis.ReplicationRules;
-import io.millrace.diagnosis.Resource;
 import io.millrace.diagnosis.TrafficHistory;
 import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
@@ -25,7 +27,6 @@ import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -44,18 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's reports for {@link io.millrace.bus.client.NodeReportClient}:
- *
- * <ul>
- *   <li>{@code problems}: what is wrong, about a subject such as {@code group G} or everything
- *   <li>{@code events}: the last changes that the node has seen, about as many as the given number
- *   <li>{@code groups}: the members of each group that the node coordinates, and how far it is
- *       behind in each of its topics
- *   <li>{@code history}: rates, or lags of groups, about {@code records}, {@code bytes}, {@code
- *       topic:T} or {@code group:G}
- *   <li>{@code readers}: who reads some partitions from this node, for the nodes that coordinate
- *       their groups
- * </ul>
+ * The maker of this node's reports on problems, events, groups, history and readers.
  *
  * <p>Every minute it looks at everything once, so that it knows since when something is wrong.
  *
@@ -112,16 +102,16 @@ public final class NodeDiagnosis {
   /** The reports by their names. */
   public Map<String, Source> reports() {
     return Map.of(
-        ReaderFinder.REPORT,
-        readers::report,
-        "problems",
-        this::problems,
-        "events",
-        this::events,
+        ReaderReport.NAME,
+        about -> readers.report(about).map(ReaderReport::toJson),
+        ProblemReport.NAME,
+        about -> problems(about).map(ProblemReport::toJson),
+        EventReport.NAME,
+        limit -> Future.succeededFuture(events(limit).toJson()),
         "groups",
         any -> groups(),
-        "history",
-        this::history);
+        HistoryReport.NAME,
+        of -> Future.succeededFuture(history(of).toJson()));
   }
 
   private void sampleTraffic() {
@@ -136,7 +126,7 @@ public final class NodeDiagnosis {
     traffic.add(node.time().wallClockMs(), counts);
   }
 
-  private Future<JsonObject> problems(String about) {
+  private Future<ProblemReport> problems(String about) {
     ClusterImage image = node.metadata().image();
     return (about.startsWith(GROUP) ? examineGroup(about.substring(GROUP.length())) : examine())
         .map(
@@ -154,13 +144,14 @@ public final class NodeDiagnosis {
                           TopicDefaults.of(node.settings()),
                           MAX_PROBLEMS + 1)
                       .examine(about));
-              JsonArray problems = new JsonArray();
+              List<ProblemReport.Entry> problems = new ArrayList<>();
               List<Problem> lasting = known.lasting(all, about, nowMs);
-              lasting.stream().limit(MAX_PROBLEMS).forEach(problem -> problems.add(json(problem)));
-              omission(found, about).ifPresent(left -> problems.add(json(left.since(nowMs))));
-              return new JsonObject()
-                  .put("problems", problems)
-                  .put("truncated", lasting.size() > MAX_PROBLEMS);
+              lasting.stream()
+                  .limit(MAX_PROBLEMS)
+                  .forEach(problem -> problems.add(ProblemReport.Entry.of(problem)));
+              omission(found, about)
+                  .ifPresent(left -> problems.add(ProblemReport.Entry.of(left.since(nowMs))));
+              return new ProblemReport(problems, lasting.size() > MAX_PROBLEMS);
             });
   }
 
@@ -177,30 +168,6 @@ public final class NodeDiagnosis {
                 about,
                 String.join(" and ", omissions.keySet()),
                 omissions.values().stream().distinct().collect(Collectors.joining(" "))));
-  }
-
-  private static JsonObject json(Problem problem) {
-    JsonArray evidence = new JsonArray();
-    problem
-        .evidence()
-        .forEach(each -> evidence.add(new JsonArray().add(each.name()).add(each.value())));
-    return new JsonObject()
-        .put("id", problem.id())
-        .put("kind", problem.kind().name())
-        .put("sinceMs", problem.sinceMs())
-        .put("subject", problem.subjects().get(0))
-        .put("text", problem.text())
-        .put("cause", problem.cause())
-        .put("evidence", evidence)
-        .put("todo", problem.todo())
-        .put("command", problem.command())
-        .put("resources", json(problem.resources()));
-  }
-
-  /** Each as {@code TOPIC flights}. */
-  private static JsonArray json(List<Resource> resources) {
-    return new JsonArray(
-        resources.stream().map(each -> each.type().name() + " " + each.name()).toList());
   }
 
   /**
@@ -352,28 +319,12 @@ public final class NodeDiagnosis {
         offline);
   }
 
-  private Future<JsonObject> events(String limit) {
-    JsonArray events = new JsonArray();
-    for (ClusterEvent event : node.events().newest(Integer.parseInt(limit))) {
-      events.add(
-          new JsonObject()
-              .put("timeMs", event.timeMs())
-              .put("what", event.what())
-              .put("text", event.text())
-              .put("resources", json(event.resources())));
-    }
-    return Future.succeededFuture(new JsonObject().put("events", events));
+  private EventReport events(String limit) {
+    return new EventReport(node.events().newest(Integer.parseInt(limit)));
   }
 
-  private Future<JsonObject> history(String of) {
-    JsonObject series = new JsonObject();
-    (of.startsWith("group:") ? groupLags.of(of) : traffic.of(of))
-        .forEach(
-            (label, byTime) -> {
-              JsonObject values = new JsonObject();
-              byTime.forEach((time, value) -> values.put(time.toString(), value));
-              series.put(label, values);
-            });
-    return Future.succeededFuture(series);
+  private HistoryReport history(String of) {
+    return new HistoryReport(
+        new LinkedHashMap<>(of.startsWith("group:") ? groupLags.of(of) : traffic.of(of)));
   }
 }

@@ -1,24 +1,21 @@
 package io.millrace.verticle.diagnosis;
 
-import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.bus.report.ReaderReport;
+import io.millrace.bus.report.Reports;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.diagnosis.Reader;
-import io.millrace.diagnosis.Readers.Reading;
 import io.millrace.model.PartitionId;
-import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -31,9 +28,6 @@ import java.util.stream.Collectors;
  * <p>Threading: one event loop.
  */
 final class ReaderFinder {
-  /** The name of the report in which a node tells who reads from it. */
-  static final String REPORT = "readers";
-
   private static final int MAX_PARTITIONS = 100;
   private static final int MAX_PARTITIONS_OF_GROUP = 3;
   private static final int MAX_BEGINNINGS = 1_000;
@@ -53,36 +47,30 @@ final class ReaderFinder {
     this.node = node;
   }
 
-  /** The report about these partitions, each as topic and number: who reads which of them. */
-  Future<JsonObject> report(String about) {
+  /** The readers on this node of the partitions in a question. */
+  Future<ReaderReport> report(String about) {
     Map<PartitionId, Integer> asked = new HashMap<>();
-    JsonArray partitions = new JsonArray(about);
+    List<TopicPartition> partitions = ReaderReport.asked(about);
     for (int i = 0; i < partitions.size(); i++) {
-      JsonArray partition = partitions.getJsonArray(i);
+      TopicPartition partition = partitions.get(i);
       int index = i;
       node.metadata()
           .image()
-          .topic(new TopicName(partition.getString(0)))
-          .ifPresent(topic -> asked.put(topic.partitionId(partition.getInteger(1)), index));
+          .topic(partition.topic())
+          .ifPresent(topic -> asked.put(topic.partitionId(partition.partition()), index));
     }
     return Future.fromCompletionStage(
             node.readers().find(Set.copyOf(asked.keySet())), node.vertx().getOrCreateContext())
         .map(
-            found -> {
-              JsonArray readers = new JsonArray();
-              found.forEach(each -> readers.add(json(each).put("at", asked.get(each.partition()))));
-              return new JsonObject().put(REPORT, readers);
-            });
-  }
-
-  private static JsonObject json(Reading reading) {
-    Reader reader = reading.reader();
-    return new JsonObject()
-        .put("clientId", reader.clientId())
-        .put("host", reader.host())
-        .put("offset", reader.offset())
-        .put("silentMs", reader.silentMs())
-        .put("quota", reader.quota());
+            found ->
+                new ReaderReport(
+                    found.stream()
+                        .map(
+                            each ->
+                                new ReaderReport.Entry(
+                                    Objects.requireNonNull(asked.get(each.partition())),
+                                    each.reader()))
+                        .toList()));
   }
 
   /** Adds the readers of the partitions where suspicious groups lag most; never fails. */
@@ -110,12 +98,8 @@ final class ReaderFinder {
       return Future.succeededFuture(groups);
     }
     List<TopicPartition> asked = places.stream().map(Place::partition).distinct().toList();
-    JsonArray about = new JsonArray();
-    asked.forEach(
-        each -> about.add(new JsonArray().add(each.topic().value()).add(each.partition())));
     Promise<List<Found>> answer = Promise.promise();
-    node.reports()
-        .ask(REPORT, about.encode())
+    ReaderReport.ask(node.reports(), asked)
         .onSuccess(reports -> answer.tryComplete(found(reports, asked)));
     node.vertx().setTimer(WAIT_MS, late -> answer.tryComplete(List.of()));
     return answer
@@ -123,23 +107,11 @@ final class ReaderFinder {
         .map(found -> groups.stream().map(group -> withReaders(group, places, found)).toList());
   }
 
-  private static List<Found> found(NodeReports reports, List<TopicPartition> asked) {
-    List<Found> found = new ArrayList<>();
-    for (JsonObject report : reports.byNode().values()) {
-      for (Object each : report.getJsonArray(REPORT, new JsonArray())) {
-        JsonObject reader = (JsonObject) each;
-        found.add(
-            new Found(
-                asked.get(reader.getInteger("at")),
-                new Reader(
-                    reader.getString("clientId"),
-                    reader.getString("host"),
-                    reader.getLong("offset"),
-                    reader.getLong("silentMs"),
-                    reader.getString("quota"))));
-      }
-    }
-    return found;
+  private static List<Found> found(Reports<ReaderReport> reports, List<TopicPartition> asked) {
+    return reports.byNode().values().stream()
+        .flatMap(report -> report.readers().stream())
+        .map(each -> new Found(asked.get(each.at()), each.reader()))
+        .toList();
   }
 
   private GroupStatus withReaders(GroupStatus group, Set<Place> places, List<Found> found) {

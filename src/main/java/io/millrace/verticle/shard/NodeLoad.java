@@ -1,29 +1,26 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.bus.report.LoadReport;
+import io.millrace.bus.report.TopicReport;
+import io.millrace.bus.report.Traffic;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * The load of this node, as it reports it to all nodes ({@link
- * io.millrace.bus.client.NodeReportClient}):
- *
- * <ul>
- *   <li>{@code topics}: the size of each topic, and how much of it is written and read each second
- *   <li>{@code load}: the same of all topics together, and the node's disk, processor and start
- * </ul>
+ * The maker of this node's {@link TopicReport} and {@link LoadReport}.
  *
  * <p>Rates are those of the last 5 to 10 s.
  *
@@ -31,13 +28,6 @@ import java.util.function.ToLongFunction;
  */
 public final class NodeLoad {
   private static final long SAMPLE_MS = 5_000;
-
-  private static final Map<String, ToLongFunction<Totals>> RATES =
-      Map.of(
-          "recordsInPerSecond", Totals::recordsIn,
-          "bytesInPerSecond", Totals::bytesIn,
-          "recordsOutPerSecond", Totals::recordsOut,
-          "bytesOutPerSecond", Totals::bytesOut);
 
   private final Vertx vertx;
   private final TopicMeters topics;
@@ -72,8 +62,8 @@ public final class NodeLoad {
   /** The reports by their names. */
   public Map<String, Source> reports() {
     return Map.of(
-        "topics", topic -> vertx.executeBlocking(() -> ofTopics(topic), false),
-        "load", all -> vertx.executeBlocking(this::ofNode, false));
+        TopicReport.NAME, topic -> vertx.executeBlocking(() -> ofTopics(topic).toJson(), false),
+        LoadReport.NAME, all -> vertx.executeBlocking(() -> ofNode().toJson(), false));
   }
 
   private Sample sample() {
@@ -93,53 +83,51 @@ public final class NodeLoad {
     return before;
   }
 
-  private JsonObject ofTopics(String only) {
+  private TopicReport ofTopics(String only) {
     Sample then = before();
     Sample now = sample();
-    JsonObject report = new JsonObject();
+    Map<String, Traffic> report = new HashMap<>();
     now.topics().keySet().stream()
         .filter(topic -> only.isEmpty() || only.equals(topic.value()))
         .forEach(topic -> report.put(topic.value(), traffic(Set.of(topic), then, now)));
-    return report;
+    return new TopicReport(report);
   }
 
-  private JsonObject ofNode() throws IOException {
+  private LoadReport ofNode() throws IOException {
     Sample then = before();
     Sample now = sample();
     FileStore disk = Files.getFileStore(data);
     Duration busy = now.processorTime().minus(then.processorTime());
-    JsonObject traffic = traffic(now.topics().keySet(), then, now);
-    return traffic
-        .put("recordsBytes", traffic.getLong("sizeBytes", 0L))
-        .put("startedMs", startedMs)
-        .put("cpu", busy.toNanos() / 1e9 / seconds(then, now) / processors())
-        .put("diskBytes", disk.getTotalSpace())
-        .put("usedBytes", disk.getTotalSpace() - disk.getUsableSpace());
+    return new LoadReport(
+        traffic(now.topics().keySet(), then, now),
+        startedMs,
+        busy.toNanos() / 1e9 / seconds(then, now) / processors(),
+        disk.getTotalSpace(),
+        disk.getTotalSpace() - disk.getUsableSpace());
   }
 
   private static int processors() {
     return Runtime.getRuntime().availableProcessors();
   }
 
-  /** The traffic of these topics together; what is 0 is left out, since many topics are idle. */
-  private static JsonObject traffic(Collection<TopicName> topics, Sample then, Sample now) {
-    JsonObject traffic = new JsonObject();
-    long sizeBytes = topics.stream().mapToLong(topic -> now.of(topic).sizeBytes()).sum();
-    if (sizeBytes > 0) {
-      traffic.put("sizeBytes", sizeBytes);
-    }
-    RATES.forEach(
-        (name, total) -> {
-          long count =
-              topics.stream()
-                  .mapToLong(
-                      topic -> total.applyAsLong(now.of(topic)) - total.applyAsLong(then.of(topic)))
-                  .sum();
-          if (count > 0) {
-            traffic.put(name, Math.round(10 * count / seconds(then, now)) / 10.0);
-          }
-        });
-    return traffic;
+  /** The traffic of these topics together. */
+  private static Traffic traffic(Collection<TopicName> topics, Sample then, Sample now) {
+    return new Traffic(
+        topics.stream().mapToLong(topic -> now.of(topic).sizeBytes()).sum(),
+        rate(Totals::recordsIn, topics, then, now),
+        rate(Totals::bytesIn, topics, then, now),
+        rate(Totals::recordsOut, topics, then, now),
+        rate(Totals::bytesOut, topics, then, now));
+  }
+
+  private static double rate(
+      ToLongFunction<Totals> total, Collection<TopicName> topics, Sample then, Sample now) {
+    long count =
+        topics.stream()
+            .mapToLong(
+                topic -> total.applyAsLong(now.of(topic)) - total.applyAsLong(then.of(topic)))
+            .sum();
+    return Math.round(10 * Math.max(0, count) / seconds(then, now)) / 10.0;
   }
 
   private static double seconds(Sample then, Sample now) {

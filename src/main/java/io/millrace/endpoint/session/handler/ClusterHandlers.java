@@ -1,14 +1,12 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.ClusterAdmin;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
-import io.millrace.model.access.Operation;
-import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -38,25 +36,26 @@ final class ClusterHandlers {
   static void drainNode(
       StreamSession session, DrainNode message, ByteBuf frame, ClientAccess access) {
     NodeId node = node(message.getNodeId());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().execute(new ControllerCommand.DrainBroker(node, message.getDraining())),
-        done ->
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).setDraining(node, message.getDraining()),
+        replicas ->
             new NodeChanged(
-                message.getRequestId(),
-                message.getNodeId(),
-                message.getDraining(),
-                ReplicationSummary.of(session.loop().image()).of(node).replicas()));
+                message.getRequestId(), message.getNodeId(), message.getDraining(), replicas));
   }
 
   /** Drains or forgets a node, and tells the consequences. */
   static void removeNode(
       StreamSession session, RemoveNode message, ByteBuf frame, ClientAccess access) {
     NodeId node = node(message.getNodeId());
-    access.require(Operation.ALTER);
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().removeNode(node, message.getForget(), message.getDryRun()),
+
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).remove(node, message.getForget(), message.getDryRun()),
         report ->
             new NodeRemovalDescribed(
                 message.getRequestId(),
@@ -64,6 +63,10 @@ final class ClusterHandlers {
                 report.voters(),
                 report.reducedTopics(),
                 report.warnings()));
+  }
+
+  private static ClusterAdmin admin(StreamSession session, ClientAccess access) {
+    return new ClusterAdmin(session.loop().admin(), access);
   }
 
   private static NodeId node(int id) {
@@ -77,31 +80,29 @@ final class ClusterHandlers {
   /** Distributes replicas and leaders evenly over the brokers. */
   static void rebalanceCluster(
       StreamSession session, RebalanceCluster message, ByteBuf frame, ClientAccess access) {
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().execute(new ControllerCommand.Rebalance()),
-        answer ->
-            new ClusterRebalanced(
-                message.getRequestId(), ((ControllerResult.Done) answer).count()));
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).rebalance(),
+        moves -> new ClusterRebalanced(message.getRequestId(), moves));
   }
 
   /** Describes the cluster. */
   static void describeCluster(
       StreamSession session, DescribeCluster message, ByteBuf frame, ClientAccess access) {
-    access.require(Operation.DESCRIBE);
-    ClusterImage image = session.loop().image();
-    ReplicationSummary summary = ReplicationSummary.of(image, session.loop().metadata().unserved());
+    ClusterAdmin.Status status = admin(session, access).status();
+    ClusterImage image = status.image();
+    ReplicationSummary summary = status.replication();
     session.send(
         new ClusterDescribed(
             message.getRequestId(),
             image.clusterId(),
-            session.loop().services().lease().lapsedMs() > 0
-                ? -1
-                : image.controller().map(NodeId::value).orElse(-1),
+            status.controller(),
             image.version(),
             ids(image.voters()),
             ids(image.learners()),
-            access.topics(Operation.DESCRIBE).size(),
+            status.topicCount(),
             image.partitionCount(),
             summary.offline(),
             summary.underReplicated(),

@@ -1,7 +1,7 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.GroupRequests;
+import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -30,7 +30,7 @@ final class DescribeGroupHandler implements MessageHandler<DescribeGroup> {
     SessionLoop loop = session.loop();
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        new GroupRequests(loop, access).ask(new GroupRequest.Describe(message.getGroup())),
+        new GroupRequests(loop.admin(), access).ask(new GroupRequest.Describe(message.getGroup())),
         group -> toMessage(message, group, loop, access));
   }
 

@@ -1,8 +1,8 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.GroupPositions;
-import io.millrace.endpoint.session.GroupRequests;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -46,7 +46,7 @@ final class GroupHandlers {
       StreamSession session, DeleteGroup message, ByteBuf frame, ClientAccess access) {
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        new GroupRequests(session.loop(), access)
+        new GroupRequests(session.loop().admin(), access)
             .ask(new GroupRequest.DeleteGroup(message.getGroup())),
         done -> new GroupDeleted(message.getRequestId(), message.getGroup()));
   }
@@ -75,7 +75,7 @@ final class GroupHandlers {
             false);
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        new GroupRequests(session.loop(), access).ask(question),
+        new GroupRequests(session.loop().admin(), access).ask(question),
         fetched ->
             new OffsetsFetched(
                 message.getRequestId(),
@@ -102,7 +102,7 @@ final class GroupHandlers {
     List<TopicPartition> partitions = named(message.getPartitions(), Operation.READ, access);
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        new GroupRequests(session.loop(), access)
+        new GroupRequests(session.loop().admin(), access)
             .ask(new GroupRequest.DeleteOffsets(message.getGroup(), partitions)),
         deleted ->
             new OffsetsDeleted(
@@ -127,7 +127,7 @@ final class GroupHandlers {
             offsets);
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        new GroupRequests(session.loop(), access)
+        new GroupRequests(session.loop().admin(), access)
             .ask(commit)
             .recover(cause -> Future.failedFuture(hasMembers(message.getGroup(), cause))),
         done ->
@@ -159,7 +159,7 @@ final class GroupHandlers {
     Set<GroupState> states = chosen("state", message.getStates(), GroupState.values());
     Set<GroupType> types = chosen("type", message.getTypes(), GroupType.values());
     long deadline = loop.requestDeadline();
-    GroupRequests requests = new GroupRequests(loop, access);
+    GroupRequests requests = new GroupRequests(loop.admin(), access);
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
         requests.retryUntil(

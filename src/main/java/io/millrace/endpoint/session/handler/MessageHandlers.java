@@ -15,6 +15,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.admin.ProblemAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
@@ -159,13 +160,7 @@ public final class MessageHandlers implements MessageDispatcher {
 
   private void addCluster() {
     add(DescribeCluster.class, Needs.to(DESCRIBE, CLUSTER), ClusterHandlers::describeCluster);
-    add(
-        DescribeProblems.class,
-        Needs.to(DESCRIBE, CLUSTER)
-            .and(DESCRIBE, TOPIC)
-            .and(DESCRIBE, GROUP)
-            .and(DESCRIBE, TRANSACTIONAL_ID),
-        new DescribeProblemsHandler());
+    add(DescribeProblems.class, ProblemAdmin.NEEDS, new DescribeProblemsHandler());
     add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
     add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
     add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);

@@ -5,11 +5,12 @@ import static io.millrace.model.access.Operation.DELETE;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
+import io.millrace.bus.report.TopicReport;
+import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.TopicLoad;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.control.ControllerCommand;
@@ -83,19 +84,15 @@ final class TopicHandlers {
     message.getTopics().forEach(name -> access.requireTopic(DESCRIBE, name));
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        session
-            .loop()
-            .services()
-            .reports()
-            .ask(TopicLoad.REPORT, names.size() == 1 ? names.get(0) : ""),
+        TopicReport.ask(session.loop().services().reports(), names.size() == 1 ? names.get(0) : ""),
         reports ->
             new TopicLoadsDescribed(
                 message.getRequestId(),
-                names.stream().map(name -> entry(name, TopicLoad.of(name, reports))).toList(),
+                names.stream().map(name -> entry(name, TopicReport.total(name, reports))).toList(),
                 reports.missing().stream().map(NodeId::value).toList()));
   }
 
-  private static TopicLoadEntry entry(String topic, TopicLoad load) {
+  private static TopicLoadEntry entry(String topic, Traffic load) {
     return new TopicLoadEntry(
         topic, load.sizeBytes(), load.recordsInPerSecond(), load.bytesInPerSecond());
   }

@@ -2,8 +2,8 @@
  * The handlers of the stream protocol's messages, registered in {@link
  * io.millrace.endpoint.session.handler.MessageHandlers}.
  *
- * <p>May import: endpoint.access, endpoint.session, endpoint.transaction, access, diagnosis,
- * protocol.stream, bus, record, model.*, Avro, Vert.x core.
+ * <p>May import: endpoint.access, endpoint.admin, endpoint.session, endpoint.transaction, access,
+ * diagnosis, protocol.stream, bus, record, model.*, Avro, Vert.x core.
  *
  * <p>Threading: the event loop of the session; handlers keep no state of a session.
  */

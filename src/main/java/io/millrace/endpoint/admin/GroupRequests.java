@@ -1,4 +1,4 @@
-package io.millrace.endpoint.session;
+package io.millrace.endpoint.admin;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.GroupAccess;
@@ -29,12 +29,12 @@ public final class GroupRequests {
           ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
           ErrorCode.NOT_COORDINATOR);
 
-  private final SessionLoop loop;
+  private final AdminServices services;
   private final GroupAccess groups;
 
-  public GroupRequests(SessionLoop loop, ClientAccess access) {
-    this.loop = loop;
-    this.groups = new GroupAccess(access, loop.services().groups());
+  public GroupRequests(AdminServices services, ClientAccess access) {
+    this.services = services;
+    this.groups = new GroupAccess(access, services.groups());
   }
 
   /** For requests that are sent once. */
@@ -44,7 +44,7 @@ public final class GroupRequests {
 
   /** Sends a request to a group's coordinator; an error in the reply fails the future as well. */
   public <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
-    long deadline = loop.requestDeadline();
+    long deadline = services.requestDeadline();
     return retryUntil(
         deadline,
         FOR_NOW::contains,
@@ -59,7 +59,7 @@ public final class GroupRequests {
                     }));
   }
 
-  static void requireNone(GroupError error) {
+  public static void requireNone(GroupError error) {
     if (error.isError()) {
       throw new StreamException(error.code(), error.reason());
     }
@@ -83,9 +83,9 @@ public final class GroupRequests {
         .onSuccess(promise::complete)
         .onFailure(
             cause -> {
-              boolean inTime = deadlineNanos - loop.inMs(RETRY_MS) > 0;
+              boolean inTime = deadlineNanos - services.inMs(RETRY_MS) > 0;
               if (inTime && retried.test(StreamException.of(cause).code())) {
-                loop.after(RETRY_MS, () -> tryOnce(deadlineNanos, retried, attempt, promise));
+                services.after(RETRY_MS, () -> tryOnce(deadlineNanos, retried, attempt, promise));
               } else {
                 promise.fail(cause);
               }

@@ -1,4 +1,4 @@
-package io.millrace.endpoint.session;
+package io.millrace.endpoint.access;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;

@@ -1,9 +1,7 @@
-package io.millrace.endpoint.session.handler;
+package io.millrace.endpoint.admin;
 
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.GroupRequests;
-import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.Topics;
+import io.millrace.endpoint.access.Topics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
@@ -37,7 +35,7 @@ record ProblemSubject(String about) {
    * Requires that there is such a thing, and that the client may describe it. Fails, or throws,
    * with an error that has names like the one that was asked for.
    */
-  Future<?> require(SessionLoop loop, ClientAccess access) {
+  Future<?> require(AdminServices services, ClientAccess access) {
     switch (kind()) {
       case "" -> {}
       case "topic" -> requireTopic(name(), access);
@@ -47,13 +45,13 @@ record ProblemSubject(String about) {
             requireTopic(name().substring(0, end).strip(), access),
             number(name().substring(end).strip()));
       }
-      case "node" -> requireNode(loop, access);
+      case "node" -> requireNode(services, access);
       case "client" -> access.require(Operation.DESCRIBE);
       case "group" -> {
-        return requireGroup(loop, access);
+        return requireGroup(services, access);
       }
       default -> {
-        return suggestKind(loop, access);
+        return suggestKind(services, access);
       }
     }
     return Future.succeededFuture();
@@ -74,44 +72,44 @@ record ProblemSubject(String about) {
     return access.topics(Operation.DESCRIBE).stream().map(topic -> topic.name().value()).toList();
   }
 
-  private void requireNode(SessionLoop loop, ClientAccess access) {
+  private void requireNode(AdminServices services, ClientAccess access) {
     access.require(Operation.DESCRIBE);
-    if (loop.image().broker(new NodeId(number(name()))).isEmpty()) {
+    if (services.image().broker(new NodeId(number(name()))).isEmpty()) {
       throw new StreamException(
           ErrorCode.BROKER_NOT_FOUND,
           "there is no node %s; there are %s"
               .formatted(
                   name(),
-                  loop.image().brokers().stream()
+                  services.image().brokers().stream()
                       .map(broker -> broker.id().toString())
                       .collect(Collectors.joining(", "))));
     }
   }
 
-  private Future<?> requireGroup(SessionLoop loop, ClientAccess access) {
-    return new GroupRequests(loop, access)
+  private Future<?> requireGroup(AdminServices services, ClientAccess access) {
+    return new GroupRequests(services, access)
         .ask(new GroupRequest.Describe(name()))
         .recover(
             cause -> {
               ErrorCode code = StreamException.of(cause).code();
               return code == ErrorCode.GROUP_ID_NOT_FOUND || code == ErrorCode.INVALID_GROUP_ID
-                  ? groups(loop, access)
+                  ? groups(services, access)
                       .compose(all -> Future.failedFuture(unknown(code, "group", name(), all)))
                   : Future.failedFuture(cause);
             });
   }
 
-  private static Future<List<String>> groups(SessionLoop loop, ClientAccess access) {
-    return new GroupRequests(loop, access)
+  private static Future<List<String>> groups(AdminServices services, ClientAccess access) {
+    return new GroupRequests(services, access)
         .groups()
-        .list(Set.of(), Set.of(), loop.requestDeadline())
+        .list(Set.of(), Set.of(), services.requestDeadline())
         .map(all -> all.stream().map(Listed::groupId).toList())
         .otherwise(List.of());
   }
 
   /** Somebody has typed a name alone, or something else. */
-  private Future<?> suggestKind(SessionLoop loop, ClientAccess access) {
-    return groups(loop, access)
+  private Future<?> suggestKind(AdminServices services, ClientAccess access) {
+    return groups(services, access)
         .compose(
             groups -> {
               List<String> meant = new ArrayList<>();

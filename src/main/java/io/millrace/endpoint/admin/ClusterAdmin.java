@@ -1,0 +1,81 @@
+package io.millrace.endpoint.admin;
+
+import io.millrace.bus.report.LoadReport;
+import io.millrace.bus.report.Reports;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.NodeId;
+import io.millrace.model.RemovalReport;
+import io.millrace.model.access.Operation;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ReplicationSummary;
+import io.vertx.core.Future;
+
+/** The operations that describe the cluster and move replicas between its nodes. */
+public final class ClusterAdmin {
+  private final AdminServices services;
+  private final ClientAccess access;
+
+  public ClusterAdmin(AdminServices services, ClientAccess access) {
+    this.services = services;
+    this.access = access;
+  }
+
+  /**
+   * The cluster as this node knows it.
+   *
+   * @param leaseLapsedMs for how long this node has been without a lease, so that all this may be
+   *     old
+   * @param topicCount of the topics that the client may describe
+   */
+  public record Status(
+      ClusterImage image, ReplicationSummary replication, long leaseLapsedMs, int topicCount) {
+    /** The id of the controller; -1 if there is none, or this node cannot know it. */
+    public int controller() {
+      return leaseLapsedMs > 0 ? -1 : image.controller().map(NodeId::value).orElse(-1);
+    }
+  }
+
+  /** Describes the cluster, without asking other nodes. */
+  public Status status() {
+    access.require(Operation.DESCRIBE);
+    ClusterImage image = services.image();
+    return new Status(
+        image,
+        ReplicationSummary.of(image, services.metadata().unserved()),
+        services.lease().lapsedMs(),
+        access.topics(Operation.DESCRIBE).size());
+  }
+
+  /** Asks all nodes for their load. */
+  public Future<Reports<LoadReport>> loads() {
+    access.require(Operation.DESCRIBE);
+    return LoadReport.ask(services.reports());
+  }
+
+  /** Distributes replicas and leaders evenly over the nodes; returns the number of moves. */
+  public Future<Integer> rebalance() {
+    return access
+        .controller()
+        .execute(new ControllerCommand.Rebalance())
+        .map(answer -> ((ControllerResult.Done) answer).count());
+  }
+
+  /** Begins or cancels the drain of a node; returns how many replicas the node has now. */
+  public Future<Integer> setDraining(NodeId node, boolean draining) {
+    return access
+        .controller()
+        .execute(new ControllerCommand.DrainBroker(node, draining))
+        .map(done -> ReplicationSummary.of(services.image()).of(node).replicas());
+  }
+
+  /**
+   * Drains or forgets a node, and tells the consequences.
+   *
+   * @param dryRun only tells, and changes nothing
+   */
+  public Future<RemovalReport> remove(NodeId node, boolean forget, boolean dryRun) {
+    return access.controller().removeNode(node, forget, dryRun);
+  }
+}

@@ -1,0 +1,296 @@
+package io.millrace.endpoint.admin;
+
+import static io.millrace.model.access.Operation.DESCRIBE;
+import static io.millrace.model.access.ResourceType.CLUSTER;
+import static io.millrace.model.access.ResourceType.GROUP;
+import static io.millrace.model.access.ResourceType.TOPIC;
+import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
+
+import io.millrace.bus.report.EventReport;
+import io.millrace.bus.report.HistoryReport;
+import io.millrace.bus.report.ProblemReport;
+import io.millrace.bus.report.ProblemReport.Entry;
+import io.millrace.bus.report.Reports;
+import io.millrace.diagnosis.ClusterEvent;
+import io.millrace.diagnosis.LapsedLease;
+import io.millrace.diagnosis.Omissions;
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.diagnosis.Resource;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.NamedResources;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The questions about what is wrong in the cluster and what has changed, answered from the reports
+ * that its nodes make on themselves. A node without a lease says that first, and every answer says
+ * what was not examined.
+ */
+public final class ProblemAdmin {
+  /** The rights of all these questions: an answer has only what the client may describe. */
+  public static final Needs NEEDS =
+      Needs.to(DESCRIBE, CLUSTER)
+          .and(DESCRIBE, TOPIC)
+          .and(DESCRIBE, GROUP)
+          .and(DESCRIBE, TRANSACTIONAL_ID);
+
+  public static final int MAX_EVENTS = 1_000;
+  private static final int MAX_PROBLEMS = 50;
+
+  private final AdminServices services;
+  private final ClientAccess access;
+
+  public ProblemAdmin(AdminServices services, ClientAccess access) {
+    this.services = services;
+    this.access = access;
+  }
+
+  /**
+   * The answer to a question about problems.
+   *
+   * @param sentence sums up the cluster
+   * @param findings the most severe first; exactly one if a subject was asked for
+   * @param missing the nodes that did not answer
+   */
+  public record Diagnosis(String sentence, List<Finding> findings, List<NodeId> missing) {}
+
+  /**
+   * A {@link Problem} as clients see it, or the statement that there is none.
+   *
+   * @param level {@code warn}, {@code note} or {@code none}
+   */
+  public record Finding(
+      String id,
+      String level,
+      long sinceMs,
+      String subject,
+      String text,
+      String cause,
+      List<Evidence> evidence,
+      String todo,
+      String command) {
+    static Finding of(Entry problem, List<Evidence> evidence) {
+      return new Finding(
+          problem.id(),
+          problem.kind().level(),
+          problem.sinceMs(),
+          problem.subject(),
+          problem.text(),
+          problem.cause(),
+          evidence,
+          problem.todo(),
+          problem.command());
+    }
+  }
+
+  /** The rates that the nodes remember, and the events that concern them. */
+  public record History(Reports<HistoryReport> rates, List<ClusterEvent> events) {}
+
+  /**
+   * Finds how rates, or the lag of a group, were in the last hour.
+   *
+   * @param of {@code records}, {@code bytes}, {@code topic:T} or {@code group:G}
+   */
+  public Future<History> history(String of) {
+    String name = of.substring(of.indexOf(':') + 1);
+    Predicate<ClusterEvent> concerns;
+    if (of.startsWith("topic:")) {
+      access.requireTopic(DESCRIBE, name);
+      concerns = event -> event.resources().contains(Resource.topic(name));
+    } else if (of.startsWith("group:")) {
+      access.require(DESCRIBE, GROUP, name);
+      concerns = event -> event.resources().contains(Resource.group(name));
+    } else if (of.equals("records") || of.equals("bytes")) {
+      access.require(DESCRIBE);
+      concerns = event -> event.what().equals("node");
+    } else {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "of is '" + of + "', expected records, bytes, topic:T or group:G");
+    }
+    Future<Reports<HistoryReport>> rates = HistoryReport.ask(services.reports(), of);
+    return events()
+        .compose(
+            events ->
+                rates.map(all -> new History(all, events.stream().filter(concerns).toList())));
+  }
+
+  /** The changes that all nodes have seen, the newest first. */
+  public Future<List<ClusterEvent>> events() {
+    return EventReport.ask(services.reports(), MAX_EVENTS)
+        .map(
+            all ->
+                EventReport.merge(all).stream()
+                    .filter(event -> NamedResources.areVisible(event.resources(), access))
+                    .toList());
+  }
+
+  /**
+   * Finds problems.
+   *
+   * @param subject such as {@code group G}, or the id of a problem; empty for everything
+   */
+  public Future<Diagnosis> problems(String subject) {
+    // An id is the subject of its problem behind a prefix.
+    String about = subject.strip().replaceFirst("^[a-z-]+:", "");
+    // Without a lease it is not known what exists, and no coordinator would answer.
+    Future<?> exists =
+        services.lease().lapsedMs() > 0
+            ? Future.succeededFuture()
+            : new ProblemSubject(about).require(services, access);
+    return exists
+        .compose(known -> ProblemReport.ask(services.reports(), about))
+        .map(reports -> diagnosis(about, reports));
+  }
+
+  private Diagnosis diagnosis(String about, Reports<ProblemReport> reports) {
+    Optional<Entry> lapse = lapse(reports);
+    List<Entry> problems = reported(reports);
+    if (lapse.isPresent()) {
+      String self = lapse.get().subject();
+      problems.removeIf(found -> found.kind() == Kind.NO_LEASE && found.subject().equals(self));
+      problems.add(lapse.get());
+    } else {
+      problems.addAll(silentNodes(about, reports));
+    }
+    problems.sort(Comparator.comparing(Entry::kind).thenComparing(Entry::sinceMs));
+    boolean isCut =
+        problems.size() > MAX_PROBLEMS
+            || reports.byNode().values().stream().anyMatch(ProblemReport::truncated);
+    String sentence =
+        lapse
+            .map(found -> found.text() + " All else is old or unknown.")
+            .orElseGet(
+                () ->
+                    sentence(problems) + (isCut ? " There are more problems than are shown." : ""));
+    return new Diagnosis(
+        sentence,
+        about.isEmpty()
+            ? problems.stream()
+                .limit(MAX_PROBLEMS)
+                .map(each -> Finding.of(each, each.evidence()))
+                .toList()
+            : List.of(answer(about, problems)),
+        reports.missing());
+  }
+
+  private Optional<Entry> lapse(Reports<ProblemReport> reports) {
+    long lapsedMs = services.lease().lapsedMs();
+    if (lapsedMs == 0) {
+      return Optional.empty();
+    }
+    long nowMs = services.time().wallClockMs();
+    LapsedLease lapse =
+        new LapsedLease(
+            new NodeId(services.nodeId().getAsInt()),
+            nowMs - lapsedMs,
+            services.image().voters(),
+            reports.byNode().keySet());
+    boolean namesNodes = NamedResources.areVisible(List.of(Resource.CLUSTER), access);
+    return Optional.of(Entry.of(lapse.problem(namesNodes, nowMs)));
+  }
+
+  /** The nodes that should have answered; one that is fenced is reported as away. */
+  private List<Entry> silentNodes(String about, Reports<ProblemReport> reports) {
+    return reports.missing().stream()
+        .filter(node -> services.image().broker(node).filter(BrokerImage::fenced).isEmpty())
+        .map(node -> Omissions.unknownNode(node, about, "It did not answer within a second."))
+        .map(problem -> Entry.of(problem.since(services.time().wallClockMs())))
+        .toList();
+  }
+
+  /** The problems that the client may know, each once. */
+  private List<Entry> reported(Reports<ProblemReport> reports) {
+    Map<String, Entry> byId = new LinkedHashMap<>();
+    for (ProblemReport report : reports.byNode().values()) {
+      for (Entry problem : report.problems()) {
+        if (NamedResources.areVisible(problem.resources(), access)) {
+          byId.merge(
+              problem.id(),
+              problem,
+              (one, other) -> one.sinceMs() <= other.sinceMs() ? one : other);
+        }
+      }
+    }
+    return new ArrayList<>(byId.values());
+  }
+
+  /** The one answer about a subject: its worst problem, with what qualifies it. */
+  private static Finding answer(String about, List<Entry> problems) {
+    Entry first =
+        problems.stream().min(Comparator.comparing(ProblemAdmin::isOmission)).orElse(null);
+    if (first == null) {
+      return nothing(about);
+    }
+    boolean isOld = first.kind() == Kind.NO_CONTROLLER;
+    String others =
+        problems.stream()
+            .filter(other -> !other.equals(first) && isOmission(other) != isOld)
+            .limit(3)
+            .map(Entry::text)
+            .collect(Collectors.joining(" "));
+    List<Evidence> evidence = new ArrayList<>(first.evidence());
+    if (!others.isEmpty()) {
+      evidence.add(new Evidence(isOld ? "last known" : "not examined", others));
+    }
+    return Finding.of(first, evidence);
+  }
+
+  private static boolean isOmission(Entry problem) {
+    return problem.kind() == Kind.NODE_UNKNOWN || problem.kind() == Kind.NOT_EXAMINED;
+  }
+
+  private static Finding nothing(String about) {
+    String text =
+        about.startsWith("client ")
+            ? "Nothing is known of a " + about + " that was refused or slowed down lately."
+            : "Nothing is known to be wrong with " + about + ".";
+    return new Finding("", "none", 0L, about, text, text, List.of(), "", "");
+  }
+
+  private String sentence(List<Entry> problems) {
+    Collection<TopicImage> topics = access.topics(DESCRIBE);
+    Map<Kind, Integer> counts = new TreeMap<>();
+    problems.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
+    int leaderless = 0;
+    for (TopicImage topic : topics) {
+      for (PartitionImage partition : topic.partitions()) {
+        leaderless += partition.leader().isEmpty() ? 1 : 0;
+      }
+    }
+    int unserved = Math.max(leaderless, counts.getOrDefault(Kind.NO_LEADER, 0));
+    counts.remove(Kind.NO_LEADER);
+    String first =
+        unserved > 0
+            ? capital(Kind.NO_LEADER.phrase(unserved))
+            : topics.isEmpty()
+                ? "Ready, there is no topic to show yet"
+                : counts.containsKey(Kind.NODE_UNKNOWN) || counts.containsKey(Kind.NO_LEASE)
+                    ? "Every partition has a leader"
+                    : "Every partition is served";
+    List<String> others = new ArrayList<>();
+    counts.forEach((kind, count) -> others.add(kind.phrase(count)));
+    return first + (others.isEmpty() ? "." : ". " + capital(String.join(", ", others)) + ".");
+  }
+
+  private static String capital(String phrase) {
+    return Character.toUpperCase(phrase.charAt(0)) + phrase.substring(1);
+  }
+}
