@@ -41,7 +41,7 @@ public final class GroupRules {
       problems.add(rebalance(group));
     } else if (!group.members().isEmpty()) {
       lag.examine(group, nowMs).ifPresent(problems::add);
-    } else if (group.unreadRecords() > 0) {
+    } else if (group.unreadRecords() + group.behindTransaction() > 0) {
       problems.add(withoutMembers(group, nowMs));
     }
     missed(group).ifPresent(problems::add);
@@ -68,8 +68,7 @@ public final class GroupRules {
     return problem(
         group,
         Kind.NO_MEMBERS,
-        "Nobody reads for group %s; %s unread."
-            .formatted(group.groupId(), areRecords(group.unreadRecords())),
+        "Nobody reads for group %s; %s.".formatted(group.groupId(), unread(group)),
         group.rebalanceCause().isEmpty()
             ? "It has no members, only positions."
             : sentence(group.rebalanceCause()) + " Since then it has no members.",
@@ -171,6 +170,10 @@ public final class GroupRules {
                 .formatted(
                     count(group.unreadRecords(), "record"),
                     String.join(", ", topics(group.unread())))));
+    if (group.behindTransaction() > 0) {
+      evidence.add(
+          new Evidence("behind a transaction", count(group.behindTransaction(), "record")));
+    }
     group.unread().stream()
         .filter(one -> one.retentionMs() >= 0 && one.firstMs() != Long.MAX_VALUE)
         .min(Comparator.comparingLong(one -> one.firstMs() + one.retentionMs()))
@@ -186,7 +189,17 @@ public final class GroupRules {
     return evidence;
   }
 
-  static String areRecords(long count) {
+  /** The lag as a clause, with the records behind open transactions beside it. */
+  static String unread(GroupStatus group) {
+    long waiting = group.behindTransaction();
+    return areRecords(group.unreadRecords())
+        + " unread"
+        + (waiting == 0
+            ? ""
+            : ", and " + areRecords(waiting) + " held back by an open transaction");
+  }
+
+  private static String areRecords(long count) {
     return count(count, "record") + (count == 1 ? " is" : " are");
   }
 }

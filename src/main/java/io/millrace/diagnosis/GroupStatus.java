@@ -52,9 +52,9 @@ public record GroupStatus(
    *
    * @param memberId of the member that reads it; empty if none does
    * @param position what the group has committed; -1 if nothing
-   * @param records how many there are from there on; 0 without a position
+   * @param records how many it can read from there on: its lag; 0 without a position
    * @param deleted how many were deleted between its position and the first that there still is
-   * @param isReadable whether there are some before the first open transaction
+   * @param behindTransaction how many more it cannot read until an open transaction ends
    * @param firstMs the timestamp of the first of them; {@link Long#MAX_VALUE} if unknown
    * @param unmovedMs for how long the group's position is known to have been here
    * @param retentionMs of the topic; -1 for ever
@@ -66,11 +66,16 @@ public record GroupStatus(
       long position,
       long records,
       long deleted,
-      boolean isReadable,
+      long behindTransaction,
       long firstMs,
       long unmovedMs,
       long retentionMs,
       Optional<Reader> reader) {
+    /** Whether only an open transaction keeps the group from reading on. */
+    public boolean isBlocked() {
+      return records == 0 && behindTransaction > 0;
+    }
+
     /** The same, with its reader. */
     public Unread readBy(Reader found) {
       return new Unread(
@@ -79,7 +84,7 @@ public record GroupStatus(
           position,
           records,
           deleted,
-          isReadable,
+          behindTransaction,
           firstMs,
           unmovedMs,
           retentionMs,
@@ -104,6 +109,16 @@ public record GroupStatus(
   public long behindMs(long nowMs) {
     long firstMs = unread.stream().mapToLong(Unread::firstMs).min().orElse(nowMs);
     return Math.max(0, nowMs - firstMs);
+  }
+
+  /** All records that wait behind open transactions. */
+  public long behindTransaction() {
+    return unread.stream().mapToLong(Unread::behindTransaction).sum();
+  }
+
+  /** The records in a topic that wait behind open transactions. */
+  public long behindTransaction(String topic) {
+    return unreadIn(topic).mapToLong(Unread::behindTransaction).sum();
   }
 
   /** The number of unread records in a topic. */

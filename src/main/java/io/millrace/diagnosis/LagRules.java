@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The rules that find out why a group with members lags. In this order: its readers wait for a
- * transaction, read without committing, or are slowed down by a quota; a member has stopped, or is
+ * The rules that find out why a group with members lags. In this order: its readers read without
+ * committing, wait for a transaction, or are slowed down by a quota; a member has stopped, or is
  * slower than the others; or all of them are too slow.
  */
 final class LagRules {
@@ -55,14 +55,13 @@ final class LagRules {
   Optional<Problem> examine(GroupStatus group, long nowMs) {
     Optional<Unread> uncommitted = group.unread().stream().filter(this::isUncommitted).findFirst();
     boolean isBehind = group.unreadRecords() > 0 && group.behindMs(nowMs) >= delayMs;
-    if (isBehind
-        && group.blocking().isPresent()
-        && group.unread().stream().noneMatch(Unread::isReadable)) {
-      return Optional.of(behindTransaction(group, group.blocking().get(), nowMs));
-    } else if (uncommitted.isPresent()) {
+    if (uncommitted.isPresent()) {
       return Optional.of(notCommitting(group, uncommitted.get()));
     } else if (!isBehind) {
-      return Optional.empty();
+      return group
+          .blocking()
+          .filter(blocked -> hasWaitedLong(group, blocked))
+          .map(blocked -> behindTransaction(group, blocked, nowMs));
     }
     List<Evidence> evidence = evidenceOfMembers(group);
     evidence.addAll(GroupRules.evidence(group, nowMs));
@@ -78,17 +77,22 @@ final class LagRules {
             explanation.todo()));
   }
 
+  /** The age of a transaction is unknown if no coordinator knows it. */
+  private boolean hasWaitedLong(GroupStatus group, Blocked blocked) {
+    return blocked.transaction().ageMs() >= delayMs
+        || group.unread().stream().anyMatch(one -> one.isBlocked() && one.unmovedMs() >= delayMs);
+  }
+
   private static String text(GroupStatus group, long nowMs) {
-    return "Group %s is %s behind; %s unread."
-        .formatted(
-            group.groupId(),
-            duration(group.behindMs(nowMs)),
-            GroupRules.areRecords(group.unreadRecords()));
+    return "Group %s is %s behind; %s."
+        .formatted(group.groupId(), duration(group.behindMs(nowMs)), GroupRules.unread(group));
   }
 
   /** Whether its reader goes on, and the committed position does not. */
   private boolean isUncommitted(Unread one) {
+    // Before an open transaction there may be a marker, which a reader passes without a commit.
     return one.unmovedMs() >= delayMs
+        && !(one.isBlocked() && one.position() >= 0)
         && one.reader()
             .filter(reader -> reader.offset() > one.position() && reader.silentMs() < ACTIVE_MS)
             .isPresent();
@@ -189,14 +193,17 @@ final class LagRules {
   private static Problem behindTransaction(GroupStatus group, Blocked blocked, long nowMs) {
     String transactionalId = blocked.transaction().transactionalId();
     List<Evidence> evidence = GroupRules.evidence(group, nowMs);
-    evidence.add(new Evidence("open for", duration(blocked.transaction().ageMs())));
+    if (blocked.transaction().ageMs() >= 0) {
+      evidence.add(new Evidence("open for", duration(blocked.transaction().ageMs())));
+    }
     List<Resource> resources = new ArrayList<>(GroupRules.resources(group));
     resources.add(new Resource(ResourceType.TRANSACTIONAL_ID, transactionalId));
     return new Problem(
         Kind.GROUP_BEHIND,
         List.of("group " + group.groupId()),
         Problem.SINCE_SEEN,
-        text(group, nowMs),
+        "Group %s waits for a transaction; %s."
+            .formatted(group.groupId(), GroupRules.unread(group)),
         "It reads committed records, and the transaction of %s in %s is still open."
             .formatted(
                 transactionalId.isEmpty() ? "an unknown producer" : transactionalId,

@@ -19,7 +19,7 @@ export default function Group({name, tab = 'partitions'}) {
   const topics = [...new Set(g.partitions.map((p) => p.topic))];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><p class="actions"><button disabled=${topics.length === 0} onClick=${() => setMove(true)}>Move its positions…</button><button disabled=${g.members.length > 0} title=${g.members.length ? 'Its members have to stop first' : undefined} onClick=${() => setRemove(true)}>Delete…</button></p></div>
-    <${Facts} facts=${[['State', stateOf(g, problem)], ['Behind by', duration(g.behindMs)], ['Unread', short(g.lag)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
+    <${Facts} facts=${[['State', stateOf(g, problem)], ['Behind by', duration(g.behindMs)], ['Unread', short(g.lag)], ['Behind a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
     <${Failed} error=${error} again=${again} />
     ${problem && html`<section class="because" aria-label="Why it is behind"><${Why} problem=${problem} /></section>`}
     <${Chart} title="Behind by" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />

@@ -36,9 +36,9 @@ class GroupRulesTest {
             partition,
             member,
             POSITION,
-            records,
+            blocking.isEmpty() ? records : 0,
             deleted,
-            blocking.isEmpty(),
+            blocking.isEmpty() ? 0 : records,
             NOW_MS - ageMs,
             unmovedMs,
             HOUR_MS,
@@ -138,6 +138,28 @@ class GroupRulesTest {
         .isEqualTo(
             "It reads committed records, and the transaction of fee-writer in flights is still"
                 + " open.");
+  }
+
+  @Test
+  void shouldGiveATransactionTimeAndNotBlameAReaderThatHasPassedAMarker() {
+    // given
+    blocking =
+        Optional.of(
+            new Blocked(
+                "flights", new BlockingTransaction(0, 8, 10, 4, "fee-writer", DELAY_MS - 1, 1)));
+    reader = new Reader("a", "::1", POSITION + 1, 0, "");
+    unread("a", 2, 0, 0);
+    List<Problem> early = examine("a");
+    unread.clear();
+
+    // when
+    unread("a", 2, 0, DELAY_MS);
+
+    // then
+    assertThat(early).isEmpty();
+    assertThat(examine("a").get(0).text())
+        .isEqualTo(
+            "Group delays waits for a transaction; 0 records are unread, and 2 records are held back by an open transaction.");
   }
 
   @Test

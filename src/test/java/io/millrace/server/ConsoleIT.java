@@ -25,6 +25,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Properties;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -70,12 +73,9 @@ class ConsoleIT {
   static void logIn() throws Exception {
     assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
     start("0");
-    Properties login = new Properties();
-    try (Reader file = Files.newBufferedReader(data.resolve("admin.properties"))) {
-      login.load(file);
-    }
+
     String password =
-        login.getProperty("sasl.jaas.config").replaceAll(".*password=\"(.*?)\".*", "$1");
+        login().getProperty("sasl.jaas.config").replaceAll(".*password=\"(.*?)\".*", "$1");
     authorization =
         "Basic "
             + Base64.getEncoder()
@@ -125,6 +125,14 @@ class ConsoleIT {
                     httpPort,
                     "console.trace.url",
                     "https://traces.example.org/trace/{traceId}")));
+  }
+
+  private static Properties login() throws IOException {
+    Properties login = new Properties();
+    try (Reader file = Files.newBufferedReader(data.resolve("admin.properties"))) {
+      login.load(file);
+    }
+    return login;
   }
 
   private static URI uri(String path) {
@@ -213,6 +221,43 @@ class ConsoleIT {
 
   @Test
   @Order(2)
+  void shouldShowTheLagThatHttpAndWhyShow() throws Exception {
+    // given
+    post("/v1/topics/seats", "{\"partitions\":1}");
+    post("/v1/topics/seats/records", "[" + "{\"value\":\"v\"},".repeat(39) + "{\"value\":\"v\"}]");
+    Properties client = login();
+    client.put("bootstrap.servers", "127.0.0.1:" + server.port(Listener.KAFKA));
+    client.put("transactional.id", "seat-writer");
+    try (KafkaProducer<String, String> open =
+        new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      open.initTransactions();
+      open.beginTransaction();
+      for (int i = 0; i < 25; i++) {
+        open.send(new ProducerRecord<>("seats", "v"));
+      }
+      open.flush();
+
+      // when
+      post("/v1/groups/boarding/positions", "{\"topic\":\"seats\",\"to\":\"earliest\"}");
+
+      // then
+      page.look(WIDE, false);
+      visit("#/groups/boarding");
+      page.awaitText("40 records in seats");
+      assertThat((String) page.eval("document.querySelector('.facts').textContent"))
+          .contains("Unread40Behind a transaction25");
+      visit("#/groups");
+      var unused =
+          page.await(
+              "[...document.querySelectorAll('tr')].some((row) => row.textContent.startsWith('boarding') && row.cells[4].textContent === '40')");
+      visit("#/transactions");
+      page.awaitText("An open transaction holds back 25 records from the group boarding");
+      open.abortTransaction();
+    }
+  }
+
+  @Test
+  @Order(3)
   void shouldDoAllByKeyboard() {
     // given
     page.look(WIDE, false);
@@ -269,7 +314,7 @@ class ConsoleIT {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void shouldLinkARecordToItsTrace() {
     // when
     visit("#/topics/flights/records?from=earliest&open=0:0");
@@ -281,7 +326,7 @@ class ConsoleIT {
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void shouldShowWhatPeopleWroteAsText() throws Exception {
     // given
     post("/v1/topics/texts", "{\"partitions\":1}");
@@ -312,7 +357,7 @@ class ConsoleIT {
   }
 
   @Test
-  @Order(5)
+  @Order(6)
   void shouldGoOnAfterARestart() throws Exception {
     // given
     visit("#/topics/flights");
@@ -334,7 +379,7 @@ class ConsoleIT {
 
   /** What a page of another application can do with a ticket. */
   @Test
-  @Order(6)
+  @Order(7)
   void shouldGiveATicketForOneTopic() {
     // when
     Object said =
@@ -367,7 +412,7 @@ class ConsoleIT {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void shouldRunTheJavaScriptClientInAPage() {
     // when
     Object said =

@@ -1,17 +1,13 @@
 package io.millrace.endpoint.http;
 
-import static io.millrace.model.access.Operation.DELETE;
-import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.Operation.READ;
-import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
-import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.access.Needs;
-import io.vertx.core.Future;
+import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.GroupAdmin;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -21,47 +17,51 @@ import java.util.List;
 final class GroupRoutes implements HttpRoutes {
   private static final BodyLimit LIMIT = new BodyLimit(16 * 1024, "of a move of positions");
 
-  private final GroupListing listing;
-  private final GroupReports reports;
-  private final PositionMoves moves;
+  private final AdminServices admin;
   private final RequestBodies bodies;
 
-  GroupRoutes(
-      SessionRequests requests, GroupListing listing, UnreadAges ages, RequestBodies bodies) {
-    this.listing = listing;
-    this.reports = new GroupReports(requests, ages);
-    this.moves = new PositionMoves(requests, reports);
+  GroupRoutes(AdminServices admin, RequestBodies bodies) {
+    this.admin = admin;
     this.bodies = bodies;
   }
 
   @Override
   public void mount(Resources resources) {
-    resources
-        .at("/v1/groups")
-        .on(
-            HttpMethod.GET,
-            Needs.to(DESCRIBE, GROUP).or(DESCRIBE, CLUSTER),
-            (context, access) -> answer(context, listing.list(context, access)))
-        .end();
+    resources.at("/v1/groups").on(HttpMethod.GET, GroupAdmin.TO_LIST, this::list).end();
     resources
         .at("/v1/groups/:group")
-        .on(
-            HttpMethod.GET,
-            Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC),
-            (context, access) -> answer(context, reports.describe(context, access, group(context))))
-        .on(
-            HttpMethod.DELETE,
-            Needs.to(DELETE, GROUP),
-            (context, access) -> answer(context, reports.delete(context, access, group(context))))
+        .on(HttpMethod.GET, GroupAdmin.TO_DESCRIBE, this::describe)
+        .on(HttpMethod.DELETE, GroupAdmin.TO_DELETE, this::delete)
         .end();
     resources
         .at("/v1/groups/:group/positions")
         .on(
             HttpMethod.POST,
-            Needs.to(READ, GROUP).and(READ, TOPIC),
+            GroupAdmin.TO_RESET,
             bodies.reader(List.of(MediaTypes.JSON), LIMIT),
             this::move)
         .end();
+  }
+
+  private void list(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(context, new GroupAdmin(admin, access).overview().map(GroupJson::of));
+  }
+
+  /** The audit log names this request, and the next one, as the stream protocol does. */
+  private void describe(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(
+        context,
+        new GroupAdmin(admin, access.named("DescribeGroup"))
+            .progress(group(context))
+            .map(GroupJson::of));
+  }
+
+  private void delete(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(
+        context,
+        new GroupAdmin(admin, access.named("DeleteGroup"))
+            .delete(group(context))
+            .map(done -> new JsonObject().put("name", group(context)).put("deleted", true)));
   }
 
   private static String group(RoutingContext context) {
@@ -79,10 +79,10 @@ final class GroupRoutes implements HttpRoutes {
             body.text("timestampMs", ""));
     boolean validateOnly = body.bool("validateOnly", false);
     body.refuseOthers();
-    answer(context, moves.move(context, access, move, validateOnly));
-  }
-
-  private static void answer(RoutingContext context, Future<JsonObject> reply) {
-    reply.onSuccess(json -> JsonReply.send(context, 200, json)).onFailure(context::fail);
+    JsonReply.answer(
+        context,
+        new GroupAdmin(admin, access)
+            .resetToTime(move.group(), move.topic(), move.timestampMs(), validateOnly)
+            .map(reset -> GroupJson.of(move.topic(), reset)));
   }
 }

@@ -152,13 +152,7 @@ public final class HttpEndpoint extends ListenerVerticle {
         new RecordDeletions(
             partitions, () -> metadata.image().version(), listener.time(), settings);
     routes.add(new TopicRoutes(descriptions, listing, deletions, bodies));
-    SessionRequests requests = new SessionRequests(loop);
-    routes.add(
-        new GroupRoutes(
-            requests,
-            new GroupListing(requests, shared.reports(), metadata),
-            new UnreadAges(partitions, metadata, listener.time()),
-            bodies));
+    routes.add(new GroupRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));
     routes.add(
         new RecordRoutes(
@@ -176,7 +170,7 @@ public final class HttpEndpoint extends ListenerVerticle {
                 listener.time(),
                 listener.memory().outgoing(),
                 services.searches()),
-            new RecordWrites(requests, shared.schemas()),
+            new RecordWrites(new SessionRequests(loop), shared.schemas()),
             deletions,
             bodies,
             BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES)));

@@ -6,8 +6,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -24,13 +22,6 @@ final class SessionRequests {
 
   SessionRequests(SessionLoop sessions) {
     this.sessions = sessions;
-  }
-
-  /** Sends a message, and returns its reply without type and request id. */
-  Future<JsonObject> ask(RoutingContext context, ClientAccess access, SpecificRecord message) {
-    Promise<JsonObject> reply = Promise.promise();
-    send(context, access, message, Unpooled.EMPTY_BUFFER, reply);
-    return reply.future();
   }
 
   /**

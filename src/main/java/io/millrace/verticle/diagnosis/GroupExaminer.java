@@ -1,37 +1,33 @@
 package io.millrace.verticle.diagnosis;
 
-import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.bus.client.ProgressFinder;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Isolation;
-import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
-import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.DescribedMember;
 import io.millrace.model.group.GroupReply.Listed;
+import io.millrace.model.group.GroupReply.OffsetsFetched;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
-import io.millrace.model.image.ClusterImage;
+import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.image.GroupCoordinators;
 import io.millrace.model.image.TopicImage;
-import io.millrace.verticle.diagnosis.Backlog.Position;
-import io.millrace.verticle.diagnosis.BacklogTimes.Arrival;
 import io.vertx.core.Future;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Collects the status of the groups that this node coordinates: what they have not read, since when
@@ -43,17 +39,21 @@ final class GroupExaminer {
   /** The groups that are examined together, so that clients' requests are not held up. */
   private static final int GROUPS_AT_ONCE = 50;
 
+  /** The large lags of a group whose age is looked up in one examination. */
+  private static final int TIMED_PARTITIONS = 3;
+
   private static final String OUT_OF_TIME =
       "An examination has less than a second, and that was not enough.";
 
   private final DiagnosisEnvironment node;
   private final TopicDefaults defaults;
-  private final BacklogTimes times;
+  private final ProgressFinder progress;
+  private final BacklogTimes times = new BacklogTimes();
 
   GroupExaminer(DiagnosisEnvironment node) {
     this.node = node;
     this.defaults = TopicDefaults.of(node.settings());
-    this.times = new BacklogTimes(node.partitions());
+    this.progress = new ProgressFinder(node.partitions(), node.metadata(), node.subscriptions());
   }
 
   /**
@@ -128,57 +128,39 @@ final class GroupExaminer {
 
   private Future<GroupStatus> examine(String groupId, long deadlineNanos) {
     long nowMs = node.time().wallClockMs();
-    GroupRequest.FetchOffsets positions =
-        new GroupRequest.FetchOffsets(groupId, null, GroupRequest.NO_GENERATION, null, false);
-    return node.groups()
-        .ask(positions, deadlineNanos)
-        .answer()
+    Future<OffsetsFetched> offsets =
+        node.groups()
+            .ask(
+                new GroupRequest.FetchOffsets(
+                    groupId, null, GroupRequest.NO_GENERATION, null, false),
+                deadlineNanos)
+            .answer();
+    Future<Described> group =
+        node.groups().ask(new GroupRequest.Describe(groupId), deadlineNanos).answer();
+    return Future.all(offsets, group)
+        .compose(known -> partitions(group.result(), offsets.result(), deadlineNanos))
         .compose(
-            fetched -> {
-              requireNone(fetched.error().code());
-              boolean hasNoPositions = fetched.offsets().isEmpty();
-              Set<String> topics = new HashSet<>();
-              fetched.offsets().forEach(each -> topics.add(each.partition().topic().value()));
-              return backlogs(groupId, fetched.offsets(), nowMs, deadlineNanos)
-                  .compose(
-                      backlogs ->
-                          status(groupId, topics, backlogs, hasNoPositions, nowMs, deadlineNanos));
+            all -> {
+              List<Unread> unread = unread(group.result(), all, nowMs);
+              return blocked(unread, deadlineNanos)
+                  .map(blocked -> status(group.result(), all, unread, blocked));
             });
   }
 
-  private Future<List<Backlog>> backlogs(
-      String groupId, List<CommittedOffset> offsets, long nowMs, long deadlineNanos) {
-    ClusterImage image = node.metadata().image();
-    Isolation isolation = image.hasTransactions() ? Isolation.COMMITTED : Isolation.UNCOMMITTED;
-    List<OffsetsRequest.Entry> entries = new ArrayList<>();
-    List<CommittedOffset> known = new ArrayList<>();
-    List<TopicImage> topics = new ArrayList<>();
-    for (CommittedOffset each : offsets) {
-      int partition = each.partition().partition();
-      TopicImage topic = image.topic(each.partition().topic()).orElse(null);
-      if (each.offset() >= 0 && topic != null && topic.hasPartition(partition)) {
-        entries.add(
-            new OffsetsRequest.Entry(
-                topic.partitionId(partition), OffsetsRequest.LATEST, -1, isolation));
-        known.add(each);
-        topics.add(topic);
-      }
-    }
-    return node.partitions()
-        .offsets(new OffsetsRequest(entries, image.version(), deadlineNanos))
+  private Future<List<PartitionProgress>> partitions(
+      Described group, OffsetsFetched fetched, long deadlineNanos) {
+    requireNone(fetched.error().code());
+    return progress
+        .find(group, fetched.offsets(), topic -> true, deadlineNanos)
         .compose(
-            ends -> {
-              List<Backlog> backlogs = new ArrayList<>();
-              for (int i = 0; i < known.size(); i++) {
-                OffsetResult end = ends.results().get(i);
-                long offset = known.get(i).offset();
-                requireNone(end.error());
-                if (offset < end.highWatermark()) {
-                  Position position = new Position(groupId, known.get(i).partition(), offset);
-                  backlogs.add(new Backlog(position, topics.get(i), end));
-                }
-              }
-              return times.readTimes(backlogs, image.version(), nowMs, deadlineNanos);
+            all -> {
+              all.stream()
+                  .filter(PartitionProgress::hasCommitted)
+                  .forEach(each -> requireNone(each.end().error()));
+              return progress.withFirstRecords(
+                  all.stream().map(each -> times.recall(group.groupId(), each)).toList(),
+                  TIMED_PARTITIONS,
+                  deadlineNanos);
             });
   }
 
@@ -189,92 +171,72 @@ final class GroupExaminer {
     }
   }
 
-  private Future<GroupStatus> status(
-      String groupId,
-      Set<String> topics,
-      List<Backlog> backlogs,
-      boolean hasNoPositions,
-      long nowMs,
-      long deadlineNanos) {
-    Future<Described> described =
-        node.groups().ask(new GroupRequest.Describe(groupId), deadlineNanos).answer();
-    Optional<Backlog> waiting =
-        backlogs.stream().filter(one -> one.records() > 0 && !one.isReadable()).findFirst();
-    Future<Optional<Blocked>> blocked =
-        waiting.isEmpty()
-            ? Future.succeededFuture(Optional.empty())
-            : blocked(waiting.get(), deadlineNanos);
-    return Future.all(described, blocked)
+  private List<Unread> unread(Described group, List<PartitionProgress> all, long nowMs) {
+    boolean neverCommits =
+        group.state() == GroupState.STABLE
+            && all.stream().noneMatch(PartitionProgress::hasCommitted);
+    Predicate<PartitionProgress> isWaiting =
+        each ->
+            neverCommits || each.lag() > 0 || each.behindTransaction() > 0 || each.deleted() > 0;
+    times.remember(group.groupId(), all, isWaiting, nowMs);
+    return all.stream()
+        .filter(isWaiting)
         .map(
-            known ->
-                status(
-                    described.result(), topics, backlogs, hasNoPositions, blocked.result(), nowMs));
+            each ->
+                new Unread(
+                    each.partition(),
+                    each.memberId(),
+                    each.committed(),
+                    each.lag(),
+                    each.deleted(),
+                    each.behindTransaction(),
+                    each.first().timestampMs(),
+                    times.standstillMs(group.groupId(), each, nowMs),
+                    node.metadata()
+                        .image()
+                        .topic(each.partition().topic())
+                        .map(this::retentionMs)
+                        .orElse(-1L),
+                    Optional.empty()))
+        .toList();
   }
 
-  private Future<Optional<Blocked>> blocked(Backlog backlog, long deadlineNanos) {
+  /** The transaction behind which the group has waited longest. */
+  private Future<Optional<Blocked>> blocked(List<Unread> unread, long deadlineNanos) {
+    TopicPartition waiting =
+        unread.stream()
+            .filter(Unread::isBlocked)
+            .max(Comparator.comparingLong(Unread::unmovedMs))
+            .map(Unread::partition)
+            .orElse(null);
+    TopicImage topic =
+        waiting == null ? null : node.metadata().image().topic(waiting.topic()).orElse(null);
+    if (waiting == null || topic == null) {
+      return Future.succeededFuture(Optional.empty());
+    }
     return node.blocking()
-        .find(backlog.topic(), deadlineNanos)
+        .find(topic, deadlineNanos)
         .map(
             found ->
                 found.stream()
-                    .filter(one -> one.partition() == backlog.position().partition().partition())
+                    .filter(one -> one.partition() == waiting.partition())
                     .findFirst()
-                    .map(one -> new Blocked(backlog.topic().name().value(), one)));
+                    .map(one -> new Blocked(topic.name().value(), one)));
   }
 
-  /**
-   * @param topics in which the group has positions; those that its members read are added
-   * @param hasNoPositions whether it has committed nothing at all
-   */
-  private GroupStatus status(
+  private static GroupStatus status(
       Described group,
-      Set<String> topics,
-      List<Backlog> backlogs,
-      boolean hasNoPositions,
-      Optional<Blocked> blocked,
-      long nowMs) {
-    Map<TopicPartition, String> readers = new HashMap<>();
+      List<PartitionProgress> all,
+      List<Unread> unread,
+      Optional<Blocked> blocked) {
     List<Member> members = new ArrayList<>();
     for (DescribedMember member : group.members()) {
-      String memberId = member.member().memberId();
       // Kafka's clients are stored with a slash before the address, as Kafka does it.
       String host = member.origin().clientHost().replaceFirst("^/", "");
-      members.add(new Member(memberId, member.origin().clientId(), host));
-      assigned(member)
-          .forEach(
-              partition -> {
-                readers.put(partition, memberId);
-                topics.add(partition.topic().value());
-              });
+      members.add(new Member(member.member().memberId(), member.origin().clientId(), host));
     }
-    List<Unread> unread = new ArrayList<>();
-    Set<Position> positions = new HashSet<>();
-    backlogs.forEach(one -> positions.add(one.position()));
-    if (hasNoPositions && group.state() == GroupState.STABLE) {
-      readers
-          .keySet()
-          .forEach(partition -> positions.add(new Position(group.groupId(), partition, -1)));
-      readers.forEach(
-          (partition, memberId) ->
-              unread.add(withoutPosition(group.groupId(), partition, memberId, nowMs)));
-    }
-    for (Backlog one : backlogs) {
-      TopicPartition partition = one.position().partition();
-      Arrival arrival = times.arrivalAt(one.position(), nowMs);
-      unread.add(
-          new Unread(
-              partition,
-              readers.getOrDefault(partition, ""),
-              one.position().offset(),
-              one.records(),
-              one.deleted(),
-              one.isReadable(),
-              arrival.recordMs(),
-              arrival.standstillMs(nowMs),
-              retentionMs(one.topic()),
-              Optional.empty()));
-    }
-    times.retain(group.groupId(), positions);
+    Set<String> topics =
+        all.stream().map(each -> each.partition().topic().value()).collect(Collectors.toSet());
     return new GroupStatus(
         group.groupId(), group.state(), group.rebalanceCause(), members, topics, unread, blocked);
   }
@@ -284,44 +246,5 @@ final class GroupExaminer {
     return settings.get(TopicSettings.CLEANUP_POLICY).contains(TopicSettings.CleanupPolicy.DELETE)
         ? settings.get(TopicSettings.RETENTION_MS)
         : -1;
-  }
-
-  /** A partition that is read, and of which the group has committed nothing. */
-  private Unread withoutPosition(
-      String groupId, TopicPartition partition, String memberId, long nowMs) {
-    Arrival arrival = times.arrivalAt(new Position(groupId, partition, -1), nowMs);
-    return new Unread(
-        partition,
-        memberId,
-        -1,
-        0,
-        0,
-        true,
-        Long.MAX_VALUE,
-        arrival.standstillMs(nowMs),
-        -1,
-        Optional.empty());
-  }
-
-  private List<TopicPartition> assigned(DescribedMember member) {
-    if (member.assignment().isEmpty()) {
-      return node.subscriptions().assignedPartitions(member.classicAssignment()).orElse(List.of());
-    }
-    List<TopicPartition> assigned = new ArrayList<>();
-    member
-        .assignment()
-        .forEach(
-            ofTopic ->
-                node.metadata()
-                    .image()
-                    .topic(ofTopic.topicId())
-                    .ifPresent(
-                        topic ->
-                            ofTopic
-                                .partitions()
-                                .forEach(
-                                    number ->
-                                        assigned.add(new TopicPartition(topic.name(), number)))));
-    return assigned;
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.report.EventReport;
+import io.millrace.bus.report.GroupReport;
 import io.millrace.bus.report.HistoryReport;
 import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ReaderReport;
@@ -27,7 +28,6 @@ import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -37,7 +37,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -108,8 +107,8 @@ public final class NodeDiagnosis {
         about -> problems(about).map(ProblemReport::toJson),
         EventReport.NAME,
         limit -> Future.succeededFuture(events(limit).toJson()),
-        "groups",
-        any -> groups(),
+        GroupReport.NAME,
+        any -> groups().map(GroupReport::toJson),
         HistoryReport.NAME,
         of -> Future.succeededFuture(history(of).toJson()));
   }
@@ -265,27 +264,18 @@ public final class NodeDiagnosis {
         node.self(), "", "It could not examine itself; its log has the error.");
   }
 
-  private Future<JsonObject> groups() {
+  private Future<GroupReport> groups() {
     return examine()
         .map(
             found -> {
               long nowMs = node.time().wallClockMs();
-              JsonObject groups = new JsonObject();
-              found.groups().forEach(group -> groups.put(group.groupId(), json(group, nowMs)));
-              return groups;
+              Map<String, GroupReport.Group> groups = new LinkedHashMap<>();
+              found
+                  .groups()
+                  .forEach(
+                      group -> groups.put(group.groupId(), GroupReport.Group.of(group, nowMs)));
+              return new GroupReport(groups);
             });
-  }
-
-  private static JsonObject json(GroupStatus group, long nowMs) {
-    JsonObject topics = new JsonObject();
-    for (String topic : new TreeSet<>(group.topics())) {
-      topics.put(
-          topic,
-          new JsonObject()
-              .put("unread", group.unreadRecords(topic))
-              .put("behindMs", group.behindMs(topic, nowMs)));
-    }
-    return new JsonObject().put("memberCount", group.members().size()).put("topics", topics);
   }
 
   private void remember(List<GroupStatus> statuses, long nowMs) {

@@ -139,6 +139,29 @@ class ReportsTest {
   }
 
   @Test
+  void shouldKeepTheJsonOfGroups() {
+    // given
+    String json =
+        """
+        {"g":{"memberCount":2,"topics":{"a":{"unread":5,"behindMs":7},
+                                        "b":{"unread":0,"behindMs":0,"behindTransaction":3}}}}
+        """;
+
+    // when // then
+    assertThat(read("groups ", json, GroupReport::ask, GroupReport::toJson).groups())
+        .isEqualTo(
+            Map.of(
+                "g",
+                new GroupReport.Group(
+                    2,
+                    Map.of(
+                        "a",
+                        new GroupReport.TopicLag(5, 7, 0),
+                        "b",
+                        new GroupReport.TopicLag(0, 0, 3)))));
+  }
+
+  @Test
   void shouldShowOnceWhatSeveralNodesHaveSeen() {
     // given
     Reports<EventReport> reports =

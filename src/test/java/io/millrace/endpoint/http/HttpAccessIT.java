@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.model.TopicName;
+import io.millrace.model.quota.Quota;
+import io.millrace.model.quota.QuotaEntity;
+import io.millrace.model.quota.QuotaKey;
 import io.vertx.core.http.HttpMethod;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -13,9 +17,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds HTTP clients to what ACLs allow. */
 class HttpAccessIT {
+  private static final String ANN =
+      "Basic " + Base64.getEncoder().encodeToString("ann:secret".getBytes(UTF_8));
+
   /** What lists answer to a user who may see nothing of what they list. */
   private static final Map<String, String> EMPTY =
       Map.of(
@@ -62,6 +71,47 @@ class HttpAccessIT {
     }
   }
 
+  @Test
+  void shouldWriteAdminRequestsToTheAuditLog() {
+    // given
+    try (HttpFixture server = HttpFixture.ready("security.mode", "enforce")) {
+      server.users.set("ann", "secret");
+
+      // when
+      server.get("/v1/groups/g", "Authorization", ANN);
+      server.send("DELETE", "/v1/groups/g", "", "Authorization", ANN);
+      server.get("/v1/why?about=topic+t", "Authorization", ANN);
+      server.send("POST", "/v1/cluster/rebalance", "", "Authorization", ANN);
+
+      // then
+      assertThat(server.events)
+          .filteredOn(event -> event.kind() == AuditTrail.Kind.ACCESS)
+          .extracting(event -> event.request() + " " + event.operation() + " " + event.resource())
+          .containsExactly(
+              "DescribeGroup DESCRIBE group:g",
+              "DeleteGroup DELETE group:g",
+              "DescribeProblems DESCRIBE topic:t",
+              "POST /v1/cluster/rebalance ALTER cluster:kafka-cluster");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/groups", "/v1/problems"})
+  void shouldCountAdminRequestsAgainstTheQuota(String path) {
+    // given
+    try (HttpFixture server = HttpFixture.ready()) {
+      server.quotas.set(
+          new Quota(QuotaEntity.ofUser(QuotaEntity.DEFAULT), QuotaKey.REQUEST_PERCENTAGE, 1e-6));
+
+      // when
+      int first = server.get(path).statusCode();
+
+      // then
+      assertThat(first).isEqualTo(200);
+      assertThat(server.get(path).statusCode()).isEqualTo(429);
+    }
+  }
+
   private static HttpResponse<String> send(
       HttpFixture server, Resources.Request request, String topic) {
     String path = request.path().replace(":topic", topic).replace(":node", "0");
@@ -76,7 +126,7 @@ class HttpAccessIT {
         "Content-Type",
         "application/json",
         "Authorization",
-        "Basic " + Base64.getEncoder().encodeToString("ann:secret".getBytes(UTF_8)));
+        ANN);
   }
 
   private static String body(String path, String topic) {

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -25,6 +26,7 @@ import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -89,7 +91,13 @@ class DiagnosisIT {
   }
 
   private static KafkaConsumer<String, String> consumer(String name, String topic) {
+    return consumer(name, topic, "read_uncommitted");
+  }
+
+  private static KafkaConsumer<String, String> consumer(
+      String name, String topic, String isolation) {
     Properties properties = broker.client();
+    properties.put("isolation.level", isolation);
     properties.put("client.id", name);
     properties.put("group.id", "of-" + topic);
     properties.put("auto.offset.reset", "earliest");
@@ -238,6 +246,129 @@ class DiagnosisIT {
 
       // when // then
       assertThat(why("topic fees")).contains("producer fee-writer");
+      producer.abortTransaction();
+    }
+  }
+
+  private static void send(
+      KafkaProducer<String, String> producer, String topic, int partition, int count) {
+    for (int i = 0; i < count; i++) {
+      producer.send(new ProducerRecord<>(topic, partition, null, "" + i));
+    }
+    producer.flush();
+  }
+
+  private static void commit(String topic, int partitions, long offset) {
+    Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+    for (int i = 0; i < partitions; i++) {
+      offsets.put(new TopicPartition(topic, i), new OffsetAndMetadata(offset));
+    }
+    KafkaBroker.await(admin.alterConsumerGroupOffsets("of-" + topic, offsets).all());
+  }
+
+  /** A group in the list of all, once the list that is kept for a while has its figures. */
+  private static JsonObject listed(String group, String member) throws Exception {
+    List<JsonObject> found = new ArrayList<>();
+    KafkaCluster.until(
+        "the list has the " + member + " of " + group,
+        () -> {
+          get("/v1/groups").getJsonArray("groups").stream()
+              .map(JsonObject.class::cast)
+              .filter(each -> each.getString("name").equals(group) && each.containsKey(member))
+              .forEach(found::add);
+          return !found.isEmpty();
+        });
+    return found.get(0);
+  }
+
+  @Test
+  void shouldShowOneLagEverywhere() throws Exception {
+    // given
+    create("seats", 1, Map.of());
+    try (KafkaProducer<String, String> plain = producer();
+        KafkaProducer<String, String> open = producer("transactional.id", "seat-writer")) {
+      send(plain, "seats", 0, 75);
+      KafkaBroker.await(
+          admin
+              .deleteRecords(
+                  Map.of(new TopicPartition("seats", 0), RecordsToDelete.beforeOffset(35)))
+              .all());
+      open.initTransactions();
+      open.beginTransaction();
+      send(open, "seats", 0, 25);
+
+      // when
+      commit("seats", 1, 35);
+      String why =
+          explain(List.of("why", "-b", "127.0.0.1:" + broker.tcpPort(), "group", "of-seats"));
+      // Deleted records add nothing to the lag.
+      commit("seats", 1, 0);
+
+      // then
+      for (JsonObject group : List.of(get("/v1/groups/of-seats"), listed("of-seats", "lag"))) {
+        assertThat(group.getString("lag")).isEqualTo("40");
+        assertThat(group.getString("behindTransaction")).isEqualTo("25");
+      }
+      String lag = "40 records are unread, and 25 records are held back by an open transaction.";
+      KafkaCluster.until(
+          "the problems have it", () -> get("/v1/problems").encode().contains("of-seats; " + lag));
+      assertThat(why).contains(lag);
+      open.abortTransaction();
+    }
+  }
+
+  @Test
+  void shouldNotTakeMarkersOrAbortedRecordsForUnreadRecords() throws Exception {
+    // given
+    int partitions = 5;
+    create("orders", partitions, Map.of());
+    try (KafkaProducer<String, String> producer = producer("transactional.id", "order-writer")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      for (int i = 0; i < partitions; i++) {
+        send(producer, "orders", i, 3);
+      }
+      producer.commitTransaction();
+      producer.beginTransaction();
+      send(producer, "orders", 0, 50);
+      producer.abortTransaction();
+    }
+    KafkaCluster.until(
+        "the markers are written", () -> get("/v1/topics/orders").encode().contains("\"55\""));
+
+    // when
+    commit("orders", partitions, 3);
+
+    // then
+    for (JsonObject group : List.of(get("/v1/groups/of-orders"), listed("of-orders", "lag"))) {
+      assertThat(group.getString("lag")).isEqualTo("0");
+      assertThat(group.getString("behindMs")).isEqualTo("0");
+    }
+    assertThat(why("group of-orders")).startsWith("Nothing is known to be wrong");
+  }
+
+  @Test
+  void shouldNameTheTransactionThatANewGroupWaitsFor() throws Exception {
+    // given
+    create("fares", 1, Map.of());
+    try (KafkaProducer<String, String> producer = producer("transactional.id", "fare-writer");
+        KafkaConsumer<String, String> consumer = consumer("new", "fares", "read_committed")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      send(producer, "fares", 0, 3);
+
+      // when
+      KafkaCluster.until(
+          "it is a member",
+          () -> {
+            consumer.poll(Duration.ofMillis(20));
+            return !consumer.assignment().isEmpty();
+          });
+
+      // then
+      assertThat(why("group of-fares"))
+          .contains("the transaction of fare-writer in fares is still open");
+      assertThat(get("/v1/groups/of-fares").getString("behindTransaction")).isEqualTo("3");
       producer.abortTransaction();
     }
   }

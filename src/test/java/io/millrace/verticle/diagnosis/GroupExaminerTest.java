@@ -7,6 +7,7 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.OffsetsReply;
+import io.millrace.diagnosis.GroupStatus;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
@@ -17,6 +18,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.group.FirstRecord;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.CommittedOffset;
@@ -26,6 +28,7 @@ import io.millrace.model.group.GroupReply.OffsetsFetched;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -177,6 +180,42 @@ class GroupExaminerTest {
     // then
     assertThat(first.statuses().get(0).unread().get(0).unmovedMs()).isZero();
     assertThat(again.statuses().get(0).unread().get(0).unmovedMs()).isGreaterThan(200);
+  }
+
+  @Test
+  void shouldNotCountTheTimeWithNothingToReadAsAStandstill() {
+    // given
+    BacklogTimes times = new BacklogTimes();
+    PartitionProgress beforeMarker =
+        new PartitionProgress(
+            new TopicPartition(TOPIC, 0),
+            topic(1, TOPIC).partitionId(0),
+            "",
+            99,
+            end,
+            new FirstRecord(100, FirstRecord.UNKNOWN_MS));
+    times.remember("g", List.of(beforeMarker), each -> false, 1_000);
+
+    // when
+    times.remember("g", List.of(beforeMarker), each -> true, 60_000);
+
+    // then
+    assertThat(times.standstillMs("g", beforeMarker, 61_000)).isEqualTo(1_000);
+    assertThat(times.recall("g", beforeMarker.with(FirstRecord.UNKNOWN))).isEqualTo(beforeMarker);
+  }
+
+  @Test
+  void shouldCountAllRecordsForAGroupThatReadsPastAnOpenTransaction() {
+    // given
+    end = new OffsetResult(ErrorCode.NONE, "", 30, -1, 1, 0, 100);
+
+    // when
+    GroupStatus status =
+        examinerOn(SELF).examineOne("g1", TIME_FOR_A_FIFTH).result().statuses().get(0);
+
+    // then
+    assertThat(status.unreadRecords()).isEqualTo(60);
+    assertThat(status.behindTransaction()).isZero();
   }
 
   @Test

@@ -1,18 +1,14 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.admin.GroupRequests;
+import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.session.GroupPositions;
 import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
-import io.millrace.model.access.Operation;
-import io.millrace.model.access.ResourceType;
 import io.millrace.model.group.GroupReply.Listed;
-import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
@@ -29,66 +25,49 @@ import io.millrace.protocol.stream.message.OffsetsReset;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.netty.buffer.ByteBuf;
-import io.vertx.core.Future;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** The handlers of requests that list and delete groups, and read and change their offsets. */
 final class GroupHandlers {
   private GroupHandlers() {}
 
-  /** Deletes a group without members. */
-  static void deleteGroup(
-      StreamSession session, DeleteGroup message, ByteBuf frame, ClientAccess access) {
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        new GroupRequests(session.loop().admin(), access)
-            .ask(new GroupRequest.DeleteGroup(message.getGroup())),
-        done -> new GroupDeleted(message.getRequestId(), message.getGroup()));
+  private static GroupAdmin admin(StreamSession session, ClientAccess access) {
+    return new GroupAdmin(session.loop().admin(), access);
   }
 
-  /**
-   * @throws StreamException TOPIC_AUTHORIZATION_FAILED if the client may not do this with a topic
-   */
-  private static List<TopicPartition> named(
-      List<StreamPartition> partitions, Operation operation, ClientAccess access) {
-    partitions.forEach(one -> access.require(operation, ResourceType.TOPIC, one.getTopic()));
+  private static List<TopicPartition> named(List<StreamPartition> partitions) {
     return partitions.stream()
         .map(one -> TopicPartition.of(one.getTopic(), one.getPartition()))
         .toList();
   }
 
+  /** Deletes a group without members. */
+  static void deleteGroup(
+      StreamSession session, DeleteGroup message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).delete(message.getGroup()),
+        done -> new GroupDeleted(message.getRequestId(), message.getGroup()));
+  }
+
   /** Returns a group's committed positions. */
   static void fetchOffsets(
       StreamSession session, FetchOffsets message, ByteBuf frame, ClientAccess access) {
-    List<TopicPartition> partitions = named(message.getPartitions(), Operation.DESCRIBE, access);
-    GroupRequest.FetchOffsets question =
-        new GroupRequest.FetchOffsets(
-            message.getGroup(),
-            null,
-            GroupRequest.NO_GENERATION,
-            partitions.isEmpty() ? null : partitions,
-            false);
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        new GroupRequests(session.loop().admin(), access).ask(question),
-        fetched ->
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).offsets(message.getGroup(), named(message.getPartitions())),
+        offsets ->
             new OffsetsFetched(
                 message.getRequestId(),
                 message.getGroup(),
-                access
-                    .filter(
-                        Operation.DESCRIBE,
-                        ResourceType.TOPIC,
-                        fetched.offsets(),
-                        one -> one.partition().topic().value())
-                    .stream()
-                    .map(GroupPositions::fetched)
-                    .toList()));
+                offsets.stream().map(GroupPositions::fetched).toList()));
   }
 
   /** Deletes committed positions of a group in topics that none of its members reads. */
@@ -99,79 +78,52 @@ final class GroupHandlers {
           ErrorCode.INVALID_REQUEST,
           "the request has no partitions; to delete all positions of a group, use deleteGroup");
     }
-    List<TopicPartition> partitions = named(message.getPartitions(), Operation.READ, access);
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        new GroupRequests(session.loop().admin(), access)
-            .ask(new GroupRequest.DeleteOffsets(message.getGroup(), partitions)),
-        deleted ->
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .deleteOffsets(message.getGroup(), named(message.getPartitions())),
+        results ->
             new OffsetsDeleted(
                 message.getRequestId(),
                 message.getGroup(),
-                deleted.partitions().stream().map(GroupPositions::deleted).toList()));
+                results.stream().map(GroupPositions::deleted).toList()));
   }
 
   /** Sets the committed positions of a group without members. */
   static void resetOffsets(
       StreamSession session, ResetOffsets message, ByteBuf frame, ClientAccess access) {
-    message
-        .getOffsets()
-        .forEach(one -> access.require(Operation.READ, ResourceType.TOPIC, one.getTopic()));
     List<OffsetCommit> offsets =
         message.getOffsets().stream().map(GroupPositions::toCommit).toList();
-    GroupRequest.CommitOffsets commit =
-        new GroupRequest.CommitOffsets(
-            message.getGroup(),
-            new GroupRequest.Member("", Optional.empty()),
-            GroupRequest.NO_GENERATION,
-            offsets);
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        new GroupRequests(session.loop().admin(), access)
-            .ask(commit)
-            .recover(cause -> Future.failedFuture(hasMembers(message.getGroup(), cause))),
-        done ->
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).reset(message.getGroup(), offsets),
+        results ->
             new OffsetsReset(
                 message.getRequestId(),
                 message.getGroup(),
-                GroupPositions.committed(offsets, done.partitions())));
-  }
-
-  private static StreamException hasMembers(String group, Throwable cause) {
-    StreamException known = StreamException.of(cause);
-    boolean refusedToStrangers =
-        known.code() == ErrorCode.UNKNOWN_MEMBER_ID
-            || known.code() == ErrorCode.ILLEGAL_GENERATION
-            || known.code() == ErrorCode.STALE_MEMBER_EPOCH;
-    return refusedToStrangers
-        ? new StreamException(
-            ErrorCode.NON_EMPTY_GROUP,
-            "group '"
-                + group
-                + "' has active members, whose commits would overwrite the reset; stop them first")
-        : known;
+                GroupPositions.committed(offsets, results)));
   }
 
   /** Lists groups. */
   static void listGroups(
       StreamSession session, ListGroups message, ByteBuf frame, ClientAccess access) {
-    SessionLoop loop = session.loop();
     Set<GroupState> states = chosen("state", message.getStates(), GroupState.values());
     Set<GroupType> types = chosen("type", message.getTypes(), GroupType.values());
-    long deadline = loop.requestDeadline();
-    GroupRequests requests = new GroupRequests(loop.admin(), access);
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        requests.retryUntil(
-            deadline,
-            GroupRequests.FOR_NOW::contains,
-            () -> requests.groups().list(states, types, deadline)),
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).list(states, types),
         groups -> new GroupsListed(message.getRequestId(), toMessage(groups)));
   }
 
   private static List<ListedGroup> toMessage(List<Listed> groups) {
     return groups.stream()
-        .sorted(Comparator.comparing(Listed::groupId))
         .map(
             group ->
                 new ListedGroup(

@@ -15,6 +15,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.admin.ProblemAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.StreamSession;
@@ -90,21 +91,15 @@ public final class MessageHandlers implements MessageDispatcher {
         (session, message, frame, access) -> session.login().evaluate(message));
     add(Commit.class, Needs.to(READ, GROUP).and(READ, TOPIC), SubscriptionHandlers::commit);
     add(Credit.class, Needs.PRINCIPAL, SubscriptionHandlers::credit);
-    add(DeleteGroup.class, Needs.to(DELETE, GROUP), GroupHandlers::deleteGroup);
+    add(DeleteGroup.class, GroupAdmin.TO_DELETE, GroupHandlers::deleteGroup);
     add(
         DeleteOffsets.class,
         Needs.to(DELETE, GROUP).and(READ, TOPIC),
         GroupHandlers::deleteOffsets);
     add(DeleteRecords.class, Needs.to(DELETE, TOPIC), OffsetHandlers::deleteRecords);
     add(DeleteTopic.class, Needs.to(DELETE, TOPIC), TopicHandlers::deleteTopic);
-    add(
-        DescribeGroup.class,
-        Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC),
-        new DescribeGroupHandler());
-    add(
-        FetchOffsets.class,
-        Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC),
-        GroupHandlers::fetchOffsets);
+    add(DescribeGroup.class, GroupAdmin.TO_DESCRIBE, new DescribeGroupHandler());
+    add(FetchOffsets.class, GroupAdmin.TO_DESCRIBE, GroupHandlers::fetchOffsets);
     add(
         GetMetadata.class,
         Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC),
@@ -119,10 +114,7 @@ public final class MessageHandlers implements MessageDispatcher {
         ListBlockingTransactions.class,
         Needs.to(DESCRIBE, TOPIC).and(DESCRIBE, TRANSACTIONAL_ID),
         TopicHandlers::listBlockingTransactions);
-    add(
-        ListGroups.class,
-        Needs.to(DESCRIBE, GROUP).or(DESCRIBE, CLUSTER),
-        GroupHandlers::listGroups);
+    add(ListGroups.class, GroupAdmin.TO_LIST, GroupHandlers::listGroups);
     add(ListOffsets.class, Needs.to(DESCRIBE, TOPIC), OffsetHandlers::listOffsets);
     add(Pause.class, Needs.PRINCIPAL, SubscriptionHandlers::pause);
     add(Ping.class, Needs.NOTHING, ConnectionHandlers::ping);
@@ -134,7 +126,7 @@ public final class MessageHandlers implements MessageDispatcher {
         Needs.to(WRITE, TOPIC).and(WRITE, TRANSACTIONAL_ID).and(READ, GROUP).and(READ, TOPIC),
         ProducerHandlers::produceTransaction);
     add(Released.class, Needs.to(READ, GROUP), SubscriptionHandlers::released);
-    add(ResetOffsets.class, Needs.to(READ, GROUP).and(READ, TOPIC), GroupHandlers::resetOffsets);
+    add(ResetOffsets.class, GroupAdmin.TO_RESET, GroupHandlers::resetOffsets);
     add(Resume.class, Needs.PRINCIPAL, SubscriptionHandlers::resume);
     add(Seek.class, Needs.PRINCIPAL, SubscriptionHandlers::seek);
     add(Subscribe.class, Needs.to(READ, TOPIC).and(READ, GROUP), SubscriptionHandlers::subscribe);

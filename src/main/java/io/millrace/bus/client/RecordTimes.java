@@ -1,0 +1,157 @@
+package io.millrace.bus.client;
+
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.model.Isolation;
+import io.millrace.model.PartitionId;
+import io.millrace.model.group.FirstRecord;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.CommittedSlice;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordSlice;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The search for the first record at offsets, and so for its time. It reads a batch at each, and
+ * more only where that holds no record for the reader.
+ *
+ * <p>Threading: the event loop of its client.
+ */
+public final class RecordTimes {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordTimes.class);
+
+  private static final int MAX_PARTITIONS_PER_FETCH = 64;
+
+  /** The size of each read of a search: a batch, the one after a marker, then aborted batches. */
+  private static final List<Integer> READ_BYTES = List.of(1, 1, 64 << 10, 1 << 20);
+
+  private final PartitionClient partitions;
+  private final long imageVersion;
+  private final long deadlineNanos;
+
+  /**
+   * The start of a search.
+   *
+   * @param isolation COMMITTED only once all nodes know transactions
+   */
+  public record Start(PartitionId partition, long offset, Isolation isolation) {}
+
+  /**
+   * The result of a search.
+   *
+   * @param startOffset of the partition; -1 if it did not answer
+   * @param endOffset of what the reader can read; -1 if the partition did not answer
+   */
+  public record Found(FirstRecord first, long startOffset, long endOffset) {}
+
+  public RecordTimes(PartitionClient partitions, long imageVersion, long deadlineNanos) {
+    this.partitions = partitions;
+    this.imageVersion = imageVersion;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Searches, a few partitions at a time. The results are in the same order; never fails. */
+  public Future<List<Found>> find(List<Start> starts) {
+    Future<List<Found>> all = Future.succeededFuture(new ArrayList<>());
+    for (int from = 0; from < starts.size(); from += MAX_PARTITIONS_PER_FETCH) {
+      List<Start> some =
+          starts.subList(from, Math.min(starts.size(), from + MAX_PARTITIONS_PER_FETCH));
+      all =
+          all.compose(
+              before ->
+                  search(some, 0)
+                      .map(
+                          found -> {
+                            before.addAll(found);
+                            return before;
+                          }));
+    }
+    return all;
+  }
+
+  private Future<List<Found>> search(List<Start> starts, int round) {
+    return read(starts, READ_BYTES.get(round))
+        .compose(
+            found -> {
+              List<Integer> open = new ArrayList<>();
+              List<Start> further = new ArrayList<>();
+              for (int i = 0; i < starts.size(); i++) {
+                Start start = starts.get(i);
+                FirstRecord first = found.get(i).first();
+                if (!first.isFound()
+                    && first.offset() > start.offset()
+                    && first.offset() < found.get(i).endOffset()) {
+                  open.add(i);
+                  further.add(new Start(start.partition(), first.offset(), start.isolation()));
+                }
+              }
+              if (open.isEmpty() || round + 1 == READ_BYTES.size()) {
+                return Future.succeededFuture(found);
+              }
+              return search(further, round + 1)
+                  .map(
+                      more -> {
+                        for (int i = 0; i < open.size(); i++) {
+                          found.set(open.get(i), more.get(i));
+                        }
+                        return found;
+                      });
+            });
+  }
+
+  private Future<List<Found>> read(List<Start> starts, int maxBytes) {
+    List<FetchRequest.Entry> entries =
+        starts.stream()
+            .map(
+                each ->
+                    new FetchRequest.Entry(
+                        each.partition(), each.offset(), -1, maxBytes, each.isolation()))
+            .toList();
+    Promise<List<Found>> done = Promise.promise();
+    var unused =
+        partitions.fetch(
+            new FetchRequest(entries, 0, Integer.MAX_VALUE, imageVersion, deadlineNanos),
+            reply -> {
+              List<Found> found = new ArrayList<>();
+              for (int i = 0; i < starts.size(); i++) {
+                ReadResult result = reply.results().get(i);
+                found.add(
+                    new Found(
+                        take(starts.get(i), result),
+                        result.logStartOffset(),
+                        result.lastStableOffset()));
+              }
+              done.complete(found);
+            });
+    return done.future();
+  }
+
+  /** Looks at the batches of a result, and releases them. */
+  private static FirstRecord take(Start start, ReadResult result) {
+    FirstRecord none = new FirstRecord(start.offset(), FirstRecord.UNKNOWN_MS);
+    RecordSlice slice = result.slice().orElse(null);
+    if (slice == null) {
+      return none;
+    }
+    try {
+      RecordSlice visible =
+          start.isolation() == Isolation.COMMITTED
+              ? CommittedSlice.of(result, slice)
+              : CommittedSlice.withoutMarkers(slice);
+      return visible.sizeBytes() == 0
+          ? new FirstRecord(slice.nextOffset(), FirstRecord.UNKNOWN_MS)
+          : new FirstRecord(start.offset(), BatchHeader.baseTimestampMs(visible));
+    } catch (IOException e) {
+      // Whoever reads the partition is told what is wrong with it.
+      LOG.debug("cannot read the timestamp of a record", e);
+      return none;
+    } finally {
+      slice.release();
+    }
+  }
+}
