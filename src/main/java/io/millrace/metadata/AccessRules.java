@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
@@ -49,7 +50,7 @@ final class AccessRules {
   /** Makes the keys that the cluster does not have yet. */
   Grant<Integer> makeKeys(ClusterImage cluster) {
     List<MetadataRecord> missing = new ArrayList<>();
-    if (cluster.hasAccessControl()) {
+    if (cluster.supports(Feature.ACCESS_CONTROL)) {
       for (KeyPurpose purpose : KeyPurpose.values()) {
         if (cluster.access().keys(purpose).isEmpty()) {
           missing.add(newKey(purpose, 0));
@@ -75,8 +76,9 @@ final class AccessRules {
   }
 
   RuleResult<Integer> change(ClusterImage cluster, AccessChange change) {
-    if (!cluster.hasAccessControl()) {
-      StreamException failure = ClusterImage.noAccessControl();
+    StreamException failure =
+        cluster.refusal(Feature.ACCESS_CONTROL, "store users, ACLs and quotas").orElse(null);
+    if (failure != null) {
       return new Deny<>(failure.code(), String.valueOf(failure.getMessage()));
     }
     AccessImage now = cluster.access();

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.BrokerImage;
@@ -118,7 +119,7 @@ final class Balancer {
     // Without a stored factor, fewer replicas than other partitions have may be an operator's wish.
     int wanted =
         Math.max(
-            image.hasSafeOperations() ? topic.replicationFactor() : 0,
+            image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0,
             topic.replicationGrows() ? DEFAULT_REPLICAS : 0);
     List<NodeId> target = new ArrayList<>(replicas);
     while (target.size() < wanted) {

@@ -26,6 +26,7 @@ import io.millrace.metadata.MetadataRecord.TopicSettingsChanged;
 import io.millrace.metadata.MetadataRecord.UserDeleted;
 import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
+import io.millrace.model.Feature;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerImage;
@@ -150,7 +151,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
         record.metadataVersion() > cluster.metadataVersion(),
         "version " + record.metadataVersion() + " follows version " + cluster.metadataVersion());
     checkVersion(record.metadataVersion());
-    if (!cluster.hasSafeOperations()) {
+    if (!cluster.supports(Feature.SAFE_OPERATIONS)) {
       // Older snapshots lack them, so each node knows other ones. From here on all must agree.
       cluster = cluster.withDeletedTopics(DeletedTopics.NONE);
     }
@@ -201,7 +202,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   public Boolean on(TopicReplicationChanged record) {
     TopicImage topic = topic(record.topicId());
     check(
-        cluster.hasSafeOperations(),
+        cluster.supports(Feature.SAFE_OPERATIONS),
         "version " + cluster.metadataVersion() + " has no replication factors");
     check(
         record.replicationFactor() >= 1,
@@ -299,8 +300,9 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
    * same state.
    */
   private PartitionImage known(PartitionImage decided) {
-    PartitionImage change = cluster.hasSafeOperations() ? decided : decided.withoutLosses();
-    return cluster.metadataVersion() >= MetadataState.ELIGIBLE_LEADERS_VERSION
+    PartitionImage change =
+        cluster.supports(Feature.SAFE_OPERATIONS) ? decided : decided.withoutLosses();
+    return cluster.supports(Feature.ELIGIBLE_LEADERS)
         ? change
         : change.withEligibleLeaderReplicas(List.of());
   }
@@ -346,7 +348,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 partitions,
                 settingChanges.isEmpty() ? topic.settings() : topic.settings().with(settingChanges),
                 topic.replicationGrows(),
-                cluster.hasSafeOperations()
+                cluster.supports(Feature.SAFE_OPERATIONS)
                     ? topic.replicationFactor()
                     : TopicImage.mostSettledReplicas(partitions),
                 topic.placedByHand()));

@@ -14,6 +14,7 @@ import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
+import io.millrace.model.Feature;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.image.BrokerImage;
@@ -34,16 +35,7 @@ import java.util.List;
 public record MetadataState(
     ClusterImage cluster, long controllerTerm, long lastProposal, long nextProducerId) {
   /** The latest metadata version that this build supports; a log of a later one is refused. */
-  public static final int SUPPORTED_VERSION = 7;
-
-  /** The first version in which partitions have eligible leader replicas. */
-  static final int ELIGIBLE_LEADERS_VERSION = 4;
-
-  /** The first version in which topics have all of Kafka's settings ({@link TopicSettingRules}). */
-  static final int KAFKA_TOPIC_SETTINGS_VERSION = 5;
-
-  /** The first version in which the schema registry writes to its topic. */
-  static final int SCHEMA_REGISTRY_VERSION = 6;
+  public static final int SUPPORTED_VERSION = Feature.latestVersion();
 
   /** The version of the records that the log may contain, 0 before the cluster is created. */
   public int metadataVersion() {
@@ -90,7 +82,7 @@ public record MetadataState(
       records.add(new BrokerForgotten(forgotten.id()));
     }
     cluster.topics().forEach(topic -> addRecords(topic, records));
-    if (cluster.hasSafeOperations() && !cluster.deletedTopics().ids().isEmpty()) {
+    if (cluster.supports(Feature.SAFE_OPERATIONS) && !cluster.deletedTopics().ids().isEmpty()) {
       records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));
     }
     cluster
@@ -122,7 +114,7 @@ public record MetadataState(
             topic.partitions(),
             topic.settings().given(),
             topic.replicationGrows()));
-    if (cluster.hasSafeOperations()) {
+    if (cluster.supports(Feature.SAFE_OPERATIONS)) {
       records.add(
           new TopicReplicationChanged(
               topic.id(),

@@ -4,6 +4,7 @@ import io.millrace.metadata.MetadataRecord.BrokerRegistered;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.image.BrokerImage;
@@ -83,7 +84,7 @@ final class RegistrationRules {
               if (lost && draft.leader().isEmpty()) {
                 draft.rememberLastKnownInSync();
               }
-              if (replaced && image.hasSafeOperations()) {
+              if (replaced && image.supports(Feature.SAFE_OPERATIONS)) {
                 draft.markReplaced(node);
               } else if (replaced) {
                 draft.markLacking(node); // Earlier versions cannot store the doubt.

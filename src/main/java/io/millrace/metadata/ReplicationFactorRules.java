@@ -4,6 +4,7 @@ import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -96,7 +97,7 @@ final class ReplicationFactorRules {
     int factor = Math.min(Balancer.DEFAULT_REPLICAS, ReplicaPlacement.candidates(image).size());
     List<MetadataRecord> records = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
-      if (image.hasSafeOperations()
+      if (image.supports(Feature.SAFE_OPERATIONS)
           && topic.replicationGrows()
           && topic.replicationFactor() < factor) {
         records.add(new TopicReplicationChanged(topic.id(), factor, true, topic.placedByHand()));

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.control.HeartbeatRequest;
@@ -34,7 +35,7 @@ final class RetentionRules {
   Optional<MetadataRecord> onHeartbeat(
       ClusterImage image, HeartbeatRequest request, long controllerClockMs) {
     NodeId node = request.nodeId();
-    if (!image.hasSafeOperations()
+    if (!image.supports(Feature.SAFE_OPERATIONS)
         || image
             .broker(node)
             .filter(broker -> broker.incarnation() == request.incarnation())

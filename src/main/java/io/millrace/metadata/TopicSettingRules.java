@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -19,8 +20,8 @@ import java.util.Set;
  */
 final class TopicSettingRules {
   /**
-   * The settings known to nodes of a metadata version before {@link
-   * MetadataState#KAFKA_TOPIC_SETTINGS_VERSION}. Such nodes stop if the log has any other name.
+   * The settings known to nodes of a metadata version before {@link Feature#KAFKA_TOPIC_SETTINGS}.
+   * Such nodes stop if the log has any other name.
    */
   private static final Set<String> FIRST_NAMES =
       Set.of(
@@ -77,7 +78,7 @@ final class TopicSettingRules {
               + name
               + ": a leader that lacks decisions would end committed transactions otherwise");
     }
-    if (state.metadataVersion() < MetadataState.SCHEMA_REGISTRY_VERSION) {
+    if (!state.cluster().supports(Feature.SCHEMA_REGISTRY)) {
       changes.forEach(
           (changed, value) -> {
             if (TopicSettings.isOfSchemas(changed)) {
@@ -85,7 +86,7 @@ final class TopicSettingRules {
             }
           });
     }
-    if (state.metadataVersion() < MetadataState.KAFKA_TOPIC_SETTINGS_VERSION) {
+    if (!state.cluster().supports(Feature.KAFKA_TOPIC_SETTINGS)) {
       changes.forEach(TopicSettingRules::checkReadableByAll);
     }
     return changes;

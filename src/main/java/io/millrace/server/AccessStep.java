@@ -4,6 +4,7 @@ import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessChange;
@@ -72,7 +73,7 @@ final class AccessStep implements StartStep {
               + " run 'millrace cluster require-login --cancel'");
     }
     if (reset || (!isOpen && users().users().isEmpty())) {
-      if (metadata.latest().get().hasAccessControl()) {
+      if (metadata.latest().get().supports(Feature.ACCESS_CONTROL)) {
         storeAdministrator(reset);
       } else {
         storeAdministratorLater(reset);
@@ -121,7 +122,7 @@ final class AccessStep implements StartStep {
                   .metadata()
                   .onImage(
                       image -> {
-                        if (image.hasAccessControl()) {
+                        if (image.supports(Feature.ACCESS_CONTROL)) {
                           upgraded.tryComplete();
                         }
                       });

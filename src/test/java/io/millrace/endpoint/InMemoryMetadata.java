@@ -2,6 +2,7 @@ package io.millrace.endpoint;
 
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -45,7 +46,7 @@ public final class InMemoryMetadata implements MetadataClient {
   private final List<BrokerImage> brokers =
       new ArrayList<>(List.of(TestImage.broker(NODE, 1, false)));
   private final List<Consumer<ClusterImage>> listeners = new CopyOnWriteArrayList<>();
-  private int metadataVersion = ClusterImage.ACCESS_VERSION;
+  private int metadataVersion = Feature.ACCESS_CONTROL.version();
   private long version;
   private long nextTopicId = 1;
   private long nextProducerId = 1_000;
@@ -67,14 +68,14 @@ public final class InMemoryMetadata implements MetadataClient {
 
   /** From now on, a broker of the cluster does not support transactions. */
   public synchronized InMemoryMetadata withoutTransactions() {
-    metadataVersion = ClusterImage.TRANSACTIONS_VERSION - 1;
+    metadataVersion = Feature.TRANSACTIONS.version() - 1;
     publish();
     return this;
   }
 
   /** From now on, all brokers of the cluster support transactions, as at the beginning. */
   public synchronized void withTransactions() {
-    metadataVersion = ClusterImage.ACCESS_VERSION;
+    metadataVersion = Feature.ACCESS_CONTROL.version();
     publish();
   }
 

@@ -9,6 +9,7 @@ import static io.millrace.testing.TestAccess.verifier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessChange.AddAcls;
 import io.millrace.model.access.AccessChange.ChangeQuotas;
@@ -21,7 +22,6 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.User;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import java.util.List;
@@ -35,7 +35,7 @@ class AccessRulesTest {
   @Test
   void shouldStoreNothingThatSomeBrokerCannotRead() {
     // given
-    RulesFixture old = new RulesFixture(Map.of(), ClusterImage.ACCESS_VERSION - 1);
+    RulesFixture old = new RulesFixture(Map.of(), Feature.ACCESS_CONTROL.version() - 1);
 
     // when
     Decision<Integer> decision =

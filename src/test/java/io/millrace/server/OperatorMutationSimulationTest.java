@@ -245,7 +245,7 @@ class OperatorMutationSimulationTest {
             4,
             piece(
                 "metadata/Balancer",
-                "image.hasSafeOperations() ? topic.replicationFactor() : 0",
+                "image.supports(Feature.SAFE_OPERATIONS) ? topic.replicationFactor() : 0",
                 "0")),
         mistake(
             "a move completes with too few replicas in sync",

@@ -3,6 +3,7 @@ package io.millrace.bus.client;
 import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.LogDescription.ActiveProducer;
@@ -53,7 +54,7 @@ public final class BlockingTransactionFinder {
   /** One for each partition in which readers of committed records wait; never fails. */
   public Future<List<BlockingTransaction>> find(TopicImage topic, long deadlineNanos) {
     ClusterImage image = metadata.image();
-    if (!image.hasTransactions()) {
+    if (!image.supports(Feature.TRANSACTIONS)) {
       return Future.succeededFuture(List.of());
     }
     List<OffsetsRequest.Entry> ends =

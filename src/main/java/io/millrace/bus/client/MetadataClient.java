@@ -1,11 +1,14 @@
 package io.millrace.bus.client;
 
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -35,9 +38,10 @@ public interface MetadataClient extends CommandClient {
    * some broker does not know them.
    */
   default Future<Integer> changeAccess(AccessChange change) {
-    if (!image().hasAccessControl()) {
-      // Before it is sent: a controller of an earlier release cannot read the command either.
-      return Future.failedFuture(ClusterImage.noAccessControl());
+    Optional<StreamException> refusal =
+        image().refusal(Feature.ACCESS_CONTROL, "store users, ACLs and quotas");
+    if (refusal.isPresent()) {
+      return Future.failedFuture(refusal.get());
     }
     return execute(new ControllerCommand.ChangeAccess(change))
         .map(result -> ((ControllerResult.Done) result).count());

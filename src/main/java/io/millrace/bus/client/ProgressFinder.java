@@ -1,6 +1,7 @@
 package io.millrace.bus.client;
 
 import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -145,7 +146,8 @@ public final class ProgressFinder {
             .toList();
     List<PartitionProgress> wanted = new ArrayList<>();
     for (int i = 0; i < open.size(); i++) {
-      if (i < largest || (open.get(i).lag() <= SMALL_LAG && metadata.image().hasTransactions())) {
+      if (i < largest
+          || (open.get(i).lag() <= SMALL_LAG && metadata.image().supports(Feature.TRANSACTIONS))) {
         wanted.add(open.get(i));
       }
     }
@@ -174,6 +176,6 @@ public final class ProgressFinder {
 
   /** The isolation to ask partitions for: committed reads only once all nodes know them. */
   public Isolation supported(Isolation wanted) {
-    return metadata.image().hasTransactions() ? wanted : Isolation.UNCOMMITTED;
+    return metadata.image().supports(Feature.TRANSACTIONS) ? wanted : Isolation.UNCOMMITTED;
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.endpoint.access;
 import io.millrace.access.Authorizer;
 import io.millrace.access.CurrentAuthorizer;
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.model.Feature;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessDecision.Rule;
@@ -73,7 +74,7 @@ public final class AccessControl {
 
   /** Whether ACLs bind clients, and all brokers know that. */
   boolean isEnforced() {
-    return mode == SecurityMode.ENFORCE && image().hasAccessControl();
+    return mode == SecurityMode.ENFORCE && image().supports(Feature.ACCESS_CONTROL);
   }
 
   /** Whether everybody may do everything, so that nothing is decided. */

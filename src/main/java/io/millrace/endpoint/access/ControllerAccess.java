@@ -12,6 +12,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.bus.client.CommandClient;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.LossReport;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
@@ -26,6 +27,7 @@ import io.millrace.model.image.NodeRemoval;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A client's access to the controller: the commands that it may give, within its quota of changed
@@ -68,7 +70,7 @@ public final class ControllerAccess implements CommandClient {
     NodeRemoval removal = new NodeRemoval(image, node);
     RemovalReport report = removal.report(topic -> access.allows(DESCRIBE, TOPIC, topic.value()));
     // A controller of an earlier release could not even read the command to forget.
-    if (dryRun || (forget && !image.hasSafeOperations())) {
+    if (dryRun || (forget && !image.supports(Feature.SAFE_OPERATIONS))) {
       return (forget ? removal.forgetRefusal() : removal.drainRefusal())
           .map(Future::<RemovalReport>failedFuture)
           .orElseGet(() -> Future.succeededFuture(report));
@@ -92,18 +94,21 @@ public final class ControllerAccess implements CommandClient {
   /** Changes the replication factor of a topic; its replicas are added and removed afterwards. */
   public Future<TopicImage> alterReplicationFactor(TopicName name, int factor) {
     TopicImage before = access.requireTopic(ALTER, name.value());
-    return control.image().hasSafeOperations()
-        ? execute(new ControllerCommand.AlterReplicationFactor(name, factor))
-            .map(done -> control.image().topic(name).orElse(before))
-        : Future.failedFuture(ClusterImage.noSafeOperations("change a replication factor"));
+    Optional<StreamException> refusal =
+        control.image().refusal(Feature.SAFE_OPERATIONS, "change a replication factor");
+    return refusal.isPresent()
+        ? Future.failedFuture(refusal.get())
+        : execute(new ControllerCommand.AlterReplicationFactor(name, factor))
+            .map(done -> control.image().topic(name).orElse(before));
   }
 
   /** Lets partitions continue without lost records; see {@link ControllerCommand.AcceptLoss}. */
   public Future<List<LossReport>> acceptLoss(
       TopicName name, List<Integer> partitions, boolean dryRun) {
-    if (access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME)
-        && !control.image().hasSafeOperations()) {
-      return Future.failedFuture(ClusterImage.noSafeOperations("accept a loss"));
+    Optional<StreamException> refusal =
+        control.image().refusal(Feature.SAFE_OPERATIONS, "accept a loss");
+    if (access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME) && refusal.isPresent()) {
+      return Future.failedFuture(refusal.get());
     }
     return execute(new ControllerCommand.AcceptLoss(name, partitions, dryRun))
         .map(

@@ -16,6 +16,7 @@ import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.ClusterAdmin;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
@@ -172,10 +173,10 @@ final class ClusterRoutes implements HttpRoutes {
   /** What all nodes support, and the console has a section for. */
   private static JsonArray features(ClusterImage image) {
     JsonArray features = new JsonArray();
-    if (image.hasTransactions()) {
+    if (image.supports(Feature.TRANSACTIONS)) {
       features.add("transactions");
     }
-    if (image.hasAccessControl()) {
+    if (image.supports(Feature.ACCESS_CONTROL)) {
       features.add("schemas").add("users");
     }
     return features;

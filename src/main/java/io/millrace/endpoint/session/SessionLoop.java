@@ -7,6 +7,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
@@ -210,7 +211,7 @@ public final class SessionLoop implements AutoCloseable {
 
   /** The isolation level at which partitions are read for clients who ask for this one. */
   public Isolation readIsolation(Isolation asked) {
-    return image().hasTransactions() ? asked : Isolation.UNCOMMITTED;
+    return image().supports(Feature.TRANSACTIONS) ? asked : Isolation.UNCOMMITTED;
   }
 
   /**
@@ -220,7 +221,7 @@ public final class SessionLoop implements AutoCloseable {
    */
   public RecordSlice visible(Isolation asked, ReadResult result, RecordSlice slice)
       throws IOException {
-    return asked == Isolation.UNCOMMITTED && image().hasTransactions()
+    return asked == Isolation.UNCOMMITTED && image().supports(Feature.TRANSACTIONS)
         ? CommittedSlice.withoutMarkers(slice)
         : CommittedSlice.of(result, slice);
   }

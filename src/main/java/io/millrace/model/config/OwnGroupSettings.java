@@ -1,6 +1,7 @@
 package io.millrace.model.config;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,11 +26,6 @@ public final class OwnGroupSettings {
   public static final Setting<Integer> STREAMS_INITIAL_REBALANCE_DELAY_MS =
       GroupSettings.GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS.renamed(
           "streams.initial.rebalance.delay.ms");
-
-  /**
-   * The metadata version with all these settings; nodes that do not support it cannot read them.
-   */
-  private static final int METADATA_VERSION = 6;
 
   /**
    * Those without a constant are of Kafka and have no effect here, but applications and tools set
@@ -98,7 +94,7 @@ public final class OwnGroupSettings {
    * @throws StreamException INVALID_CONFIG if some nodes run an older release
    */
   public static void checkReadable(int metadataVersion) {
-    if (metadataVersion < METADATA_VERSION) {
+    if (!Feature.GROUP_SETTINGS.isIn(metadataVersion)) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "cannot store group settings yet: some nodes of this cluster run an older release that"

@@ -1,6 +1,7 @@
 package io.millrace.model.image;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -28,18 +29,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Changed copies share their unchanged parts.
  */
 public final class ClusterImage {
-  /** The first metadata version in which clients may use transactions. */
-  public static final int TRANSACTIONS_VERSION = 5;
-
-  /** The first metadata version with users, ACLs and quotas. */
-  public static final int ACCESS_VERSION = 6;
-
-  /** The first metadata version with Streams groups. */
-  private static final int STREAMS_GROUPS_VERSION = 6;
-
-  /** The first metadata version with deleted topic ids, replication factors and their commands. */
-  public static final int SAFE_OPERATIONS_VERSION = 7;
-
   private static final ClusterImage EMPTY = new ClusterImage(new Builder());
 
   private final long version;
@@ -121,45 +110,35 @@ public final class ClusterImage {
     return metadataVersion;
   }
 
-  /** Whether all brokers support transactions, so that clients may use them. */
-  public boolean hasTransactions() {
-    return metadataVersion >= TRANSACTIONS_VERSION;
-  }
-
-  /** Whether all brokers support Streams groups (KIP-1071), so that there may be some. */
-  public boolean hasStreamsGroups() {
-    return metadataVersion >= STREAMS_GROUPS_VERSION;
-  }
-
-  /** Whether all brokers support users, ACLs and quotas, so that there may be some. */
-  public boolean hasAccessControl() {
-    return metadataVersion >= ACCESS_VERSION;
-  }
-
-  /** Whether all brokers support the records and commands of {@link #SAFE_OPERATIONS_VERSION}. */
-  public boolean hasSafeOperations() {
-    return metadataVersion >= SAFE_OPERATIONS_VERSION;
+  /** True once all brokers support the feature, and from then on. */
+  public boolean supports(Feature feature) {
+    return feature.isIn(metadataVersion);
   }
 
   /**
-   * The failure of a command before {@link #hasSafeOperations()}.
+   * Checks that all brokers support a feature. Call it before a command of the feature is sent: a
+   * controller of an older release cannot read the command either.
    *
-   * @param action such as "forget a node"
+   * @param action such as "accept a loss"
+   * @throws StreamException UNSUPPORTED_VERSION
    */
-  public static StreamException noSafeOperations(String action) {
-    return new StreamException(
-        ErrorCode.UNSUPPORTED_VERSION,
-        "cannot "
-            + action
-            + " yet: some brokers of this cluster run an older release; upgrade them first");
+  public void require(Feature feature, String action) {
+    Optional<StreamException> refusal = refusal(feature, action);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
   }
 
-  /** The failure of a change of users, ACLs or quotas before {@link #hasAccessControl()}. */
-  public static StreamException noAccessControl() {
-    return new StreamException(
-        ErrorCode.UNSUPPORTED_VERSION,
-        "cannot store users, ACLs and quotas yet: some brokers of this cluster run an older release"
-            + " that cannot read them; upgrade them first");
+  /** The failure of {@link #require} as a value; empty if all brokers support the feature. */
+  public Optional<StreamException> refusal(Feature feature, String action) {
+    return supports(feature)
+        ? Optional.empty()
+        : Optional.of(
+            new StreamException(
+                ErrorCode.UNSUPPORTED_VERSION,
+                "cannot "
+                    + action
+                    + " yet: some brokers of this cluster run an older release; upgrade them first"));
   }
 
   /** 22 characters of URL-safe base64; empty before the cluster is created. */
@@ -231,7 +210,7 @@ public final class ClusterImage {
   }
 
   /**
-   * The topics that were deleted last. Before {@link #hasSafeOperations()} they are only those
+   * The topics that were deleted last. Before {@link Feature#SAFE_OPERATIONS} they are only those
    * deleted since the snapshot that this node began with, and they are forgotten when that version
    * begins.
    */

@@ -1,5 +1,6 @@
 package io.millrace.model.image;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SettingValues;
@@ -66,7 +67,7 @@ public final class ClusterRetention {
   public TopicDefaults topicDefaults(NodeId self, SettingValues brokerSettings) {
     TopicDefaults defaults = TopicDefaults.of(brokerSettings).keepingAsLongAs(settings());
     boolean isClockInDoubt =
-        clocksAhead().contains(self) || (image.hasSafeOperations() && isFenced(self));
+        clocksAhead().contains(self) || (image.supports(Feature.SAFE_OPERATIONS) && isFenced(self));
     return isClockInDoubt ? defaults.withoutExpiry() : defaults;
   }
 

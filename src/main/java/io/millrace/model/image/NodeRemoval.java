@@ -1,6 +1,7 @@
 package io.millrace.model.image;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
@@ -59,7 +60,7 @@ public final class NodeRemoval {
 
   /** The reason not to forget the node, if there is one. */
   public Optional<StreamException> forgetRefusal() {
-    if (!image.hasSafeOperations()) {
+    if (!image.supports(Feature.SAFE_OPERATIONS)) {
       return Optional.of(
           new StreamException(
               ErrorCode.UNSUPPORTED_VERSION,

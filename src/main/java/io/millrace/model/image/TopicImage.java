@@ -1,6 +1,7 @@
 package io.millrace.model.image;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -14,8 +15,8 @@ import java.util.List;
  * @param replicationGrows whether the topic was created with the automatic replication factor, so
  *     that it gets more replicas as brokers join
  * @param replicationFactor the number of replicas that each partition is to have; they have fewer
- *     while brokers are lacking. Before {@link ClusterImage#hasSafeOperations()} it is not stored,
- *     and equals {@link #mostSettledReplicas}
+ *     while brokers are lacking. Before {@link Feature#SAFE_OPERATIONS} it is not stored, and
+ *     equals {@link #mostSettledReplicas}
  * @param placedByHand whether an operator chose brokers for its partitions, so that they are not
  *     moved for balance
  */
@@ -58,9 +59,7 @@ public record TopicImage(
    * @throws StreamException INVALID_REPLICATION_FACTOR or UNSUPPORTED_VERSION
    */
   public void checkReplicationFactor(int factor, ClusterImage cluster) {
-    if (!cluster.hasSafeOperations()) {
-      throw ClusterImage.noSafeOperations("change a replication factor");
-    }
+    cluster.require(Feature.SAFE_OPERATIONS, "change a replication factor");
     long brokers = cluster.brokers().stream().filter(BrokerImage::isStaying).count();
     if (factor < 1 || factor > Math.max(brokers, replicationFactor)) {
       throw new StreamException(

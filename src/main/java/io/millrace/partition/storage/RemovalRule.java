@@ -1,5 +1,6 @@
 package io.millrace.partition.storage;
 
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecoveryEpochs;
@@ -48,7 +49,7 @@ final class RemovalRule {
     }
     // Controllers of earlier releases remove a replica without a new leader epoch. Having seen the
     // removal happen is as good.
-    boolean sawRemoval = wasAssigned && !image.hasSafeOperations();
+    boolean sawRemoval = wasAssigned && !image.supports(Feature.SAFE_OPERATIONS);
     return sawRemoval || partition.leaderEpoch() > last ? Decision.DELETE : Decision.STRAY;
   }
 }

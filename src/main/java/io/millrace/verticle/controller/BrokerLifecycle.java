@@ -1,6 +1,7 @@
 package io.millrace.verticle.controller;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
@@ -233,7 +234,7 @@ final class BrokerLifecycle {
   }
 
   private ControllerCommand heartbeat(long life) {
-    boolean isKnownToAll = appliedImage.hasSafeOperations();
+    boolean isKnownToAll = appliedImage.supports(Feature.SAFE_OPERATIONS);
     HeartbeatRequest report =
         new HeartbeatRequest(
             registration.nodeId(),
@@ -241,7 +242,7 @@ final class BrokerLifecycle {
             isRegisteredIn(appliedImage),
             wantsToStop,
             isKnownToAll ? positionsToReport : plainPositions(),
-            appliedImage.hasAccessControl() ? appliedImage.version() : 0,
+            appliedImage.supports(Feature.ACCESS_CONTROL) ? appliedImage.version() : 0,
             requiresLogin,
             time.wallClockMs(),
             retention,

@@ -11,6 +11,7 @@ import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
@@ -137,7 +138,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   private final List<Waiter> waiters = new ArrayList<>();
   private final List<Consumer<ClusterImage>> listeners = new ArrayList<>();
   private final List<TopicImage> topics = new ArrayList<>();
-  private int metadataVersion = ClusterImage.TRANSACTIONS_VERSION;
+  private int metadataVersion = Feature.TRANSACTIONS.version();
   private AccessImage access = AccessImage.EMPTY;
   private ClusterImage image = image(1);
   private long nextTopicId = 1;
@@ -177,7 +178,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
 
   /** Whether all brokers of the cluster support transactions, as at the beginning. */
   void offerTransactions(boolean offers) {
-    metadataVersion = ClusterImage.TRANSACTIONS_VERSION - (offers ? 0 : 1);
+    metadataVersion = Feature.TRANSACTIONS.version() - (offers ? 0 : 1);
     publish();
   }
 

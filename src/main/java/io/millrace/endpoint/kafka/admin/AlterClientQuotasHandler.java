@@ -8,6 +8,7 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
@@ -45,7 +46,7 @@ final class AlterClientQuotasHandler extends ApiHandler<AlterClientQuotasRequest
 
   @Override
   protected boolean isSupported() {
-    return loop.image().hasAccessControl();
+    return loop.image().supports(Feature.ACCESS_CONTROL);
   }
 
   @Override

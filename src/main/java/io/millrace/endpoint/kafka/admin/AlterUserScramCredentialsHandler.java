@@ -10,6 +10,7 @@ import io.millrace.endpoint.kafka.BoundedCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
@@ -52,7 +53,7 @@ final class AlterUserScramCredentialsHandler
 
   @Override
   protected boolean isSupported() {
-    return loop.image().hasAccessControl();
+    return loop.image().supports(Feature.ACCESS_CONTROL);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.Feature;
 import io.millrace.model.access.AccessImage;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
@@ -32,7 +33,7 @@ final class DescribeAclsHandler extends ApiHandler<DescribeAclsRequestData> {
   @Override
   protected void handle(DescribeAclsRequestData request, KafkaCall call) {
     AccessImage access = call.access().administration().users(DESCRIBE);
-    if (!loop.image().hasAccessControl()) {
+    if (!loop.image().supports(Feature.ACCESS_CONTROL)) {
       // Tools that copy ACLs to another cluster skip them after this error.
       call.answer(
           new DescribeAclsResponseData()

@@ -7,6 +7,7 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.Feature;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.User;
 import java.util.LinkedHashMap;
@@ -36,7 +37,7 @@ final class DescribeUserScramCredentialsHandler
 
   @Override
   protected boolean isSupported() {
-    return loop.image().hasAccessControl();
+    return loop.image().supports(Feature.ACCESS_CONTROL);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.millrace.endpoint.kafka.CoordinatorCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -57,7 +58,7 @@ final class StreamsGroupDescribeHandler extends ApiHandler<StreamsGroupDescribeR
 
   @Override
   protected boolean isSupported() {
-    return loop.image().hasStreamsGroups();
+    return loop.image().supports(Feature.STREAMS_GROUPS);
   }
 
   @Override

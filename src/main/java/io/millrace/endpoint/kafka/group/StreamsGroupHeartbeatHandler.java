@@ -16,6 +16,7 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicCreation;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.control.ControllerCommand.CreateTopic;
 import io.millrace.model.group.GroupReply.EndpointPartitions;
@@ -69,7 +70,7 @@ final class StreamsGroupHeartbeatHandler extends ApiHandler<StreamsGroupHeartbea
 
   @Override
   protected boolean isSupported() {
-    return loop.image().hasStreamsGroups();
+    return loop.image().supports(Feature.STREAMS_GROUPS);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.Feature;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -47,10 +48,10 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
         .setApiKeys(loop.apis().versions())
         .setFinalizedFeaturesEpoch(loop.image().metadataVersion());
     addFeature(response, call.version(), GROUP_FEATURE, 1);
-    if (loop.image().hasTransactions()) {
+    if (loop.image().supports(Feature.TRANSACTIONS)) {
       addFeature(response, call.version(), TRANSACTION_FEATURE, 2);
     }
-    if (loop.image().hasStreamsGroups()) {
+    if (loop.image().supports(Feature.STREAMS_GROUPS)) {
       addFeature(response, call.version(), STREAMS_FEATURE, 1);
     }
     call.answer(response);

@@ -13,6 +13,7 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
+import io.millrace.model.Feature;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
@@ -128,7 +129,7 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
       return Errors.NONE;
     } else if (!access.allows(WRITE, TRANSACTIONAL_ID, request.transactionalId())) {
       return Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
-    } else if (!loop.image().hasTransactions()) {
+    } else if (!loop.image().supports(Feature.TRANSACTIONS)) {
       return Errors.INVALID_REQUEST;
     }
     // A batch that is lost after the commit would tear the transaction.

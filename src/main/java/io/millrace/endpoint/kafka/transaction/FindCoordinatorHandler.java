@@ -8,6 +8,7 @@ import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.access.ResourceType;
 import io.vertx.core.Future;
@@ -48,7 +49,7 @@ final class FindCoordinatorHandler extends ApiHandler<FindCoordinatorRequestData
   }
 
   private Future<Coordinator> find(byte type, String key, KafkaCall call) {
-    if (type == TRANSACTION && !loop.image().hasTransactions()) {
+    if (type == TRANSACTION && !loop.image().supports(Feature.TRANSACTIONS)) {
       return Future.succeededFuture(
           failed(
               key,

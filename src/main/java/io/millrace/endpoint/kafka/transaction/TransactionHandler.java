@@ -7,6 +7,7 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
@@ -33,7 +34,7 @@ abstract class TransactionHandler<T extends ApiMessage> extends ApiHandler<T> {
 
   @Override
   protected final boolean isSupported() {
-    return loop.image().hasTransactions();
+    return loop.image().supports(Feature.TRANSACTIONS);
   }
 
   /**

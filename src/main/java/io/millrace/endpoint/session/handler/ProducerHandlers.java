@@ -17,6 +17,7 @@ import io.millrace.endpoint.transaction.TransactionContent.CommitId;
 import io.millrace.endpoint.transaction.TransactionWriter;
 import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
 import io.millrace.model.group.GroupRequest.Member;
@@ -64,7 +65,7 @@ final class ProducerHandlers {
   static void produceTransaction(
       StreamSession session, ProduceTransaction message, ByteBuf frame, ClientAccess access) {
     SessionLoop loop = session.loop();
-    if (!loop.image().hasTransactions()) {
+    if (!loop.image().supports(Feature.TRANSACTIONS)) {
       throw new StreamException(
           ErrorCode.UNSUPPORTED_VERSION, "this cluster does not support transactions yet");
     }

@@ -1,0 +1,47 @@
+package io.millrace.model;
+
+import java.util.Arrays;
+
+/**
+ * An ability that every broker of a cluster must have before any uses it, since older releases
+ * cannot read its records or messages. It begins with a metadata version, which never changes once
+ * it is released.
+ */
+public enum Feature {
+  /** Partitions have eligible leader replicas. */
+  ELIGIBLE_LEADERS(4),
+  /** Clients may use transactions. */
+  TRANSACTIONS(5),
+  /** Topics have all of Kafka's settings. */
+  KAFKA_TOPIC_SETTINGS(5),
+  /** Users, ACLs and quotas. */
+  ACCESS_CONTROL(6),
+  /** Streams groups (KIP-1071). */
+  STREAMS_GROUPS(6),
+  /** Groups have settings of their own. */
+  GROUP_SETTINGS(6),
+  /** The schema registry writes to its topic, and topics have settings about schemas. */
+  SCHEMA_REGISTRY(6),
+  /** Deleted topic ids, replication factors, forgotten brokers, losses, and their commands. */
+  SAFE_OPERATIONS(7);
+
+  private final int version;
+
+  Feature(int version) {
+    this.version = version;
+  }
+
+  /** The first metadata version with this feature. */
+  public int version() {
+    return version;
+  }
+
+  public boolean isIn(int metadataVersion) {
+    return metadataVersion >= version;
+  }
+
+  /** The first metadata version with all features. */
+  public static int latestVersion() {
+    return Arrays.stream(values()).mapToInt(Feature::version).max().orElseThrow();
+  }
+}
