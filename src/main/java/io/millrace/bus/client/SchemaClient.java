@@ -7,6 +7,7 @@ import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.schema.SchemaReply;
 import io.millrace.model.schema.SchemaRequest;
@@ -42,6 +43,11 @@ public final class SchemaClient {
     this.coordinators =
         new CoordinatorClient(
             loop, metadata, admission, CoordinatorTopic.ofSchemas(settings), settings, false);
+  }
+
+  /** The cluster whose registry this is. */
+  public ClusterImage cluster() {
+    return metadata.image();
   }
 
   /** The topic of the registry, ours or another one's; empty until the first schema. */

@@ -95,6 +95,14 @@ final class RegistryCall {
     return SubjectName.in(start, text("subject", "")).context();
   }
 
+  /** The subject in the query if neither it nor the path names a context; else empty. */
+  String unqualifiedSubject() {
+    String subject = text("subject", "");
+    return context.get(CONTEXT) == null && SubjectName.of(subject).name().equals(subject)
+        ? subject
+        : "";
+  }
+
   /** Those subjects that match the prefix in the query and that the client may see. */
   List<List<SchemaVersion>> subjects(SchemaImage image) {
     String prefix = text("subjectPrefix", context.get(CONTEXT) == null ? ":*:" : "");
@@ -243,9 +251,9 @@ final class RegistryCall {
     }
   }
 
-  /** Whether Protobuf is wanted as base64 of its descriptor. */
-  boolean isForSerialized() {
-    return text("format", "").equals("serialized");
+  /** The form in which the text of a schema is wanted; empty for the stored one. */
+  String format() {
+    return text("format", "");
   }
 
   /** Has something done before the answer is sent that takes too long for an event loop. */

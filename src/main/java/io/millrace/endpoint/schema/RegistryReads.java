@@ -5,6 +5,7 @@ import io.millrace.model.schema.SchemaError;
 import io.millrace.model.schema.SchemaException;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.format.InvalidSchemaException;
+import io.millrace.schema.format.ParsedSchema;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -27,12 +28,13 @@ final class RegistryReads {
 
   /** How a request wants to see schemas. */
   SchemaView view(RegistryCall call) {
-    return new SchemaView(call, this::serialized);
+    return new SchemaView(call, (context, content) -> formatted(call.format(), context, content));
   }
 
-  private String serialized(String context, SchemaContent content) {
+  private String formatted(String format, String context, SchemaContent content) {
     try {
-      return services.parser().parseStored(image(), context, content).serializedText();
+      ParsedSchema schema = services.parser().parseStored(image(), context, content);
+      return format.equals(SchemaView.RESOLVED) ? schema.resolvedText() : schema.serializedText();
     } catch (InvalidSchemaException e) {
       throw new SchemaException(SchemaError.INVALID_SCHEMA, String.valueOf(e.getMessage()));
     }

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.schema;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.schema.SchemaError;
@@ -107,6 +108,9 @@ final class RegistryWrites {
     private Compared compare(SchemaImage image, SchemaComparison comparison) {
       List<SchemaVersion> live = image.liveVersions(subject);
       Optional<SchemaVersion> known = draft.id() > 0 ? Optional.empty() : comparison.match(live);
+      if (known.isEmpty()) {
+        draft.requireSize(services.settings().get(SchemaSettings.SCHEMA_MAX_BYTES));
+      }
       if (known.isEmpty() && draft.id() == 0) {
         List<String> problems = comparison.problems(live);
         if (!problems.isEmpty()) {

@@ -3,6 +3,7 @@ package io.millrace.endpoint.schema;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SchemaError;
 import io.millrace.model.schema.SchemaException;
+import io.millrace.model.schema.SchemaReference;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaParser;
@@ -13,7 +14,9 @@ import io.millrace.schema.format.ParsedSchema;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,17 +118,29 @@ final class SchemaComparison {
    * rules that it would be registered with.
    */
   Optional<SchemaVersion> lookUp(List<SchemaVersion> versions) {
-    return match(versions, sent).or(() -> match(versions, content));
+    return newest(versions, sent, this::isSame)
+        .or(() -> match(versions))
+        .or(() -> newest(versions, sent, this::resembles))
+        .or(() -> newest(versions, content, this::resembles));
   }
 
   /** The newest of these versions that has the same content. */
   Optional<SchemaVersion> match(List<SchemaVersion> versions) {
-    return match(versions, content);
+    return newest(versions, content, this::isSame);
   }
 
-  private Optional<SchemaVersion> match(List<SchemaVersion> versions, SchemaContent wanted) {
+  private boolean isSame(ParsedSchema stored) {
+    return parsed.isSame(stored, normalizes);
+  }
+
+  private boolean resembles(ParsedSchema stored) {
+    return parsed.resembles(stored, normalizes);
+  }
+
+  private Optional<SchemaVersion> newest(
+      List<SchemaVersion> versions, SchemaContent wanted, Predicate<ParsedSchema> fits) {
     for (int i = versions.size() - 1; i >= 0; i--) {
-      if (versions.get(i).content().equals(wanted) || isSame(versions.get(i), wanted)) {
+      if (versions.get(i).content().equals(wanted) || matches(versions.get(i), wanted, fits)) {
         return Optional.of(versions.get(i));
       }
     }
@@ -133,17 +148,27 @@ final class SchemaComparison {
   }
 
   /** Other registries store texts in other forms; what cannot be read is another schema. */
-  private boolean isSame(SchemaVersion version, SchemaContent wanted) {
+  private boolean matches(
+      SchemaVersion version, SchemaContent wanted, Predicate<ParsedSchema> fits) {
     SchemaContent stored = version.content();
     try {
       return stored.type().equals(wanted.type())
-          && stored.references().equals(wanted.references())
+          && hasReferences(stored, wanted.references())
           && stored.metadata().equals(wanted.metadata())
           && stored.ruleSet().equals(wanted.ruleSet())
-          && text(parseStored(version)).equals(wanted.text());
+          && fits.test(parseStored(version));
     } catch (InvalidSchemaException e) {
       return false;
     }
+  }
+
+  /**
+   * A schema that is sent without references has their types written out, or imports built-in ones.
+   */
+  private boolean hasReferences(SchemaContent stored, List<SchemaReference> wanted) {
+    return wanted.isEmpty()
+        || stored.references().equals(wanted)
+        || (normalizes && Set.copyOf(stored.references()).equals(Set.copyOf(wanted)));
   }
 
   private ParsedSchema parseStored(SchemaVersion version) throws InvalidSchemaException {

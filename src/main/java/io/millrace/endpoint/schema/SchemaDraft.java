@@ -9,9 +9,11 @@ import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.CanonicalJson;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A schema in the body of a request.
@@ -62,6 +64,23 @@ record SchemaDraft(
         hasRules,
         Math.max(0, body.path("id").asInt()),
         body.path("version").asInt());
+  }
+
+  /**
+   * Refuses a schema that is too large to be stored. One that is stored already may be larger: it
+   * has passed as a number of characters.
+   */
+  void requireSize(int maxBytes) {
+    long sizeBytes =
+        Stream.of(content.text(), content.metadata(), content.ruleSet())
+            .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
+            .sum();
+    if (sizeBytes > maxBytes) {
+      throw new SchemaException(
+          SchemaError.TOO_LARGE,
+          "the schema has %s bytes with its metadata and rules, expected at most %s (schema.max.bytes)"
+              .formatted(sizeBytes, maxBytes));
+    }
   }
 
   private static String text(JsonNode schema) {

@@ -17,6 +17,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * The requests about schemas by their ids, and about contexts.
@@ -74,24 +76,48 @@ final class SchemaRequests {
   }
 
   Future<JsonNode> schema(RegistryCall call) {
-    return reads.find(
-        image -> {
-          ObjectNode json = reads.view(call).schema(call.schemaContext(), content(call, image));
+    return findById(
+        call,
+        (image, context) -> {
+          ObjectNode json = reads.view(call).schema(context, content(call, image, context));
+          if (!context.equals(call.schemaContext())) {
+            // The client would look for them in the context that it has asked in.
+            for (JsonNode reference : json.path("references")) {
+              String subject = reference.get("subject").asText();
+              ((ObjectNode) reference).put("subject", SubjectName.in(context, subject).toString());
+            }
+          }
           services
               .lookups()
               .add(
                   call.clientHost(),
-                  new ContextId(call.schemaContext(), call.id()),
+                  new ContextId(context, call.id()),
                   services.time().wallClockMs());
-          return call.flag("fetchMaxId")
-              ? json.put("maxId", image.highestId(call.schemaContext()))
-              : json;
+          return call.flag("fetchMaxId") ? json.put("maxId", image.highestId(context)) : json;
         });
   }
 
-  private static SchemaContent content(RegistryCall call, SchemaImage image) {
-    SchemaContent content = image.schema(call.schemaContext(), call.id()).orElse(null);
-    if (content == null || !call.maySeeAny(image, call.schemaContext(), call.id())) {
+  /**
+   * Looks up the id in the path, in the context where the subject in the query has it. The id alone
+   * counts only if no subject of that name has it, not even in what was committed just now.
+   */
+  private Future<JsonNode> findById(
+      RegistryCall call, BiFunction<SchemaImage, String, JsonNode> lookup) {
+    String subject = call.unqualifiedSubject();
+    if (subject.isEmpty() || !call.maySee(subject)) {
+      return reads.find(image -> lookup.apply(image, call.schemaContext()));
+    }
+    Function<SchemaImage, JsonNode> inContext =
+        image ->
+            lookup.apply(image, image.contextOf(subject, call.id()).orElse(call.schemaContext()));
+    return reads.image().contextOf(subject, call.id()).isPresent()
+        ? reads.find(inContext)
+        : reads.list(image -> image).compose(caughtUp -> reads.find(inContext));
+  }
+
+  private static SchemaContent content(RegistryCall call, SchemaImage image, String context) {
+    SchemaContent content = image.schema(context, call.id()).orElse(null);
+    if (content == null || !call.maySeeAny(image, context, call.id())) {
       throw notFound(call.path("id"));
     }
     return content;
@@ -102,18 +128,23 @@ final class SchemaRequests {
   }
 
   Future<JsonNode> subjects(RegistryCall call) {
-    return reads.find(
-        image ->
+    return findById(
+        call,
+        (image, context) ->
             SchemaView.texts(
                 call.page(
-                    users(call, image).stream().map(SchemaVersion::subject).distinct().toList())));
+                    users(call, image, context).stream()
+                        .map(SchemaVersion::subject)
+                        .distinct()
+                        .toList())));
   }
 
   Future<JsonNode> versions(RegistryCall call) {
-    return reads.find(
-        image -> {
+    return findById(
+        call,
+        (image, context) -> {
           ArrayNode json = RegistryCall.MAPPER.createArrayNode();
-          for (SchemaVersion version : call.page(users(call, image))) {
+          for (SchemaVersion version : call.page(users(call, image, context))) {
             json.addObject().put("subject", version.subject()).put("version", version.version());
           }
           return json;
@@ -121,10 +152,10 @@ final class SchemaRequests {
   }
 
   /** The versions that have the id in the path. */
-  private static List<SchemaVersion> users(RegistryCall call, SchemaImage image) {
+  private static List<SchemaVersion> users(RegistryCall call, SchemaImage image, String context) {
     List<SchemaVersion> users =
         image
-            .versions(call.schemaContext(), call.id())
+            .versions(context, call.id())
             .filter(version -> call.maySee(version.subject()))
             .toList();
     if (users.isEmpty()) {
@@ -179,6 +210,19 @@ final class SchemaRequests {
           return SchemaView.texts(
               call.page(contexts.stream().filter(name -> name.startsWith(prefix)).toList()));
         });
+  }
+
+  /** The cluster that the registry belongs to, in the form of Confluent's tools. */
+  Future<JsonNode> clusterId(RegistryCall call) {
+    String id = services.coordinator().cluster().clusterId();
+    ObjectNode json = RegistryCall.MAPPER.createObjectNode();
+    ObjectNode scope = json.putObject("scope");
+    scope.putArray("path");
+    scope
+        .putObject("clusters")
+        .put("kafka-cluster", id)
+        .put("schema-registry-cluster", "schema-registry");
+    return Future.succeededFuture(json.put("id", id));
   }
 
   Future<JsonNode> nothing(RegistryCall call) {

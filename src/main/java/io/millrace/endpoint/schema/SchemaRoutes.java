@@ -163,6 +163,10 @@ public final class SchemaRoutes implements HttpRoutes {
     resources.at(guid).on(HttpMethod.GET, READ, json(schemas::schemaByGuid)).end();
     resources.at(guid + "/ids").on(HttpMethod.GET, READ, json(schemas::idsByGuid)).end();
     resources.at(prefix + "/contexts").on(HttpMethod.GET, READ, json(schemas::contexts)).end();
+    resources
+        .at(prefix + "/v1/metadata/id")
+        .on(HttpMethod.GET, PRINCIPAL, json(schemas::clusterId))
+        .end();
     resources.at(prefix + "/").on(HttpMethod.GET, PRINCIPAL, json(schemas::nothing)).end();
   }
 

@@ -14,6 +14,8 @@ import java.util.function.BiFunction;
 
 /** The JSON form of schemas in the answer to one request. */
 final class SchemaView {
+  static final String RESOLVED = "resolved";
+
   private final RegistryCall call;
   private final BiFunction<String, SchemaContent, String> serializer;
   private final boolean all;
@@ -21,8 +23,8 @@ final class SchemaView {
   /**
    * Creates the view.
    *
-   * @param serializer gives Protobuf as base64 of its descriptor, on a worker; it gets the context
-   *     in which the schema refers to others
+   * @param serializer gives the text in the format that the request names, on a worker; it gets the
+   *     context in which the schema refers to others
    */
   SchemaView(RegistryCall call, BiFunction<String, SchemaContent, String> serializer) {
     this.call = call;
@@ -73,10 +75,17 @@ final class SchemaView {
     }
     addJson(json, "metadata", content.metadata());
     addJson(json, "ruleSet", content.ruleSet());
-    if (call.isForSerialized() && content.type().equals(SchemaFormat.PROTOBUF.name())) {
+    if (hasOtherFormat(content)) {
       call.beforeAnswer(() -> json.put("schema", serializer.apply(context, content)));
     }
     return json.put("schema", content.text());
+  }
+
+  /** Protobuf as base64 of its descriptor, or Avro with its references written out. */
+  private boolean hasOtherFormat(SchemaContent content) {
+    return call.format().equals(RESOLVED)
+        ? content.type().equals(SchemaContent.AVRO) && !content.references().isEmpty()
+        : call.format().equals("serialized") && content.type().equals(SchemaFormat.PROTOBUF.name());
   }
 
   private static void addJson(ObjectNode json, String name, String value) {

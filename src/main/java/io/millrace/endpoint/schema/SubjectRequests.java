@@ -40,9 +40,17 @@ final class SubjectRequests {
             SchemaView.texts(
                 call.page(
                     call.subjects(image).stream()
-                        .filter(versions -> !selected(call, versions).isEmpty())
+                        .filter(versions -> isListed(call, versions))
                         .map(versions -> versions.get(0).subject())
                         .toList())));
+  }
+
+  /** A subject is deleted once all its versions are. */
+  private static boolean isListed(RegistryCall call, List<SchemaVersion> versions) {
+    boolean deletedOnly = call.flag("deletedOnly");
+    return versions.stream().allMatch(SchemaVersion::deleted)
+        ? deletedOnly || call.flag("deleted")
+        : !deletedOnly;
   }
 
   /** Those versions that the query asks for; without a word about deleted ones the others. */

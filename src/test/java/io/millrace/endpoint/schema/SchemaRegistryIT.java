@@ -220,6 +220,15 @@ class SchemaRegistryIT {
         .isEqualTo(
             "422 {\"error_code\":42209,\"message\":\"the schema has 1048577 characters, expected at"
                 + " most 1048576 (schema.max.bytes)\"}");
+    String metadata = "{\"properties\":{\"a\":\"" + "ä".repeat(1 << 19) + "\"}}";
+    assertThat(
+            answer(
+                port,
+                "POST /subjects/large/versions {\"schema\":\"\\\"int\\\"\",\"metadata\":"
+                    + metadata
+                    + "}"))
+        .startsWith("422 {\"error_code\":42209")
+        .contains("bytes with its metadata");
   }
 
   private void saysWhyAHostIsRefused(int port) {
