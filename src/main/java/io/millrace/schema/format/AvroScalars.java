@@ -58,7 +58,7 @@ final class AvroScalars {
               (in, out) -> out.writeBoolean(in.readBoolean()),
               (json, out) -> out.writeBoolean(JsonValues.readBoolean(json)));
       case INT -> ofInt(name);
-      case LONG -> ofLong(name);
+      case LONG -> ofLong(timeOf(schema));
       case FLOAT ->
           new Scalar(
               (in, out) -> JsonValues.writeFloat(out, in.readFloat()),
@@ -117,22 +117,29 @@ final class AvroScalars {
         (json, out) -> out.writeInt(JsonValues.readInt(json)));
   }
 
-  private static AvroForm ofLong(String logical) {
+  /** The time that a type of 64 bits counts; null if it counts none. */
+  static @Nullable IsoTime timeOf(Schema schema) {
+    String logical = schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
     long unitsPerSecond =
         logical.endsWith("-millis")
             ? 1_000
             : logical.endsWith("-micros") ? 1_000_000 : 1_000_000_000;
     return switch (logical) {
       case "timestamp-millis", "timestamp-micros", "timestamp-nanos" ->
-          ofTime(new IsoTime(IsoTime.Kind.TIMESTAMP, unitsPerSecond));
+          new IsoTime(IsoTime.Kind.TIMESTAMP, unitsPerSecond);
       case "local-timestamp-millis", "local-timestamp-micros", "local-timestamp-nanos" ->
-          ofTime(new IsoTime(IsoTime.Kind.LOCAL_TIMESTAMP, unitsPerSecond));
-      case "time-micros" -> ofTime(new IsoTime(IsoTime.Kind.TIME, unitsPerSecond));
-      default ->
-          new Scalar(
-              (in, out) -> JsonValues.writeLong(out, in.readLong()),
-              (json, out) -> out.writeLong(JsonValues.readLong(json)));
+          new IsoTime(IsoTime.Kind.LOCAL_TIMESTAMP, unitsPerSecond);
+      case "time-micros" -> new IsoTime(IsoTime.Kind.TIME, unitsPerSecond);
+      default -> null;
     };
+  }
+
+  private static AvroForm ofLong(@Nullable IsoTime time) {
+    return time != null
+        ? ofTime(time)
+        : new Scalar(
+            (in, out) -> JsonValues.writeLong(out, in.readLong()),
+            (json, out) -> out.writeLong(JsonValues.readLong(json)));
   }
 
   private static AvroForm ofTime(IsoTime time) {

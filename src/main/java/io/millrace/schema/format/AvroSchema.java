@@ -144,6 +144,11 @@ final class AvroSchema implements ParsedSchema {
   }
 
   @Override
+  public byte[] fromRow(ByteBuffer row, int maxBytes) throws IOException {
+    return fromJson(Column.typed(row, name -> Columns.of(schema, name), maxBytes), maxBytes);
+  }
+
+  @Override
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
     JsonNode json = JsonTree.parseValue(value.json(), maxBytes);
     if (isPlainBytes()) {

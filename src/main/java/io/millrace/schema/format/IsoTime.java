@@ -21,6 +21,10 @@ record IsoTime(Kind kind, long unitsPerSecond) {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final Pattern DIGITS = Pattern.compile("-?[0-9]+");
   private static final long LAST_TIME_AS_DIGITS = 240_000;
+  private static final long FIRST_LIKELY_SECOND =
+      Instant.parse("1980-01-01T00:00:00Z").getEpochSecond();
+  private static final long LAST_LIKELY_SECOND =
+      Instant.parse("2200-01-01T00:00:00Z").getEpochSecond();
 
   enum Kind {
     /** Since 1970 in UTC. */
@@ -108,6 +112,21 @@ record IsoTime(Kind kind, long unitsPerSecond) {
             case TIME -> "time such as 12:00:00";
           },
           e);
+    }
+  }
+
+  /**
+   * Refuses a cell of digits unless, as a number of units, it is a time between 1980 and 2200.
+   * Dates without dashes, the days of spreadsheets and counts of other units all fall outside.
+   */
+  void requireUnambiguous(String cell) throws InvalidValueException {
+    if (kind != Kind.TIME && DIGITS.matcher(cell).matches()) {
+      long seconds = JsonValues.readLong(JsonTree.text(cell)) / unitsPerSecond;
+      if (seconds < FIRST_LIKELY_SECOND || seconds >= LAST_LIKELY_SECOND) {
+        throw new InvalidValueException(
+            "is no time such as 2026-01-31T12:00:00%s: %s would be stored as %s"
+                .formatted(kind == Kind.TIMESTAMP ? "Z" : "", cell, text(Long.parseLong(cell))));
+      }
     }
   }
 

@@ -70,6 +70,12 @@ final class JsonSchema implements ParsedSchema {
   }
 
   @Override
+  public byte[] fromRow(ByteBuffer row, int maxBytes) throws IOException {
+    return fromJson(
+        Column.typed(row, name -> Columns.of(documents.rootNode(), name), maxBytes), maxBytes);
+  }
+
+  @Override
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
     validator().requireValid(JsonTree.parseValue(value.json(), maxBytes), value.json().remaining());
     byte[] bytes = new byte[value.json().remaining()];

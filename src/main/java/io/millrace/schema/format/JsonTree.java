@@ -117,8 +117,7 @@ final class JsonTree {
 
   /** Refuses what is not exactly one value, or nests too deeply. */
   static void requireValue(ByteBuffer json) throws IOException {
-    try (JsonParser parser =
-        MAPPER.createParser(new ByteBufferBackedInputStream(json.duplicate()))) {
+    try (JsonParser parser = parser(json)) {
       int depth = 0;
       int values = 0;
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -137,7 +136,7 @@ final class JsonTree {
   /** A value without white space, with its numbers as they are written. */
   static ByteBuffer oneLine(ByteBuffer json, int maxBytes) throws IOException {
     BoundedOutput line = new BoundedOutput(maxBytes);
-    try (JsonParser in = MAPPER.createParser(new ByteBufferBackedInputStream(json.duplicate()));
+    try (JsonParser in = parser(json);
         JsonGenerator out = writer(line)) {
       while (in.nextToken() != null) {
         if (in.currentToken().isNumeric()) {
@@ -157,6 +156,10 @@ final class JsonTree {
 
   static JsonNode text(String value) {
     return MAPPER.getNodeFactory().textNode(value);
+  }
+
+  static JsonParser parser(ByteBuffer json) throws IOException {
+    return MAPPER.createParser(new ByteBufferBackedInputStream(json.duplicate()));
   }
 
   /** A writer of one value. Values that nest too deeply, as endless lists do, are refused. */

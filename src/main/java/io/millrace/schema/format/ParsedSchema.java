@@ -75,4 +75,11 @@ public interface ParsedSchema {
    * @throws IOException if the schema does not allow it
    */
   byte[] fromJson(JsonValue value, int maxBytes) throws IOException;
+
+  /**
+   * The same for a row of a table, such as CSV, whose cells get the types that the schema has.
+   *
+   * @param row a JSON object of texts and numbers
+   */
+  byte[] fromRow(ByteBuffer row, int maxBytes) throws IOException;
 }

@@ -169,7 +169,7 @@ final class ProtobufFromJson {
     }
   }
 
-  private static @Nullable FieldDescriptor find(Descriptor type, String name) {
+  static @Nullable FieldDescriptor find(Descriptor type, String name) {
     for (FieldDescriptor field : type.getFields()) {
       if (field.getJsonName().equals(name)) {
         return field;

@@ -164,6 +164,14 @@ final class ProtobufSchema implements ParsedSchema {
   }
 
   @Override
+  public byte[] fromRow(ByteBuffer row, int maxBytes) throws IOException {
+    Descriptor message = MessageIndexes.find("", file);
+    return fromJson(
+        Column.typed(row, name -> Columns.of(ProtobufFromJson.find(message, name)), maxBytes),
+        maxBytes);
+  }
+
+  @Override
   public byte[] fromJson(JsonValue value, int maxBytes) throws IOException {
     Descriptor message = MessageIndexes.find(value.message(), file);
     byte[] indexes = MessageIndexes.write(message);

@@ -31,6 +31,16 @@ public enum SchemaFormat {
     return Optional.empty();
   }
 
+  /** Whether a text defines an Avro record, enum or fixed, as no JSON Schema does. */
+  public static boolean isNamedAvroType(String text) {
+    try {
+      return List.of("record", "enum", "fixed")
+          .contains(JsonTree.parse(text).path("type").asText());
+    } catch (InvalidSchemaException e) {
+      return false; // Not JSON, so neither; parsing it says why.
+    }
+  }
+
   /**
    * Parses a schema. This takes up to some milliseconds, so it does not belong on an event loop.
    *
