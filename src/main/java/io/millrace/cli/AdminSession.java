@@ -96,18 +96,8 @@ final class AdminSession implements AutoCloseable {
     of(settings).close();
   }
 
-  /**
-   * Checks that a broker answers and has the topic, for commands that would wait for it.
-   *
-   * @throws StreamException CONNECTION_LOST, or UNKNOWN_TOPIC_OR_PARTITION, that says what to do
-   */
-  static void requireTopic(Map<String, String> settings, String topic) throws InterruptedException {
-    try (AdminSession session = new AdminSession(common(settings))) {
-      TopicNames.find(session.admin(), topic);
-    }
-  }
-
-  private static Map<String, String> common(Map<String, String> settings) {
+  /** Those of the settings that all clients share. */
+  static Map<String, String> common(Map<String, String> settings) {
     Map<String, String> common = new HashMap<>(settings);
     common.keySet().retainAll(ClientSettings.all().stream().map(Setting::name).toList());
     return common;

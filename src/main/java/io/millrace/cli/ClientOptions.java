@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.client.ClientSettings;
 import io.millrace.model.ShellCommand;
 import java.nio.file.Path;
@@ -55,9 +56,17 @@ final class ClientOptions {
     return settings;
   }
 
-  /** The registry at this address, with the same login. */
-  RegistrySchemas schemas(@Nullable String registry) {
-    return new RegistrySchemas(new RegistryOptions(registry, login));
+  /**
+   * The registry, with the same login: the one that the user names, or else the broker's.
+   *
+   * @param settings with which {@code admin} is connected
+   */
+  RegistrySchemas schemas(@Nullable String registry, Map<String, String> settings, Admin admin)
+      throws InterruptedException {
+    return new RegistrySchemas(
+        registry == null && System.getenv(RegistryOptions.VARIABLE) == null
+            ? BrokerRegistry.find(settings, admin, login)
+            : new RegistryOptions(registry, login));
   }
 
   /** The address as the user gave it, without a port if none was given; by default this machine. */

@@ -151,8 +151,7 @@ final class ConsumeCommand implements Callable<Integer> {
       names = "--registry",
       paramLabel = "URL",
       description =
-          "The schema registry (default: $${MILLRACE_REGISTRY}, or else"
-              + " http://127.0.0.1:8080/registry).")
+          "The schema registry (default: $${MILLRACE_REGISTRY}, or else that of the broker).")
   private @Nullable String registry;
 
   /**
@@ -169,7 +168,6 @@ final class ConsumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Subscription subscription = subscription();
-    schemas = decodes ? client.schemas(registry) : null;
     view = new RecordFormat.View(topics.size() != 1, headers, Terminal.showsOutput());
     // Who follows waits for a broker that is away for a while; who reads to the end wants to know.
     String reconnectTimeoutMs = follow ? "0" : NO_BROKER_MS;
@@ -182,6 +180,7 @@ final class ConsumeCommand implements Callable<Integer> {
     Map<String, String> settings = client.settings(chosen);
     ConsumerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
+      schemas = decodes ? client.schemas(registry, settings, session.admin()) : null;
       ends = until == null ? null : ConsumeEnds.find(session.admin(), until, topics, partitions);
     }
     Vertx vertx = CommandVertx.open();

@@ -3,8 +3,6 @@ package io.millrace.cli;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,9 +21,9 @@ final class LoginFile {
    * @throws StreamException INVALID_CONFIG if the file cannot be read or has no log-in
    */
   static Map<String, String> read(Path file) {
-    Properties given = new Properties();
+    Properties given;
     try {
-      given.load(new StringReader(Files.readString(file)));
+      given = UserText.properties(file);
     } catch (IOException | IllegalArgumentException e) {
       throw new StreamException(ErrorCode.INVALID_CONFIG, file + " cannot be read: " + e, e);
     }

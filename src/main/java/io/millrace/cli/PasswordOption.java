@@ -4,8 +4,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.Console;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -31,7 +29,7 @@ final class PasswordOption {
   String read() {
     if (file != null) {
       try {
-        return Files.readString(file, StandardCharsets.UTF_8).lines().findFirst().orElse("");
+        return UserText.read(file).lines().findFirst().orElse("");
       } catch (IOException e) {
         throw new StreamException(ErrorCode.NOT_FOUND, "cannot read " + file, e);
       }

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.cli.SendResults.Place;
 import io.millrace.cli.input.InputFormat;
 import io.millrace.cli.input.InputRecord;
+import io.millrace.cli.input.InputType;
 import io.millrace.cli.input.RecordReader;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
@@ -10,6 +11,7 @@ import io.millrace.client.ProducerSettings;
 import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -75,6 +77,13 @@ final class ProduceCommand implements Callable<Integer> {
   private long fromLine;
 
   @Option(
+      names = "--from-record",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "The same by the number of the record, for lines that have several.")
+  private long fromRecord;
+
+  @Option(
       names = "--partition",
       paramLabel = "N",
       description = "Send to this partition, whatever the key.")
@@ -109,8 +118,7 @@ final class ProduceCommand implements Callable<Integer> {
       names = "--registry",
       paramLabel = "URL",
       description =
-          "The schema registry (default: $${MILLRACE_REGISTRY}, or else"
-              + " http://127.0.0.1:8080/registry).")
+          "The schema registry (default: $${MILLRACE_REGISTRY}, or else that of the broker).")
   private @Nullable String registry;
 
   @Option(
@@ -135,20 +143,22 @@ final class ProduceCommand implements Callable<Integer> {
     List<RecordHeader> each = headers.stream().map(this::header).toList();
     List<InputFile> inputs =
         files.isEmpty() ? List.of(InputFile.STANDARD) : files.stream().map(InputFile::of).toList();
-    AdminSession.requireTopic(settings, topic);
-    if (encodes || schemaId > 0) {
-      schemas = client.schemas(registry);
-      schemaId = schemaId > 0 ? schemaId : schemas.latestId(topic);
+    if (fromLine > 1 && fromRecord > 1) {
+      throw new ParameterException(
+          spec.commandLine(), "--from-line and --from-record exclude each other");
+    }
+    try (AdminSession session = AdminSession.of(settings)) {
+      TopicNames.find(session.admin(), topic);
+      if (encodes || schemaId > 0) {
+        schemas = client.schemas(registry, settings, session.admin());
+        schemaId = schemaId > 0 ? schemaId : schemas.latestId(topic);
+      }
     }
     long started = System.nanoTime();
     try (BlockingProducer producer = BlockingProducer.open(settings);
         SendProgress progress = SendProgress.of(topic, inputs)) {
-      long skipTo = fromLine;
-      for (InputFile file : inputs) {
-        if (!results.hasFailure()) {
-          send(file, format, skipTo, each, producer, progress);
-          skipTo = 1;
-        }
+      for (int at = 0; at < inputs.size() && !results.hasFailure(); at++) {
+        send(new Cursor(inputs.get(at), at == 0), format, each, producer, progress);
       }
       producer.flush();
     }
@@ -176,26 +186,73 @@ final class ProduceCommand implements Callable<Integer> {
     return client.settings(chosen);
   }
 
+  /** The position in one file. */
+  private final class Cursor {
+    private final InputFile file;
+    private final boolean isFirst;
+
+    /** Of the record in hand, or of the one that could not be read; from 1. */
+    private long number = 1;
+
+    private long previousLine;
+
+    Cursor(InputFile file, boolean isFirst) {
+      this.file = file;
+      this.isFirst = isFirst;
+    }
+
+    boolean skips(InputRecord record) {
+      return isFirst && (record.line() < fromLine || number < fromRecord);
+    }
+
+    void pass(InputRecord record) {
+      number++;
+      previousLine = record.line();
+    }
+
+    /** The place of the next record to be sent. Its line names it only if no other begins there. */
+    Place place(long line) {
+      String from = line > previousLine ? "--from-line " + line : "--from-record " + number;
+      return new Place(
+          sent,
+          file.name(),
+          line,
+          isFirst ? from : from + ", without the files before " + file.name());
+    }
+  }
+
   private void send(
-      InputFile file,
+      Cursor cursor,
       InputFormat format,
-      long skipTo,
       List<RecordHeader> each,
       BlockingProducer producer,
       SendProgress progress)
       throws IOException, InterruptedException {
-    try (RecordReader records =
-        format.open(progress.counting(file.open()), file.name(), this::note)) {
-      InputRecord record = read(records, file);
-      while (record != null && !results.hasFailure()) {
-        if (record.line() >= skipTo) {
-          Place place = new Place(sent++, file.name(), record.line());
-          ProducerRecord next = toSend(record, each);
-          // Its outcome, also a failure, is seen by the results.
-          var unused = producer.send(next).whenComplete((metadata, cause) -> settle(place, cause));
-        }
-        record = read(records, file);
+    try (InputStream bytes = progress.counting(cursor.file.open());
+        RecordReader records = open(format, bytes, cursor)) {
+      InputRecord record = records == null ? null : read(records, cursor, format);
+      while (records != null && record != null && !results.hasFailure()) {
+        Place place = cursor.place(record.line());
+        sent++;
+        // Its outcome, also a failure, is seen by the results.
+        var unused =
+            producer
+                .send(toSend(record, each))
+                .whenComplete((metadata, cause) -> settle(place, cause));
+        cursor.pass(record);
+        record = read(records, cursor, format);
       }
+    }
+  }
+
+  /** The records of a file; null if not even its beginning can be read. */
+  private @Nullable RecordReader open(InputFormat format, InputStream bytes, Cursor cursor)
+      throws IOException {
+    try {
+      return format.open(bytes, cursor.file.name(), this::note);
+    } catch (StreamException e) {
+      results.failed(cursor.place(1), e);
+      return null;
     }
   }
 
@@ -211,14 +268,16 @@ final class ProduceCommand implements Callable<Integer> {
     return part == null ? 0 : part.remaining();
   }
 
-  /** The next record; null at the end, and where the input cannot be read any further. */
-  private @Nullable InputRecord read(RecordReader records, InputFile file)
+  /** The next record to send; null at the end, and where the input cannot be read any further. */
+  private @Nullable InputRecord read(RecordReader records, Cursor cursor, InputFormat format)
       throws IOException, InterruptedException {
     long line = 0;
     try {
       InputRecord record = next(records);
       // Nothing is no JSON: such a line is only between others.
-      while (schemas != null && record != null && isBlank(record.value())) {
+      while (record != null
+          && (cursor.skips(record) || (schemas != null && isBlank(record.value())))) {
+        cursor.pass(record);
         record = next(records);
       }
       ByteBuffer value = record == null ? null : record.value();
@@ -226,10 +285,13 @@ final class ProduceCommand implements Callable<Integer> {
         return record;
       }
       line = record.line();
-      return record.withValue(schemas.encoded(schemaId, value));
+      return record.withValue(
+          format.form() == InputType.CSV
+              ? schemas.encodedRow(topic, schemaId, value)
+              : schemas.encoded(topic, schemaId, value));
     } catch (StreamException e) {
       // What was sent before is under way and to be counted first.
-      results.failed(new Place(sent, file.name(), line == 0 ? records.line() : line), e);
+      results.failed(cursor.place(line == 0 ? records.line() : line), e);
       return null;
     }
   }
@@ -252,7 +314,7 @@ final class ProduceCommand implements Callable<Integer> {
 
   private void settle(Place place, @Nullable Throwable cause) {
     if (cause == null) {
-      results.stored(place);
+      results.stored();
     } else {
       results.failed(place, cause);
     }

@@ -20,6 +20,8 @@ import picocli.CommandLine.Option;
 
 /** The options that say where the schema registry is, and requests to it. */
 final class RegistryOptions {
+  static final String VARIABLE = "MILLRACE_REGISTRY";
+
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int FIRST_ERROR_STATUS = 400;
   private static final int NOT_FOUND = 404;
@@ -53,8 +55,8 @@ final class RegistryOptions {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  private String url() {
-    String chosen = url == null ? System.getenv("MILLRACE_REGISTRY") : url;
+  String url() {
+    String chosen = url == null ? System.getenv(VARIABLE) : url;
     return chosen == null ? "http://127.0.0.1:8080/registry" : chosen.replaceFirst("/+$", "");
   }
 

@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.format.InvalidSchemaException;
 import io.millrace.schema.format.JsonValue;
 import io.millrace.schema.format.ParsedSchema;
@@ -68,7 +69,9 @@ final class RegistrySchemas {
       return content;
     }
     String path =
-        prefix.guid() == null ? "/schemas/ids/" + prefix.id() : "/schemas/guids/" + prefix.guid();
+        prefix.guid() == null
+            ? path(prefix.id(), record.topic() + (isKey ? "-key" : "-value"))
+            : "/schemas/guids/" + prefix.guid();
     try {
       return known(path).toJson(prefix.indexes(), prefix.content(), MAX_BYTES).json();
     } catch (IOException e) {
@@ -107,10 +110,29 @@ final class RegistrySchemas {
         .getInteger("id");
   }
 
+  /** With the subject, the registry finds an id in whichever context has it. */
+  private static String path(int schemaId, String subject) {
+    return "/schemas/ids/" + schemaId + "?subject=" + RegistryOptions.segment(subject);
+  }
+
   /** A value with its schema before it, made of JSON. */
-  ByteBuffer encoded(int schemaId, ByteBuffer json) throws InterruptedException {
+  ByteBuffer encoded(String topic, int schemaId, ByteBuffer json) throws InterruptedException {
+    return encode(topic, schemaId, schema -> schema.fromJson(new JsonValue(json), MAX_BYTES));
+  }
+
+  /** The same of a row of CSV, whose cells are read by the schema. */
+  ByteBuffer encodedRow(String topic, int schemaId, ByteBuffer row) throws InterruptedException {
+    return encode(topic, schemaId, schema -> schema.fromRow(row, MAX_BYTES));
+  }
+
+  private interface Encoding {
+    byte[] with(ParsedSchema schema) throws IOException;
+  }
+
+  private ByteBuffer encode(String topic, int schemaId, Encoding encoding)
+      throws InterruptedException {
     try {
-      byte[] content = schema("/schemas/ids/" + schemaId).fromJson(new JsonValue(json), MAX_BYTES);
+      byte[] content = encoding.with(schema(path(schemaId, topic + "-value")));
       return ByteBuffer.wrap(SchemaPrefix.write(schemaId, content));
     } catch (IOException e) {
       throw new StreamException(ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()), e);
@@ -135,7 +157,7 @@ final class RegistrySchemas {
    */
   ParsedSchema parsed(String name, JsonObject schema) throws InterruptedException {
     Map<String, SchemaSource.Reference> references = new LinkedHashMap<>();
-    collect(schema, references);
+    collect(schema, SubjectName.DEFAULT_CONTEXT, references);
     SchemaSource source =
         new SchemaSource(schema.getString("schema"), List.copyOf(references.values()), true);
     try {
@@ -148,16 +170,25 @@ final class RegistrySchemas {
     }
   }
 
-  private void collect(JsonObject schema, Map<String, SchemaSource.Reference> into)
+  /**
+   * A reference without a context is in that of its schema; it may be deleted, but not for good.
+   */
+  private void collect(
+      JsonObject schema, String otherwise, Map<String, SchemaSource.Reference> into)
       throws InterruptedException {
+    String context = SubjectName.in(otherwise, schema.getString("subject", "")).context();
     for (Object each : schema.getJsonArray("references", new JsonArray())) {
       JsonObject reference = (JsonObject) each;
       String name = reference.getString("name");
       if (!into.containsKey(name)) {
-        String subject = RegistryOptions.segment(reference.getString("subject"));
+        SubjectName subject = SubjectName.in(context, reference.getString("subject"));
         JsonObject target =
-            get("/subjects/" + subject + "/versions/" + reference.getInteger("version"));
-        collect(target, into);
+            get(
+                "/subjects/%s/versions/%s?deleted=true"
+                    .formatted(
+                        RegistryOptions.segment(subject.toString()),
+                        reference.getInteger("version")));
+        collect(target, subject.context(), into);
         into.put(name, new SchemaSource.Reference(name, target.getString("schema")));
       }
     }

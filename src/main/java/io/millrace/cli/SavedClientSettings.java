@@ -3,7 +3,6 @@ package io.millrace.cli;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -30,9 +29,9 @@ final class SavedClientSettings {
     Map<String, String> settings = new LinkedHashMap<>();
     Path file = file(environment);
     if (Files.isRegularFile(file)) {
-      Properties lines = new Properties();
+      Properties lines;
       try {
-        lines.load(new StringReader(Files.readString(file)));
+        lines = UserText.properties(file);
       } catch (IOException | IllegalArgumentException e) {
         throw new StreamException(
             ErrorCode.INVALID_CONFIG, file + " cannot be read: " + e.getMessage(), e);

@@ -1,21 +1,17 @@
 package io.millrace.cli;
 
-import io.millrace.cli.input.TextEncoding;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
+import io.millrace.schema.format.SchemaFormat;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,11 +37,16 @@ final class SchemaCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "SUBJECT", description = SUBJECT)
     private String subject;
 
-    @Parameters(
-        index = "1",
-        paramLabel = "FILE",
-        description = "The schema: Avro, Protobuf if it ends in .proto, JSON Schema if in .json.")
+    @Parameters(index = "1", paramLabel = "FILE", description = "The schema.")
     private Path file;
+
+    @Option(
+        names = "--type",
+        paramLabel = "TYPE",
+        description =
+            "avro, json or protobuf (default: protobuf for .proto, json for .json that is no Avro"
+                + " record or enum, else avro).")
+    private @Nullable SchemaFormat type;
 
     @Option(
         names = "--reference",
@@ -58,7 +59,6 @@ final class SchemaCommand implements Runnable {
     }
 
     JsonObject body() {
-      String name = file.toString().toLowerCase(Locale.ROOT);
       JsonArray all = new JsonArray();
       references.forEach(
           (reference, target) -> {
@@ -69,23 +69,50 @@ final class SchemaCommand implements Runnable {
                     .put("subject", target.substring(0, Math.max(0, colon)))
                     .put("version", number(target.substring(colon + 1))));
           });
+      String text = text();
       return new JsonObject()
-          .put(
-              "schemaType",
-              name.endsWith(".proto") ? "PROTOBUF" : name.endsWith(".json") ? "JSON" : "AVRO")
+          .put("schemaType", (type == null ? guessedType(text) : type).name())
           .put("references", all)
-          .put("schema", text());
+          .put("schema", text);
+    }
+
+    private SchemaFormat guessedType(String text) {
+      String name = file.toString().toLowerCase(Locale.ROOT);
+      if (name.endsWith(".proto")) {
+        return SchemaFormat.PROTOBUF;
+      }
+      return name.endsWith(".json") && !SchemaFormat.isNamedAvroType(text)
+          ? SchemaFormat.JSON
+          : SchemaFormat.AVRO;
+    }
+
+    /** Posts the schema; a refusal of its text says as what that was read. */
+    JsonObject post(RegistryOptions registry, String path, JsonObject body)
+        throws InterruptedException {
+      try {
+        return new JsonObject(registry.send("POST", path, body));
+      } catch (StreamException e) {
+        if (!String.valueOf(e.getMessage()).endsWith("(42201)")) {
+          throw e;
+        }
+        throw new StreamException(e.code(), e.getMessage() + "; " + readAs(body), e);
+      }
+    }
+
+    private String readAs(JsonObject body) {
+      String format =
+          switch (SchemaFormat.valueOf(body.getString("schemaType"))) {
+            case AVRO -> "Avro";
+            case JSON -> "JSON Schema";
+            case PROTOBUF -> "Protobuf";
+          };
+      return file + " was read as " + format + "; --type names another format";
     }
 
     /** The text in whatever Unicode encoding the file has. */
     private String text() {
-      InputFile input = InputFile.of(file.toString());
-      try (InputStream utf8 =
-          TextEncoding.toUtf8(input.open(), Optional.empty(), input.name(), note -> {})) {
-        return StandardCharsets.UTF_8
-            .newDecoder()
-            .decode(ByteBuffer.wrap(utf8.readAllBytes()))
-            .toString();
+      try {
+        return UserText.read(InputFile.of(file.toString()).open());
       } catch (CharacterCodingException e) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST, file + " is not UTF-8; save it as UTF-8", e);
@@ -165,7 +192,7 @@ final class SchemaCommand implements Runnable {
       sortOptions = false)
   int register(@Mixin RegistryOptions registry, @Mixin SchemaFile schema)
       throws InterruptedException {
-    JsonObject answer = new JsonObject(registry.send("POST", schema.path(), schema.body()));
+    JsonObject answer = schema.post(registry, schema.path(), schema.body());
     print("id " + answer.getInteger("id"));
     return ExitCode.OK;
   }
@@ -183,8 +210,12 @@ final class SchemaCommand implements Runnable {
       print("version " + version + ": " + (isCompatible(answer) ? "compatible" : "incompatible"));
       answer.getJsonArray("messages").forEach(message -> print("  " + message));
     }
-    boolean allowed = isCompatible(check(registry, schema, "", body));
+    JsonObject verdict = check(registry, schema, "", body);
+    boolean allowed = isCompatible(verdict);
     print(allowed ? "may be registered" : "may not be registered");
+    if (verdict.getJsonArray("messages").encode().contains("the schema is not ")) {
+      print(schema.readAs(body));
+    }
     SchemaReaders readers = new SchemaReaders(registry, schema.subject);
     readers.broken(body, versions).forEach(this::print);
     readers.groups().forEach(this::print);
@@ -195,7 +226,7 @@ final class SchemaCommand implements Runnable {
       RegistryOptions registry, SchemaFile schema, String version, JsonObject body)
       throws InterruptedException {
     String path = "/compatibility" + schema.path() + version + "?verbose=true";
-    return new JsonObject(registry.send("POST", path, body));
+    return schema.post(registry, path, body);
   }
 
   private static boolean isCompatible(JsonObject answer) {

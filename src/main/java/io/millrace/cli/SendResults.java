@@ -16,19 +16,16 @@ final class SendResults {
    * @param number of the record, from 0
    * @param input its file, as a message names it
    * @param line where it begins
+   * @param resume the options that begin with this record when the command is run again
    */
-  record Place(long number, String input, long line) {}
+  record Place(long number, String input, long line, String resume) {}
 
   private long stored;
-  private long storedBehindFailure;
   private @Nullable Place failed;
   private @Nullable Throwable cause;
 
-  synchronized void stored(Place place) {
+  synchronized void stored() {
     stored++;
-    if (failed != null && place.number() > failed.number()) {
-      storedBehindFailure++;
-    }
   }
 
   /**
@@ -58,7 +55,7 @@ final class SendResults {
       return;
     }
     String message =
-        failed.input() + ": " + reason(cause, failed) + "; " + progress() + goOn(failed);
+        failed.input() + ": " + reason(cause, failed) + "; " + progress(failed) + goOn(failed);
     if (cause instanceof StreamException known) {
       throw new StreamException(known.code(), message, known);
     }
@@ -70,19 +67,24 @@ final class SendResults {
     return text.startsWith("line ") ? text : "line " + at.line() + ": " + text;
   }
 
-  private String progress() {
+  private String progress(Place first) {
     if (stored == 0) {
       return "nothing is stored";
     }
     String all = stored == 1 ? "1 record is stored" : stored + " records are stored";
-    return storedBehindFailure == 0 ? all : all + ", " + storedBehindFailure + " of them behind it";
+    return storedBehind(first) == 0 ? all : all + ", " + storedBehind(first) + " of them behind it";
+  }
+
+  /** All records before the first failure are stored, in whatever order the answers came. */
+  private long storedBehind(Place first) {
+    return stored - first.number();
   }
 
   private String goOn(Place from) {
     return stored == 0
         ? ""
-        : ": go on with --from-line "
-            + from.line()
-            + (storedBehindFailure == 0 ? "" : ", which sends those again");
+        : ": go on with "
+            + from.resume()
+            + (storedBehind(from) == 0 ? "" : ", which sends those again");
   }
 }

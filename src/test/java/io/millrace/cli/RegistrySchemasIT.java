@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.client.ConsumerRecord;
@@ -42,15 +43,18 @@ class RegistrySchemasIT {
 
   private static final Map<String, JsonObject> ANSWERS =
       Map.of(
-          "/schemas/ids/7",
+          "/v1/cluster",
+          new JsonObject().put("clusterId", "ours"),
+          "/schemas/ids/7?subject=users-value",
           USER,
           "/subjects/users-value/versions/latest",
           USER,
-          "/subjects/a%2Fb/versions/2",
+          "/subjects/a%2Fb/versions/2?deleted=true",
           HOME);
 
   private final List<String> notes = new ArrayList<>();
   private HttpServer server;
+  private RegistryOptions registry;
   private RegistrySchemas schemas;
 
   @BeforeEach
@@ -59,7 +63,8 @@ class RegistrySchemasIT {
     server.createContext(
         "/",
         exchange -> {
-          JsonObject answer = ANSWERS.get(exchange.getRequestURI().getRawPath());
+          JsonObject answer =
+              ANSWERS.get(exchange.getRequestURI().toString().replace("/registry", ""));
           byte[] body =
               (answer == null ? "{\"error_code\":40403,\"message\":\"none\"}" : answer.encode())
                   .getBytes(UTF_8);
@@ -68,8 +73,9 @@ class RegistrySchemasIT {
           exchange.close();
         });
     server.start();
-    String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
-    schemas = new RegistrySchemas(new RegistryOptions(url, null));
+    String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/registry/";
+    registry = new RegistryOptions(url, null);
+    schemas = new RegistrySchemas(registry);
   }
 
   @AfterEach
@@ -83,7 +89,7 @@ class RegistrySchemasIT {
     ByteBuffer json = UTF_8.encode("{\"id\":\"5\",\"home\":\"FR\"}");
 
     // when
-    ByteBuffer value = schemas.encoded(schemas.latestId("users"), json);
+    ByteBuffer value = schemas.encoded("users", schemas.latestId("users"), json);
     ConsumerRecord shown = schemas.decoded(record(value), notes::add);
 
     // then
@@ -109,6 +115,14 @@ class RegistrySchemasIT {
         .hasSize(2)
         .first()
         .isEqualTo("users-0@1 is not decoded and shown as it is: none (40403)");
+  }
+
+  @Test
+  void shouldRefuseTheRegistryOfAnotherCluster() throws Exception {
+    // when // then
+    BrokerRegistry.requireCluster(registry, "ours");
+    assertThatThrownBy(() -> BrokerRegistry.requireCluster(registry, "theirs"))
+        .hasMessageContaining("belongs to another cluster");
   }
 
   private static ConsumerRecord record(ByteBuffer value) {

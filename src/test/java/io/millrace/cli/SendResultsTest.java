@@ -13,7 +13,7 @@ class SendResultsTest {
   private final SendResults results = new SendResults();
 
   private static Place place(long number) {
-    return new Place(number, "a.txt", 10 + number);
+    return new Place(number, "a.txt", 10 + number, "--from-line " + (10 + number));
   }
 
   private static StreamException refused(String why) {
@@ -23,7 +23,7 @@ class SendResultsTest {
   @Test
   void shouldSayNothingIfAllIsStored() {
     // when
-    results.stored(place(0));
+    results.stored();
 
     // then
     assertThat(results.count()).isEqualTo(1);
@@ -33,8 +33,8 @@ class SendResultsTest {
   @Test
   void shouldSayWhereToGoOn() {
     // given
-    results.stored(place(0));
-    results.stored(place(1));
+    results.stored();
+    results.stored();
 
     // when
     results.failed(place(2), refused("line 12 has no ':'"));
@@ -47,12 +47,12 @@ class SendResultsTest {
   @Test
   void shouldTellTheFirstFailureAndWhatIsStoredBehindIt() {
     // given
-    results.stored(place(0));
+    results.stored();
+    results.stored();
     results.failed(place(3), refused("too late"));
-    results.failed(place(1), refused("too large"));
 
     // when
-    results.stored(place(2));
+    results.failed(place(1), refused("too large"));
 
     // then
     assertThatThrownBy(results::throwFailure)

@@ -96,6 +96,7 @@ final class CsvRecords implements RecordReader {
   }
 
   private String @Nullable [] row() throws IOException {
+    long before = line;
     try {
       if (!rows.hasNextValue()) {
         return null;
@@ -103,7 +104,11 @@ final class CsvRecords implements RecordReader {
       line = rows.getCurrentLocation().getLineNr();
       return rows.nextValue();
     } catch (JsonProcessingException e) {
-      throw InputFormat.invalid(line + 1, "is not CSV: " + e.getOriginalMessage());
+      if (e.getCause() instanceof StreamException ofText) {
+        throw ofText;
+      }
+      throw InputFormat.invalid(
+          line == before ? line + 1 : line, "is not CSV: " + e.getOriginalMessage());
     }
   }
 

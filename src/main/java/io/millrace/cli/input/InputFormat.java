@@ -6,6 +6,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -48,11 +49,18 @@ public record InputFormat(
     InputStream text = TextEncoding.toUtf8(plain, encoding, name, notes);
     return switch (form) {
       case LINES -> new LineRecords(new LineReader(text, maxBytes, false), key, notes, false);
-      case JSON -> new JsonRecords(text, key, maxBytes);
-      case CSV -> new CsvRecords(text, key, separator, numbers, maxBytes);
+      case JSON -> new JsonRecords(checked(text), key, maxBytes);
+      case CSV -> new CsvRecords(checked(text), key, separator, numbers, maxBytes);
       case RECORDS -> new SavedRecords(new LineReader(text, savedMaxBytes(), false));
       case FILE -> throw new IllegalStateException("a whole file has no text");
     };
+  }
+
+  /** Parsers decode far ahead of the record that they read, and so name the wrong line. */
+  private static InputStream checked(InputStream text) {
+    return text instanceof TranscodedInput
+        ? text
+        : new TranscodedInput(text, StandardCharsets.UTF_8);
   }
 
   private int savedMaxBytes() {

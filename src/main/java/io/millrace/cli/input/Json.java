@@ -1,7 +1,11 @@
 package io.millrace.cli.input;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import java.io.IOException;
 
 /**
  * Factory of JSON parsers and generators, without the library's limits of length: only the size of
@@ -19,4 +23,18 @@ final class Json {
           .build();
 
   private Json() {}
+
+  /** Copies the value that begins at the parser's token, with its numbers as they are written. */
+  static void copy(JsonParser from, JsonGenerator to) throws IOException {
+    int depth = 0;
+    do {
+      JsonToken token = from.currentToken();
+      depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      if (token.isNumeric()) {
+        to.writeNumber(from.getText());
+      } else {
+        to.copyCurrentEvent(from);
+      }
+    } while (depth > 0 && from.nextToken() != null);
+  }
 }

@@ -88,7 +88,7 @@ final class JsonField {
     }
     StringWriter json = new StringWriter();
     try (JsonGenerator generator = Json.FACTORY.createGenerator(json)) {
-      generator.copyCurrentStructureExact(parser);
+      Json.copy(parser, generator);
     }
     return json.toString();
   }

@@ -9,8 +9,8 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reader of the elements of a JSON array, or of JSON values one after the other, each as one line
- * with its numbers as they are written.
+ * Reader of the elements of JSON arrays, and of other JSON values one after the other, each as one
+ * line with its numbers as they are written.
  */
 final class JsonRecords implements RecordReader {
   private final JsonParser parser;
@@ -29,12 +29,8 @@ final class JsonRecords implements RecordReader {
   public @Nullable InputRecord next() throws IOException {
     try {
       JsonToken token = parser.nextToken();
-      if (line == 0 && token == JsonToken.START_ARRAY) {
-        isInArray = true;
-        token = parser.nextToken();
-      }
-      if (isInArray && token == JsonToken.END_ARRAY) {
-        isInArray = false;
+      while (token == (isInArray ? JsonToken.END_ARRAY : JsonToken.START_ARRAY)) {
+        isInArray = !isInArray;
         token = parser.nextToken();
       }
       if (token == null) {
@@ -51,7 +47,7 @@ final class JsonRecords implements RecordReader {
   private byte[] element() throws IOException {
     BoundedBytes bytes = new BoundedBytes(maxBytes, () -> InputFormat.tooLarge(line, maxBytes));
     try (JsonGenerator generator = Json.FACTORY.createGenerator(bytes)) {
-      generator.copyCurrentStructureExact(parser);
+      Json.copy(parser, generator);
     }
     return bytes.toByteArray();
   }

@@ -1,33 +1,35 @@
 package io.millrace.cli.input;
 
-import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** A stream that converts text of any encoding to UTF-8. */
+/**
+ * A stream that converts text of any encoding to UTF-8. It gives all that comes before bytes that
+ * are no such text, and then fails with their line.
+ */
 final class TranscodedInput extends InputStream {
   private static final int CHARACTERS = 8 * 1024;
 
-  private final Reader reader;
-  private final Charset charset;
+  private final InputStream input;
+  private final CharsetDecoder decoder;
+  private final ByteBuffer undecoded = ByteBuffer.allocate(CHARACTERS);
   private final CharsetEncoder utf8 = StandardCharsets.UTF_8.newEncoder();
-  private final CharBuffer characters = CharBuffer.allocate(CHARACTERS).limit(0);
-  private final ByteBuffer bytes = ByteBuffer.allocate(4 * CHARACTERS).limit(0);
+  private final CharBuffer characters = CharBuffer.allocate(2 * CHARACTERS);
+  private final ByteBuffer bytes = ByteBuffer.allocate(6 * CHARACTERS).limit(0);
   private boolean ended;
+  private boolean isMalformed;
+  private long line = 1;
+  private char previous;
 
   TranscodedInput(InputStream input, Charset charset) {
-    // By a decoder, which reports what it cannot read; by name, it would put in question marks.
-    this.reader = new InputStreamReader(input, charset.newDecoder());
-    this.charset = charset;
+    this.input = input;
+    this.decoder = charset.newDecoder();
   }
 
   @Override
@@ -49,27 +51,39 @@ final class TranscodedInput extends InputStream {
   }
 
   private boolean fill() throws IOException {
-    while (!bytes.hasRemaining() && !ended) {
-      characters.compact();
-      try {
-        ended = reader.read(characters) < 0;
-      } catch (CharacterCodingException e) {
-        throw new StreamException(
-            ErrorCode.INVALID_RECORD,
-            "the input is not text in " + charset + "; say what it is with --encoding",
-            e);
+    while (!bytes.hasRemaining() && !ended && !isMalformed) {
+      int count = input.read(undecoded.array(), undecoded.position(), undecoded.remaining());
+      ended = count < 0;
+      undecoded.position(undecoded.position() + Math.max(0, count)).flip();
+      isMalformed = decoder.decode(undecoded, characters.clear(), ended).isError();
+      if (ended && !isMalformed) {
+        decoder.flush(characters);
       }
-      characters.flip();
-      bytes.clear();
-      // Half a character of two stays in the buffer until the other half is read.
-      utf8.encode(characters, bytes, ended);
+      // The first bytes of a character stay until the others are read.
+      undecoded.compact();
+      countLines(characters.flip());
+      isMalformed |= utf8.reset().encode(characters, bytes.clear(), true).isError();
       bytes.flip();
+    }
+    if (isMalformed && !bytes.hasRemaining()) {
+      throw InputFormat.invalid(
+          line,
+          "is not text in %s; say what it is with --encoding, such as --encoding windows-1252"
+              .formatted(decoder.charset()));
     }
     return bytes.hasRemaining();
   }
 
+  private void countLines(CharBuffer text) {
+    for (int at = 0; at < text.limit(); at++) {
+      char next = text.get(at);
+      line += next == '\r' || (next == '\n' && previous != '\r') ? 1 : 0;
+      previous = next;
+    }
+  }
+
   @Override
   public void close() throws IOException {
-    reader.close();
+    input.close();
   }
 }

@@ -13,6 +13,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -211,6 +212,8 @@ class InputFormatTest {
         "[{\"id\":1.10},{\"id\":2}]",
         "[\n {\n  \"id\": 1.10\n },\n {\"id\": 2}\n]\n\n",
         "{\"id\":1.10}\n{\"id\":2}",
+        "[{\"id\":1.10}]\n[]\n[{\"id\":2}]",
+        "[] {\"id\":1.10} [{\"id\":2}]",
         "{\n\"id\":1.10}{\"id\":2}"
       })
   void shouldReadJsonHoweverItIsLaidOut(String json) throws Exception {
@@ -230,6 +233,39 @@ class InputFormatTest {
         .containsExactly(
             "007={\"id\":\"007\",\"name\":\"Ann\",\"note\":\"two\\nlines\"}",
             "2={\"id\":\"2\",\"name\":\"Bob\",\"note\":\"a, \\\"b\\\"\"}");
+  }
+
+  @Test
+  void shouldKeepNumbersOfJsonAsTheyAreWritten() throws Exception {
+    // given
+    String numbers = "[0.00000025,-0.0,-0,1e2]";
+
+    // when // then
+    assertThat(
+            read(
+                format(InputType.JSON, new RecordKey.Field("k")), utf8("{\"k\": " + numbers + "}")))
+        .containsExactly(numbers + "={\"k\":" + numbers + "}");
+    assertThat(keys("k", "{\"k\": " + numbers + "}")).containsExactly(numbers);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20_000})
+  void shouldNameTheLineThatIsInAnotherEncoding(int rowsBefore) {
+    // given
+    String csv = "city\r\n" + "Bern\r\n".repeat(rowsBefore) + "Zürich\r\nChur\r\n";
+    String json = "[\n" + "\"Bern\",\n".repeat(rowsBefore) + "\"Zürich\",\n\"Chur\"]";
+
+    // when // then
+    Map.of(InputType.CSV, csv, InputType.JSON, json)
+        .forEach(
+            (form, text) ->
+                assertThatThrownBy(
+                        () ->
+                            read(
+                                format(form, new RecordKey.None()),
+                                text.getBytes(StandardCharsets.ISO_8859_1)))
+                    .hasMessageStartingWith("line " + (rowsBefore + 2) + " is not text in UTF-8")
+                    .hasMessageContaining("--encoding"));
   }
 
   @Test
@@ -262,6 +298,10 @@ class InputFormatTest {
     assertFails(
         format(InputType.JSON, none), "[\n\"" + "x".repeat(MAX_BYTES) + "\"]", "line 2 is longer");
     assertFails(format(InputType.CSV, none), "a,b\n1,2\n3\n", "line 3 has 1 cells");
+    assertFails(format(InputType.CSV, none), "a,b\n1,2\n3,\"x\" y\n5,6\n", "line 3 is not CSV");
+    assertFails(format(InputType.CSV, none), "a,b\r\n\r\n\"x\" y,2\r\n", "line 3 is not CSV");
+    assertFails(format(InputType.CSV, none), "a,b\n1,\"x\n3,4\n5,6\n", "line 2 is not CSV");
+    assertFails(format(InputType.CSV, none), "\"a\" x,b\n", "line 1 is not CSV");
     assertFails(format(InputType.CSV, none), "a,b\n1,2,3\n", "line 2 has '3' in column 3");
     assertFails(format(InputType.CSV, none), "a,a\n1,2\n", "line 1 names two columns 'a'");
     assertFails(format(InputType.CSV, none), "a,b;c\n1,2\n", "--separator");

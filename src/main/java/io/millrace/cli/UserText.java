@@ -1,0 +1,51 @@
+package io.millrace.cli;
+
+import io.millrace.cli.input.TextEncoding;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Properties;
+
+/** Small text files as editors save them: UTF-8 or UTF-16, with or without a byte-order mark. */
+final class UserText {
+  private UserText() {}
+
+  /**
+   * The text of a file.
+   *
+   * @throws CharacterCodingException if it is in another encoding
+   */
+  static String read(Path file) throws IOException {
+    return read(Files.newInputStream(file));
+  }
+
+  /** The same of a stream, which is closed. */
+  static String read(InputStream input) throws IOException {
+    try (input;
+        InputStream utf8 = TextEncoding.toUtf8(input, Optional.empty(), "", note -> {})) {
+      return StandardCharsets.UTF_8
+          .newDecoder()
+          .decode(ByteBuffer.wrap(utf8.readAllBytes()))
+          .toString();
+    }
+  }
+
+  /** The properties in a file, which may also be in Latin-1, as Kafka's tools read it. */
+  static Properties properties(Path file) throws IOException {
+    String text;
+    try {
+      text = read(file);
+    } catch (CharacterCodingException e) {
+      text = Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+    Properties properties = new Properties();
+    properties.load(new StringReader(text));
+    return properties;
+  }
+}

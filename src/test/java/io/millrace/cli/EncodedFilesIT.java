@@ -1,0 +1,106 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files on their way into topics, by a schema and after a failure. */
+class EncodedFilesIT {
+  @TempDir private static Path folder;
+  private static CommandBroker broker;
+
+  @BeforeAll
+  static void start() {
+    broker = new CommandBroker(folder.resolve("data"));
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  private static String file(String name, String content) throws IOException {
+    return Files.writeString(folder.resolve(name), content.replace('\'', '"')).toString();
+  }
+
+  private static String registry() {
+    return "--registry=http://" + broker.http() + "/registry";
+  }
+
+  private static CommandResult register(String subject, String file, String type) {
+    return type.isEmpty()
+        ? TerminalRun.result("schema", "register", subject, file, registry())
+        : TerminalRun.result("schema", "register", subject, file, registry(), "--type", type);
+  }
+
+  @Test
+  void shouldReadCellsByTheSchema() throws Exception {
+    // given
+    String avro = "{'type':'record','name':'R','fields':[{'name':'a','type':['null','boolean']}]}";
+    register("rows-value", file("row.json", avro), "").succeeded();
+    broker.done("topic", "create", "rows", "--partitions", "1");
+
+    // when
+    broker.done(
+        "produce", "rows", "--input=csv", "--encode", registry(), file("rows.csv", "a\nTRUE\n"));
+
+    // then
+    assertThat(
+            TerminalRun.result(
+                    "consume",
+                    "rows",
+                    "--format=raw",
+                    "--decode",
+                    "--via=websocket",
+                    "-b",
+                    broker.http())
+                .out())
+        .isEqualTo("{\"a\":true}\n");
+  }
+
+  @Test
+  void shouldSayAsWhatASchemaWasRead() throws Exception {
+    // given
+    String schema = file("person.txt", "{'type':'object'}");
+
+    // when // then
+    register("people", schema, "").assertFailed(1, "person.txt was read as Avro; --type names");
+    register("people", schema, "json").succeeded();
+  }
+
+  @Test
+  void shouldAdviseWhatSendsEachRecordOnce() throws Exception {
+    // given
+    broker.done("topic", "create", "ids", "--partitions", "1");
+    String first = file("first.json", "{'id':1}");
+    String second = file("second.json", "[{'id':2},{'Id':3},{'id':4}]");
+
+    // when
+    broker
+        .talk("produce", "ids", "--input=json", "--key-field=id", first, second)
+        .assertFailed(1, "go on with --from-record 2, without the files before second.json");
+    file("second.json", "[{'id':2},{'id':3},{'id':4}]");
+    broker.done("produce", "ids", "--input=json", "--from-record=2", second);
+
+    // then
+    assertThat(broker.values("ids").replaceAll("\\D", "")).isEqualTo("1234");
+  }
+
+  @Test
+  void shouldCountWhatIsStoredWhenTheNextFileHasNoHeaderToRead() throws Exception {
+    // given
+    broker.done("topic", "create", "tables", "--partitions", "1");
+
+    // when // then
+    broker
+        .talk("produce", "tables", "--input=csv", file("a.csv", "a\n1\n"), file("b.csv", "a,a\n"))
+        .assertFailed(
+            1, "1 record is stored: go on with --from-line 1, without the files before b.csv");
+  }
+}
