@@ -62,11 +62,10 @@ final class FollowerRole {
       return append(answer, batches);
     }
     if (step instanceof FollowerStep.TruncateTo truncate) {
-      FollowerAction.Truncate next =
-          new FollowerAction.Truncate(
-              log.truncateTo(truncate.offset()), divergence, replica.highWatermark());
-      replica.onTruncated(truncate.offset());
-      return new Result.Next(next);
+      return truncate(truncate.offset(), divergence);
+    }
+    if (step instanceof FollowerStep.SetAsideFrom lost) {
+      return truncate(lost.offset(), Cut.LOST_BY_LEADER);
     }
     if (step instanceof FollowerStep.StartOverAt startOver) {
       FollowerAction.Truncate next =
@@ -82,6 +81,13 @@ final class FollowerRole {
         step instanceof FollowerStep.Retry retry
             ? new FollowerAction.BackOff(retry.reason())
             : new FollowerAction.Fetch());
+  }
+
+  private Result truncate(long offset, Cut cut) {
+    FollowerAction next =
+        new FollowerAction.Truncate(log.truncateTo(offset), cut, replica.highWatermark());
+    replica.onTruncated(offset);
+    return new Result.Next(next);
   }
 
   private Result append(ReplicaReply answer, ByteBuffer batches) {

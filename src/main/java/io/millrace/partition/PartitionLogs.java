@@ -99,6 +99,8 @@ public interface PartitionLogs {
     DIVERGED,
     /** The leader was elected uncleanly, so the records may have been committed. */
     UNCLEAN,
+    /** The records were committed, and the leader has lost them without knowing. */
+    LOST_BY_LEADER,
     /** The log is damaged, and the records are fetched again. */
     DAMAGED
   }

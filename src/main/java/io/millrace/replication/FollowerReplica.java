@@ -11,7 +11,7 @@ import io.millrace.model.ErrorCode;
  * own end of that epoch if that is earlier, and fetches again.
  *
  * <p>Invariants, checked in production: {@code high watermark <= log end}; it never moves back
- * within a leader epoch; nothing below it is truncated, unless the leader was elected uncleanly.
+ * within a leader epoch; nothing below it is truncated without being set aside.
  *
  * <p>Threading: the partition's owner thread.
  */
@@ -99,12 +99,14 @@ public final class FollowerReplica {
           "the leader's log diverges from this one at offset %s, but this one ends at %s"
               .formatted(target, log.endOffset()));
     }
-    if (target < log.startOffset() || (target < highWatermark && !leaderUnclean)) {
+    if (target < log.startOffset()) {
       return new FollowerStep.Broken(
-          "the leader's log diverges from this one at offset %s, below the committed offset %s"
-              .formatted(target, Math.max(highWatermark, log.startOffset())));
+          "the leader's log diverges from this one at offset %s, before its start at %s"
+              .formatted(target, log.startOffset()));
     }
-    return new FollowerStep.TruncateTo(target);
+    return target < highWatermark && !leaderUnclean
+        ? new FollowerStep.SetAsideFrom(target)
+        : new FollowerStep.TruncateTo(target);
   }
 
   /** Called after the reply's batches were appended; returns whether the high watermark moved. */

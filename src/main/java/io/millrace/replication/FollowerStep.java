@@ -20,6 +20,12 @@ public sealed interface FollowerStep {
   /** The reply belongs to an outdated fetch. */
   record Ignore() implements FollowerStep {}
 
-  /** The logs have diverged below the committed offset: truncating would lose committed records. */
+  /**
+   * The leader lacks committed records from this offset on, although it was elected cleanly: set
+   * them aside, then fetch again.
+   */
+  record SetAsideFrom(long offset) implements FollowerStep {}
+
+  /** The logs have diverged at an offset that this one does not have. */
   record Broken(String reason) implements FollowerStep {}
 }

@@ -426,7 +426,7 @@ class PartitionReplicationTest {
   }
 
   @Test
-  void shouldGoOfflineRatherThanLoseWhatWasCommitted() {
+  void shouldSetAsideCommittedRecordsThatTheLeaderLacks() {
     // given
     follow(OTHER, 2);
     partition.replication().onReplicaAnswer(answer(2, 0, 2), batchOf(2, 2));
@@ -438,9 +438,8 @@ class PartitionReplicationTest {
     FollowerAction next = partition.replication().onReplicaAnswer(diverging, NOTHING);
 
     // then
-    assertThat(next).isEqualTo(new FollowerAction.Stop());
-    assertThat(partition.offline()).isPresent();
-    assertThat(log.endOffset()).isEqualTo(2);
+    assertThat(((FollowerAction.Truncate) next).cut()).isEqualTo(PartitionLogs.Cut.LOST_BY_LEADER);
+    assertThat(partition.offline()).isEmpty();
   }
 
   @Test

@@ -213,6 +213,8 @@ public final class SimulatedPartition {
     gaveUp(number);
     FollowerAction next = partition.replication().onReplicaAnswer(answer, ByteBuffer.wrap(batches));
     if (next instanceof FollowerAction.Truncate truncate) {
+      ReplicationHistory.check(
+          truncate.cut() != PartitionLogs.Cut.LOST_BY_LEADER, "CommittedNeverCut: %s", truncate);
       truncate(truncate.task());
     } else if (next instanceof FollowerAction.Delete delete) {
       run(delete.task());

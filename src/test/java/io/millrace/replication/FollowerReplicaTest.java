@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.replication.FollowerStep.Append;
-import io.millrace.replication.FollowerStep.Broken;
 import io.millrace.replication.FollowerStep.Ignore;
 import io.millrace.replication.FollowerStep.Retry;
+import io.millrace.replication.FollowerStep.SetAsideFrom;
 import io.millrace.replication.FollowerStep.StartOverAt;
 import io.millrace.replication.FollowerStep.TruncateTo;
 import java.util.Optional;
@@ -109,19 +109,19 @@ class FollowerReplicaTest {
     assertThat(follower(25, false).onAnswer(answer(EPOCH, 30, olderThanAllKnown)))
         .isEqualTo(new TruncateTo(25));
     assertThat(follower(26, false).onAnswer(answer(EPOCH, 30, olderThanAllKnown)))
-        .isInstanceOf(Broken.class);
+        .isEqualTo(new SetAsideFrom(25));
     assertThat(follower(30, false).onAnswer(answer(EPOCH, 30, new EpochEnd(-1, 30))))
         .as("all is deleted there, and here as soon as it has heard so")
         .isEqualTo(new Append());
   }
 
   @Test
-  void shouldNotGoBackBelowTheHighWatermarkUnlessTheLeaderIsUnclean() {
+  void shouldTellCommittedRecordsThatACleanLeaderLacks() {
     // given
     ReplicaReply answer = answer(EPOCH, 30, new EpochEnd(4, 15));
 
     // when // then
-    assertThat(follower(16, false).onAnswer(answer)).isInstanceOf(Broken.class);
+    assertThat(follower(16, false).onAnswer(answer)).isEqualTo(new SetAsideFrom(15));
     FollowerReplica unclean = follower(16, true);
     assertThat(unclean.onAnswer(answer)).isEqualTo(new TruncateTo(15));
     unclean.onTruncated(15);

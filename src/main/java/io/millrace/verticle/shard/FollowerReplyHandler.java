@@ -153,6 +153,14 @@ final class FollowerReplyHandler {
       HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
     Partition partition = hosted.partition();
     LogTask<?> before = before(partition.id(), truncate);
+    if (truncate.cut() == PartitionLogs.Cut.LOST_BY_LEADER) {
+      LOGGER.error(
+          "the leader lacks committed records, keeping them in stray/: topic={} partition={} fromOffset={} highWatermark={}",
+          partition.name().topic(),
+          partition.name().partition(),
+          partition.log().endOffset(),
+          truncate.highWatermark());
+    }
     LOGGER.info(
         "truncating log to match the leader: topic={} partition={} offset={}",
         partition.name().topic(),
