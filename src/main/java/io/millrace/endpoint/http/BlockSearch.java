@@ -110,6 +110,7 @@ final class BlockSearch {
   private void searchBatch(ByteBuffer batches, int at, long from, long to) {
     long contentBytes = 0;
     try (RecordReader record = RecordReader.of(batches, at, DECOMPRESSION_BUDGET_BYTES)) {
+      BatchHeader.requireValid(batches, at);
       while (!isFull() && record.advance() && record.offset() < to) {
         contentBytes += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());
         if (record.offset() >= from) {

@@ -1,12 +1,15 @@
 package io.millrace.log.segment;
 
+import io.millrace.model.TimeSource;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The positions of batches that this process appended near the end of the log, so that a reader at
  * the end needs no index and no scan. The newest batches are all remembered, of older ones about
  * one in {@value #SPARSE_BYTES} bytes. {@link HotMemory} decides what is hot, over all logs of the
- * node.
+ * node. Data also cools within a minute: the page cache may have dropped it by then, and what comes
+ * from the disk must be checked.
  *
  * <p>Positions are counted in the bytes of the whole log, over all its segments ({@link
  * Segment#windowBase}). Invariant: offsets, positions and clocks strictly increase.
@@ -17,8 +20,19 @@ final class HotWindow {
   private static final int SPARSE_BYTES = 32 * 1024;
   private static final int RECENT = 64;
   private static final int INITIAL_CAPACITY = 4 * RECENT;
+  private static final long HOT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The data from a position on, of which none was appended before a time. */
+  private record Generation(long position, long sinceNanos) {
+    Generation truncatedTo(long end) {
+      return new Generation(Math.min(position, end), sinceNanos);
+    }
+  }
 
   private final HotMemory memory;
+  private final TimeSource time;
+  private Generation young;
+  private Generation old;
   private long end;
   private long[] offsets = new long[0];
   private long[] positions = new long[0];
@@ -26,7 +40,10 @@ final class HotWindow {
   private int count;
   private int recent;
 
-  HotWindow(HotMemory memory, long end) {
+  HotWindow(HotMemory memory, TimeSource time, long end) {
+    this.time = time;
+    this.young = new Generation(end, time.monotonicNanos());
+    this.old = young;
     this.memory = memory;
     this.end = end;
   }
@@ -40,6 +57,11 @@ final class HotWindow {
     end = position + sizeBytes;
     if (memory.isDisabled()) {
       return;
+    }
+    long nowNanos = time.monotonicNanos();
+    if (nowNanos - young.sinceNanos() >= HOT_NANOS / 2) {
+      old = young;
+      young = new Generation(position, nowNanos);
     }
     if (recent == 2 * RECENT) {
       thinOutRecent();
@@ -92,7 +114,11 @@ final class HotWindow {
   /** Whether the byte at this position is hot, judged by the remembered position before it. */
   boolean isHot(long position) {
     int place = floor(positions, position, count);
-    return place >= 0 && clocks[place] >= memory.hotFrom();
+    Generation generation = position >= young.position() ? young : old;
+    return place >= 0
+        && clocks[place] >= memory.hotFrom()
+        && position >= generation.position()
+        && time.monotonicNanos() - generation.sinceNanos() < HOT_NANOS;
   }
 
   /**
@@ -128,6 +154,8 @@ final class HotWindow {
     count = floor(offsets, offset - 1, count) + 1;
     recent = Math.min(recent, count);
     end = newEnd;
+    young = young.truncatedTo(newEnd);
+    old = old.truncatedTo(newEnd);
   }
 
   /** The number of remembered positions, for tests. */

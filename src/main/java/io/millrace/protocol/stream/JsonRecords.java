@@ -39,7 +39,7 @@ public final class JsonRecords implements AutoCloseable {
   private @Nullable StreamException damage;
 
   /**
-   * @param batches whole batches whose CRC was checked; best in the heap
+   * @param batches whole batches; best in the heap
    * @param fromOffset the first offset to deliver; earlier records are skipped
    * @param decompressionBudgetBytes a batch that is larger when decompressed counts as damaged
    */
@@ -199,6 +199,7 @@ public final class JsonRecords implements AutoCloseable {
   private RecordReader currentReader() {
     RecordReader current = reader;
     if (current == null) {
+      BatchHeader.requireValid(batches, batchAt); // No client can check what it gets as JSON.
       current = RecordReader.of(batches, batchAt, decompressionBudgetBytes);
       reader = current;
     }

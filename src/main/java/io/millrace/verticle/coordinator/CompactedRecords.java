@@ -78,7 +78,7 @@ final class CompactedRecords<R> {
 
   private void readAll(ByteBuffer bytes) {
     for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeBytes(bytes, at)) {
-      BatchHeader.requireWhole(bytes, at);
+      BatchHeader.requireValid(bytes, at);
       if (!BatchHeader.isControl(bytes, at)) {
         readBatch(bytes, at);
       } else if (BatchHeader.baseOffset(bytes, at) >= fromOffset) {

@@ -3,13 +3,38 @@ package io.millrace.log.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.ManualTime;
 import org.junit.jupiter.api.Test;
 
 class HotWindowTest {
+  private final ManualTime time = new ManualTime();
+
+  @Test
+  void shouldKeepDataHotForAtLeastHalfAMinuteAndLessThanOne() {
+    // given
+    HotWindow window = new HotWindow(new HotMemory(1 << 20), time, 0);
+
+    for (int second = 0; second < 200; second++) {
+      // when
+      if (second < 120) {
+        window.appended(second, second * 100L, 100);
+      }
+
+      // then
+      for (int written = 0; written <= Math.min(second, 119); written++) {
+        int age = second - written;
+        if (age < 30 || age >= 60) {
+          assertThat(window.isHot(written * 100L)).as("after %d s", age).isEqualTo(age < 30);
+        }
+      }
+      time.advanceMs(1_000);
+    }
+  }
+
   @Test
   void shouldRememberEveryRecentBatchAndFewerOfTheOlder() {
     // given
-    HotWindow window = new HotWindow(new HotMemory(1 << 20), 0);
+    HotWindow window = new HotWindow(new HotMemory(1 << 20), time, 0);
 
     // when
     for (int i = 0; i < 1_000; i++) {
@@ -29,7 +54,7 @@ class HotWindowTest {
   @Test
   void shouldBeBoundedByTheHotBytes() {
     // given
-    HotWindow window = new HotWindow(new HotMemory(100_000), 0);
+    HotWindow window = new HotWindow(new HotMemory(100_000), time, 0);
 
     // when
     for (int i = 0; i < 100_000; i++) {
@@ -48,8 +73,8 @@ class HotWindowTest {
   void shouldCountWhatOtherLogsOfTheNodeAppend() {
     // given
     HotMemory memory = new HotMemory(10_000);
-    HotWindow window = new HotWindow(memory, 0);
-    HotWindow other = new HotWindow(memory, 0);
+    HotWindow window = new HotWindow(memory, time, 0);
+    HotWindow other = new HotWindow(memory, time, 0);
     window.appended(0, 0, 1_000);
 
     // when
@@ -67,7 +92,7 @@ class HotWindowTest {
   @Test
   void shouldFindThePlaceThatBothBoundsAllow() {
     // given
-    HotWindow window = new HotWindow(new HotMemory(1 << 20), 0);
+    HotWindow window = new HotWindow(new HotMemory(1 << 20), time, 0);
     for (int i = 0; i < 20; i++) {
       window.appended(i * 10L, i * 100L, 100);
     }
@@ -81,7 +106,7 @@ class HotWindowTest {
   @Test
   void shouldForgetWhatIsTruncated() {
     // given
-    HotWindow window = new HotWindow(new HotMemory(1 << 20), 0);
+    HotWindow window = new HotWindow(new HotMemory(1 << 20), time, 0);
     for (int i = 0; i < 20; i++) {
       window.appended(i * 10L, i * 100L, 100);
     }

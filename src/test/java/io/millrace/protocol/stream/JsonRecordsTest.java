@@ -148,10 +148,25 @@ final class JsonRecordsTest {
   }
 
   @Test
+  void shouldNotDeliverARecordWithAChangedBit() {
+    // given
+    ByteBuffer batch = numbered(CompressionType.NONE, 0, 1);
+    int inValue = batch.limit() - 2;
+    batch.put(inValue, (byte) (batch.get(inValue) ^ 4));
+
+    // when
+    JsonRecords records = new JsonRecords(batch, 0, BUDGET);
+
+    // then
+    assertThat(records.isDamaged()).isTrue();
+  }
+
+  @Test
   void shouldTellDamageAfterWhatWasReadBeforeIt() {
     // given
     ByteBuffer damaged = numbered(CompressionType.NONE, 5, 3);
     damaged.putInt(57, 30);
+    BatchHeader.updateCrc(damaged, 0);
     ByteBuffer batches = ByteBuffer.allocate(10_000);
     batches
         .put(numbered(CompressionType.NONE, 0, 5))
