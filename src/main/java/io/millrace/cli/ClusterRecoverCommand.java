@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.model.InternalTopics;
+import io.millrace.model.TopicName;
 import io.millrace.node.ForcedRecovery;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -71,13 +72,24 @@ final class ClusterRecoverCommand implements Callable<Integer> {
     printSome(
         "- Folders that the metadata does not give to this node; 'log export' reads them",
         report.unknownFolders());
-    boolean lacksCoordinators =
-        Stream.concat(report.outOfSync().stream(), report.absent().stream())
-            .anyMatch(partition -> partition.topic().equals(InternalTopics.TRANSACTIONS));
+    if (mayLack(report, InternalTopics.OFFSETS)) {
+      print("- Offsets of groups, which then read records again or begin anew");
+    }
+    if (mayLack(report, InternalTopics.SCHEMAS)) {
+      print("- Schemas: their ids may be given again, so restart the clients, which remember them");
+    }
     print(
-        lacksCoordinators
-            ? "- The state of transactions: some may stay open, which 'kafka-transactions.sh find-hanging' shows"
+        mayLack(report, InternalTopics.TRANSACTIONS)
+            ? "- The state of transactions: some may stay open, which 'millrace why' shows"
             : "- Open transactions, which are aborted when they time out");
+  }
+
+  /** Whether records of a topic may be missing; other nodes may have written to any. */
+  private static boolean mayLack(ForcedRecovery.Report report, TopicName topic) {
+    return !report.otherNodes().isEmpty()
+        || Stream.concat(report.outOfSync().stream(), report.absent().stream())
+            .anyMatch(partition -> partition.topic().equals(topic))
+        || report.unknownFolders().stream().anyMatch(name -> name.startsWith(topic.value() + "-"));
   }
 
   private void printNextSteps(ForcedRecovery.Report report, Path old) {

@@ -168,7 +168,7 @@ public final class ReplicationRules {
                 .formatted(
                     nodes(able),
                     isAnyBack ? "cannot use their logs, or have only just returned" : "are away"),
-        "Start %s again, or repair %s. Only if that data is lost for good, give up its last records"
+        "Start %s again, or repair %s. A node that refuses to start says what it needs. Only if that data is lost for good, give up its last records"
                 .formatted(
                     able.size() == 1 ? "that node" : "one of them",
                     able.size() == 1 ? "its disk" : "a disk")

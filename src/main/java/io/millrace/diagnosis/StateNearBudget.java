@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The warning that the cluster's state has nearly used up {@code state.memory.bytes}. */
+/**
+ * The warning that the cluster's state has nearly used up {@code state.memory.bytes}, from the
+ * nodes that have the least.
+ */
 public final class StateNearBudget implements ProblemSource {
   private final StateMemory memory;
   private final Supplier<NodeId> self;
@@ -22,7 +25,7 @@ public final class StateNearBudget implements ProblemSource {
 
   @Override
   public List<Problem> problems(ClusterImage image) {
-    if (!memory.isNearLimit()) {
+    if (!memory.isNearLimit() || memory.ownLimitBytes() > memory.limitBytes()) {
       return List.of();
     }
     List<Evidence> evidence = new ArrayList<>();
@@ -38,13 +41,12 @@ public final class StateNearBudget implements ProblemSource {
             Problem.Kind.STATE_NEAR_BUDGET,
             List.of("node " + self.get()),
             Problem.SINCE_SEEN,
-            "The cluster's state takes %s of the %s that state.memory.bytes allows."
-                .formatted(bytes(memory.usedBytes()), bytes(memory.limitBytes())),
+            "The cluster's state takes %s of the %s that state.memory.bytes of node %s allows."
+                .formatted(bytes(memory.usedBytes()), bytes(memory.limitBytes()), self.get()),
             "Topics, groups, offsets, transactional ids and schemas stay in memory, and must fit on"
                 + " the smallest node. At the limit, new ones are refused with POLICY_VIOLATION.",
             evidence,
-            "Delete topics, groups and schemas that are not needed, or raise the heap of every node:"
-                + " state.memory.bytes is half of it by default.",
+            "Delete topics, groups and schemas that are not needed, or raise state.memory.bytes, which is half of the heap by default.",
             "millrace group list",
             List.of()));
   }

@@ -86,7 +86,7 @@ export default function Nodes() {
     ['CPU', 'num p2', (b) => percent(b.cpu)],
     ['Disk', 'w12', (b) => b.diskBytes === undefined ? UNKNOWN : html`<${Disk} node=${b} />`],
     ['Up for', 'num p4', (b) => ago(b.startedMs)],
-    ['', 'num w8 p2', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && b.draining && b.replicas === 0 ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
+    ['', 'num w8 p2', (b) => nodes.length === 1 ? UNKNOWN : b.fenced && (!b.draining || b.replicas === 0) ? html`<button class="quiet" onClick=${() => setForget(b)}>Forget…<span class="hidden"> node ${b.nodeId}</span></button>`
       : b.draining ? html`<button class="quiet" onClick=${() => stay(b)}>Keep<span class="hidden"> node ${b.nodeId}</span></button>`
       : html`<button class="quiet" onClick=${() => setDrain(b)}>Drain…<span class="hidden"> node ${b.nodeId}</span></button>`],
   ];
