@@ -188,11 +188,14 @@ public final class DataDirectory implements Closeable {
     writeMarker(lacking.isEmpty() ? machine.bootId() : Optional.empty());
   }
 
-  /** The checkpoints repeat that there is a marker, so that its loss is noticed. */
+  /**
+   * The checkpoints repeat that there is a marker, so that its loss is noticed. They say so first,
+   * since they also stand in for its content, which is not synced.
+   */
   private void writeMarker(Optional<String> bootId) throws IOException {
-    RunningMarker.write(disk, path, bootId);
     checkpoints.noteInUse(true);
     storeIfThereIsRoom();
+    RunningMarker.write(disk, path, bootId);
   }
 
   private void storeIfThereIsRoom() throws IOException {
