@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,7 +140,10 @@ final class ConfiguredTopology {
         : problem(MISSING_SOURCE_TOPICS, "Source topics " + names(absent) + " are missing.");
   }
 
-  /** A repartition topic has as many partitions as the largest input of what writes to it. */
+  /**
+   * A repartition topic has as many partitions as the largest input of what writes to it. In a
+   * circle, which every foreign-key join has, that is the largest input that is known so far.
+   */
   private Optional<StreamsStatus> countRepartitionTopics() {
     for (Subtopology each : topology.subtopologies()) {
       each.repartitionSourceTopics()
@@ -149,12 +153,11 @@ final class ConfiguredTopology {
     while (isProgressing) {
       isProgressing = false;
       for (Subtopology each : topology.subtopologies()) {
-        int count = taskCount(each);
-        if (count > 0 && each.inputTopics().allMatch(name -> partitions(name) > 0)) {
-          for (TopicName sink : each.repartitionSinkTopics()) {
-            isProgressing |= repartitioned.replace(sink, 0, count);
-          }
-        }
+        isProgressing |= hasCountedInputs(each) && countSinks(each);
+      }
+      Iterator<Subtopology> blocked = topology.subtopologies().iterator();
+      while (!isProgressing && blocked.hasNext()) {
+        isProgressing = countSinks(blocked.next());
       }
     }
     Set<TopicName> unknown = new TreeSet<>(repartitioned.keySet());
@@ -166,6 +169,20 @@ final class ConfiguredTopology {
             "The partitions of the repartition topics "
                 + names(unknown)
                 + " do not follow from other topics; set their number in the application.");
+  }
+
+  /** Counts the sinks of a subtopology by its known inputs; false if that changes nothing. */
+  private boolean countSinks(Subtopology subtopology) {
+    int count = taskCount(subtopology);
+    boolean isChanged = false;
+    for (TopicName sink : subtopology.repartitionSinkTopics()) {
+      isChanged |= count > 0 && repartitioned.replace(sink, 0, count);
+    }
+    return isChanged;
+  }
+
+  private boolean hasCountedInputs(Subtopology subtopology) {
+    return subtopology.inputTopics().allMatch(name -> partitions(name) > 0);
   }
 
   private int partitions(TopicName name) {

@@ -114,4 +114,76 @@ class ConfiguredTopologyTest {
     // then
     assertThat(problem()).isEqualTo(StreamsStatus.Kind.INCORRECTLY_PARTITIONED_TOPICS);
   }
+
+  @Test
+  void shouldDerivePartitionsInTheCircleOfAForeignKeyJoin() {
+    // given
+    cluster.createTopic("orders", 2);
+    cluster.createTopic("customers", 3);
+    add(
+        names("orders"),
+        names("subscriptions"),
+        List.of(topic("responses", 0)),
+        List.of(topic("left", 0)),
+        names("orders", "responses"));
+    add(
+        names("customers"),
+        names("responses"),
+        List.of(topic("subscriptions", 0)),
+        List.of(topic("right", 0)),
+        names("customers", "subscriptions"));
+
+    // then
+    assertThat(missing())
+        .isEqualTo(Map.of("subscriptions", 3, "responses", 2, "left", 2, "right", 3));
+  }
+
+  @Test
+  void shouldDerivePartitionsInACircleBehindARepartitionTopic() {
+    // given: a foreign-key join of an aggregate, whose result is grouped again
+    cluster.createTopic("clicks", 4);
+    cluster.createTopic("pages", 3);
+    add(names("clicks"), names("grouped"), List.of(), List.of(), List.of());
+    add(
+        List.of(),
+        names("subscriptions", "joined"),
+        List.of(topic("grouped", 0), topic("responses", 0)),
+        List.of(),
+        names("grouped", "responses"));
+    add(
+        names("pages"),
+        names("responses"),
+        List.of(topic("subscriptions", 0)),
+        List.of(),
+        names("pages", "subscriptions"));
+    add(List.of(), List.of(), List.of(topic("joined", 0)), List.of(), List.of());
+
+    // then
+    assertThat(missing())
+        .isEqualTo(Map.of("grouped", 4, "responses", 4, "subscriptions", 3, "joined", 4));
+  }
+
+  @Test
+  void shouldDerivePartitionsOfASubtopologyThatReadsWhatItWrites() {
+    // given
+    cluster.createTopic("a", 2);
+    add(names("a"), names("r"), List.of(topic("r", 0)), List.of(topic("state", 0)), List.of());
+
+    // then
+    assertThat(missing()).isEqualTo(Map.of("r", 2, "state", 2));
+  }
+
+  /** Applications have topics with these numbers already. */
+  @Test
+  void shouldWaitForAllInputsWhereThereIsNoCircle() {
+    // given
+    cluster.createTopic("a", 2);
+    cluster.createTopic("b", 6);
+    add(names("a"), names("r2"), List.of(topic("r1", 0)), List.of(), List.of());
+    add(names("b"), names("r1"), List.of(), List.of(), List.of());
+    add(List.of(), List.of(), List.of(topic("r2", 0)), List.of(), List.of());
+
+    // then
+    assertThat(missing()).isEqualTo(Map.of("r1", 6, "r2", 6));
+  }
 }
