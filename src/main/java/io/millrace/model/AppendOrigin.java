@@ -15,7 +15,13 @@ public enum AppendOrigin {
   MARKER,
 
   /** The same by the protocol before {@code transaction.version} 2, which keeps the epoch. */
-  OLD_MARKER;
+  OLD_MARKER,
+
+  /**
+   * As {@link #VERIFIED_CLIENT}, by the protocol before {@code transaction.version} 2, whose
+   * sequences go on from one transaction to the next.
+   */
+  VERIFIED_OLD_CLIENT;
 
   /** Whether the batch is the marker of a transaction's end. */
   public boolean isMarker() {

@@ -25,7 +25,7 @@ public record LogDescription(
    * An idempotent producer.
    *
    * @param lastSequence of its last record, -1 if it appended none under this epoch
-   * @param lastTimestampMs when its last batch was appended, -1 if unknown
+   * @param lastTimestampMs the newest timestamp in its last batch or marker, -1 if unknown
    * @param coordinatorEpoch the epoch of the coordinator that ended its last transaction, -1 if
    *     none did
    * @param transactionStart the first offset of its open transaction, -1 if none is open

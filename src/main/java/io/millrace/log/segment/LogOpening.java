@@ -44,6 +44,7 @@ final class LogOpening {
   static Opened open(OpenRequest request) throws IOException {
     LogOpening opening = new LogOpening(request);
     Opened opened = opening.open();
+    ProducerReplay.readTimestamps(opened.producers(), opened.segments(), opened.epochs());
     boolean endsBeforeItsStart =
         opened.damage().isEmpty()
             && opened.segments().active().nextOffset() < request.logStartOffset();

@@ -24,6 +24,7 @@ final class ProducerEntry {
   private short epoch;
   private int count;
   private long seenNanos;
+  private long lastTimestampMs = NONE;
   private int coordinatorEpoch = NO_COORDINATOR;
   private long lastMarkerOffset = NONE;
   private long transactionStart = NONE;
@@ -49,6 +50,17 @@ final class ProducerEntry {
   /** When it last appended, on the monotonic clock. */
   long seenNanos() {
     return seenNanos;
+  }
+
+  /** The newest timestamp in its last batch or marker; -1 if unknown, since snapshots lack it. */
+  long lastTimestampMs() {
+    return lastTimestampMs == NONE && count > 0
+        ? batches[count - 1].appendTimeMs()
+        : lastTimestampMs;
+  }
+
+  void setLastTimestamp(long timestampMs) {
+    lastTimestampMs = timestampMs;
   }
 
   /** The epoch of the coordinator that ended its last transaction, or {@link #NO_COORDINATOR}. */

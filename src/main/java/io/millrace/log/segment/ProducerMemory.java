@@ -18,7 +18,7 @@ public final class ProducerMemory {
    * The memory of a producer with its place in a map; {@link #BATCH_BYTES} is that of each
    * remembered batch.
    */
-  static final int PRODUCER_BYTES = 144;
+  static final int PRODUCER_BYTES = 152;
 
   static final int BATCH_BYTES = 48;
 

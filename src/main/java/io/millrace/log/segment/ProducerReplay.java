@@ -4,8 +4,10 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.segment.BatchScanner.Step;
+import io.millrace.record.BatchHeader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.NavigableSet;
 
 /**
@@ -61,6 +63,57 @@ final class ProducerReplay {
       }
     }
     return base.state();
+  }
+
+  /**
+   * Reads the timestamps of open transactions that come from a snapshot, by which tools tell a
+   * hanging transaction from a young one.
+   */
+  static void readTimestamps(ProducerState state, SegmentList segments, EpochTable epochs)
+      throws TransientDiskException {
+    if (state.openTransactions() == 0) {
+      return;
+    }
+    for (Map.Entry<Long, ProducerEntry> producer : state.entries()) {
+      ProducerEntry entry = producer.getValue();
+      long offset =
+          entry.count() == 0
+              ? entry.transactionStart()
+              : entry.batch(entry.count() - 1).baseOffset();
+      if (entry.isInTransaction()
+          && entry.lastTimestampMs() < 0
+          && offset >= segments.first().baseOffset()
+          && offset < segments.active().nextOffset()) {
+        SegmentView view = SegmentView.of(segments.get(segments.indexOf(offset)), epochs);
+        try {
+          entry.setLastTimestamp(timestampAt(view, offset));
+        } catch (TransientDiskException e) {
+          throw e;
+        } catch (IOException e) {
+          SegmentLogger.LOG.warn(
+              "{}: cannot read the batch at offset {}: {}",
+              view.log().path(),
+              offset,
+              e.getMessage());
+        }
+      }
+    }
+  }
+
+  /** The newest timestamp of the batch at an offset; -1 if it is damaged. */
+  private static long timestampAt(SegmentView view, long offset) throws IOException {
+    DiskFile file = view.log().acquire();
+    try {
+      BatchPosition place = BatchFinder.find(view, file, offset).place().orElse(null);
+      if (place == null) {
+        return -1;
+      }
+      BatchScanner scanner =
+          BatchScanner.checking(file, place.position(), view.sizeBytes(), place.offset());
+      return scanner.next() == Step.BATCH ? BatchHeader.maxTimestampMs(scanner.header(), 0) : -1;
+    } finally {
+      view.log().release();
+    }
   }
 
   private void replay(SegmentView view, Base base) throws IOException {

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An unknown producer must begin at 0, unlike in Kafka, where it may begin with any number: so
  * after a producer was removed, by age or for lack of memory, a resend may be refused but is never
- * appended twice. Ages are measured on the monotonic clock.
+ * appended twice. The exception is a transaction of the old protocol ({@link FirstSequences}). Ages
+ * are measured on the monotonic clock.
  *
  * <p>A producer with an open transaction is never removed: the last stable offset would pass the
  * transaction while its outcome is unknown.
@@ -35,6 +36,7 @@ final class ProducerState {
   private final ProducerMemory memory;
   private boolean isCounted;
   private @Nullable UndecidedTransactions undecided; // Null before the first transaction.
+  private @Nullable FirstSequences firstSequences; // Null while there are none.
 
   /** Longest inactive first. */
   private final LinkedHashMap<Long, ProducerEntry> producers = new LinkedHashMap<>(4, 0.75f, true);
@@ -73,7 +75,7 @@ final class ProducerState {
         id,
         entry.epoch(),
         last == null ? -1 : last.lastSequence(),
-        last == null ? -1 : last.appendTimeMs(),
+        entry.lastTimestampMs(),
         entry.coordinatorEpoch(),
         entry.transactionStart());
   }
@@ -89,11 +91,30 @@ final class ProducerState {
     return entry == null || isExpired(entry, nowNanos) ? null : entry;
   }
 
+  /** Notes a batch that would begin a transaction of a producer whose sequence is not known. */
+  void awaitsVerification(ByteBuffer batch, int at) {
+    if (firstSequences == null) {
+      firstSequences = new FirstSequences();
+    }
+    firstSequences.arrived(batch, at);
+  }
+
+  /**
+   * True for the lowest of the batches that {@link #awaitsVerification} has seen of its producer.
+   */
+  boolean isFirstToArrive(ByteBuffer batch, int at) {
+    return firstSequences != null && firstSequences.isFirst(batch, at);
+  }
+
   /** Records a batch that is in the log, whatever its sequence. */
   void appended(ByteBuffer batch, int at, long nowNanos) {
     long id = BatchHeader.producerId(batch, at);
     if (id < 0) {
       return;
+    }
+    if (firstSequences != null) {
+      firstSequences.remove(id);
+      firstSequences = firstSequences.isEmpty() ? null : firstSequences;
     }
     short epoch = BatchHeader.producerEpoch(batch, at);
     ProducerEntry entry = producers.get(id);
@@ -113,6 +134,7 @@ final class ProducerState {
     } else {
       entry.appended(epoch, batchOf(batch, at), nowNanos);
     }
+    entry.setLastTimestamp(BatchHeader.maxTimestampMs(batch, at));
     if (isCounted && (bytes != entry.memoryBytes() || step != ProducerMemory.stepOf(nowNanos))) {
       if (!isNew) {
         memory.add(step, -bytes);

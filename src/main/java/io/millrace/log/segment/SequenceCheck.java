@@ -60,7 +60,8 @@ final class SequenceCheck {
         return new Duplicate(known.baseOffset(), known.lastOffset(), known.appendTimeMs());
       }
     }
-    return ahead < HALF_OF_ALL_SEQUENCES
+    // A transaction may have begun in mid-sequence, so that an earlier batch was never appended.
+    return ahead < HALF_OF_ALL_SEQUENCES || BatchHeader.isTransactional(batch, at)
         ? outOfOrder(id, epoch, first, entry.nextSequence())
         : tooOld(id, first, entry);
   }

@@ -47,12 +47,22 @@ final class TransactionCheck {
     if (open != null && open.epoch() == epoch) {
       return wrong;
     }
+    boolean hasNoSequence = entry == null || (entry.count() == 0 && entry.epoch() == epoch);
     if (origin == AppendOrigin.CLIENT) {
+      if (hasNoSequence) {
+        producers.awaitsVerification(batch, at);
+      }
       // Meanwhile the marker of the last transaction comes, and earlier batches close a gap.
       return new Unverified(id, epoch);
     }
     if (open != null) {
       return stillOpen(id, epoch, open);
+    }
+    if (origin == AppendOrigin.VERIFIED_OLD_CLIENT
+        && hasNoSequence
+        && producers.isFirstToArrive(batch, at)) {
+      // It has expired, or the topic is new. Some clients never begin their sequence anew.
+      wrong = null;
     }
     return wrong == null && producers.openTransactions() >= maxOpen
         ? new Refused(ErrorCode.THROTTLED, "the partition has " + maxOpen + " open transactions")

@@ -98,6 +98,7 @@ final class Truncation {
                 PartitionFiles.list(state.disk(), state.directory()).snapshots(),
                 segments,
                 state.epochs()));
+    ProducerReplay.readTimestamps(state.producers(), segments, state.epochs());
   }
 
   /** Copies up to the end of the file, which lies beyond that of a damaged segment. */

@@ -12,6 +12,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
+import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.Partition;
 import io.millrace.partition.TransactionalAppend;
 import io.millrace.record.BatchHeader;
@@ -209,7 +210,11 @@ final class AppendHandler {
 
     @Override
     public boolean append(boolean isVerified) {
-      AppendOrigin origin = isVerified ? AppendOrigin.VERIFIED_CLIENT : AppendOrigin.CLIENT;
+      AppendOrigin verified =
+          transaction().version() == TransactionVersion.V1
+              ? AppendOrigin.VERIFIED_OLD_CLIENT
+              : AppendOrigin.VERIFIED_CLIENT;
+      AppendOrigin origin = isVerified ? verified : AppendOrigin.CLIENT;
       boolean isDone = AppendHandler.this.append(hosted, entry, origin, Acks.ALL, gather, index);
       if (isDone) {
         entry.batch().release();

@@ -314,7 +314,8 @@ final class TransactionCompactionWorld {
       checkLog(replica, decided);
       if (!doProducersExpire) {
         assertThat(replica.describe().producers())
-            .as("the replica's producers")
+            .as("the replica's producers; snapshots have no timestamps")
+            .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastTimestampMs")
             .containsExactlyInAnyOrderElementsOf(log.describe().producers());
       }
     }

@@ -15,6 +15,7 @@ import io.millrace.log.compaction.CompactionDriver;
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.LogDescription;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions in a stored log: markers, the aborted index, and what a start finds. */
@@ -506,5 +508,130 @@ class TransactionLogTest {
     Batches.run(log.truncateTo(101));
     assertThat(aborted(98, 1)).containsExactly(new AbortedTransaction(1, 98));
     assertThat(log.lastStableOffset(log.endOffset())).isEqualTo(100);
+  }
+
+  /** A batch of the old protocol as it arrives, before its coordinator is asked. */
+  private void arrive(long producer, int sequence) {
+    assertThat(log.append(Batches.transactional(time.wallClockMs(), producer, 0, sequence, "v"), 0))
+        .isInstanceOf(Unverified.class);
+  }
+
+  private AppendOutcome writeOld(long producer, int sequence) {
+    return log.append(
+        Batches.transactional(time.wallClockMs(), producer, 0, sequence, "v"),
+        0,
+        AppendOrigin.VERIFIED_OLD_CLIENT);
+  }
+
+  @Test
+  void shouldLetAForgottenProducerOfTheOldProtocolGoOnWithItsSequence() {
+    // given
+    arrive(9, 17);
+
+    // when // then
+    assertThat(writeOld(9, 17)).isInstanceOf(Appended.class);
+    assertThat(writeOld(9, 17)).isInstanceOf(AppendOutcome.Duplicate.class);
+    assertThat(writeOld(9, 18)).isInstanceOf(Appended.class);
+    assertThat(error(writeOld(9, 20))).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
+  @Test
+  void shouldLetItGoOnAfterATransactionThatWroteNothingHere() {
+    // given
+    arrive(9, 17);
+    end(AppendOrigin.OLD_MARKER, 9, 0, false, 1);
+
+    // when
+    arrive(9, 18);
+
+    // then
+    assertThat(writeOld(9, 18)).isInstanceOf(Appended.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 17})
+  void shouldNotLetABatchOvertakeOneWhoseCoordinatorDidNotAnswer(int first) {
+    // given
+    arrive(9, first);
+
+    // when
+    arrive(9, first + 1);
+
+    // then
+    assertThat(error(writeOld(9, first + 1))).isEqualTo(ErrorCode.UNKNOWN_PRODUCER_ID);
+    assertThat(writeOld(9, first)).isInstanceOf(Appended.class);
+    assertThat(writeOld(9, first + 1)).isInstanceOf(Appended.class);
+  }
+
+  /** Clients take DUPLICATE_SEQUENCE_NUMBER for success, and would commit without the batch. */
+  @Test
+  void shouldNotCallABatchADuplicateThatWasOvertakenOnItsWay() {
+    // given
+    arrive(9, 18);
+    writeOld(9, 18);
+
+    // when // then
+    assertThat(error(writeOld(9, 17))).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
+  }
+
+  @Test
+  void shouldExpectEachTransactionOfTheNewProtocolToBeginAtZero() {
+    // given
+    arrive(9, 17);
+
+    // when // then
+    assertThat(error(write(9, 0, 17, "v"))).isEqualTo(ErrorCode.UNKNOWN_PRODUCER_ID);
+  }
+
+  @Test
+  void shouldRememberTheFirstBatchesOfFewUnknownProducers() {
+    // when
+    for (int producer = 0; producer <= FirstSequences.MAX_PRODUCERS; producer++) {
+      arrive(producer, 17);
+    }
+
+    // then
+    assertThat(error(writeOld(0, 17))).isEqualTo(ErrorCode.UNKNOWN_PRODUCER_ID);
+    assertThat(writeOld(1, 17)).isInstanceOf(Appended.class);
+  }
+
+  @Test
+  void shouldTellWhenEachProducerWroteLast() {
+    // given
+    long startMs = time.wallClockMs();
+
+    // when
+    log.append(Batches.idempotent(startMs - 3, 7, (short) 0, 0, "plain"), 0);
+    log.append(
+        Batches.transactional(startMs - 2, 8, 0, 0, "open"), 0, AppendOrigin.VERIFIED_CLIENT);
+    log.append(
+        Batches.transactional(startMs - 1, 9, 0, 0, "ended"), 0, AppendOrigin.VERIFIED_CLIENT);
+    abort(9, 1);
+
+    // then
+    assertThat(log.describe().producers())
+        .extracting(LogDescription.ActiveProducer::lastTimestampMs)
+        .containsExactly(startMs - 3, startMs - 2, startMs);
+  }
+
+  @ParameterizedTest
+  @EnumSource(LastStop.class)
+  void shouldTellAfterAStartWhenAnOpenTransactionWroteLast(LastStop stop) {
+    // given
+    long lastMs = time.wallClockMs() - 5;
+    log.append(Batches.transactional(lastMs - 1, MANY, 0, 0, "a"), 0, AppendOrigin.VERIFIED_CLIENT);
+    log.append(Batches.transactional(lastMs, MANY, 0, 1, "b"), 0, AppendOrigin.VERIFIED_CLIENT);
+    abortMany();
+    long end = log.endOffset();
+    Batches.run(log.close());
+
+    // when
+    log = logs.after(stop, end).open();
+
+    // then
+    assertThat(log.describe().producers())
+        .filteredOn(producer -> producer.producerId() == MANY)
+        .extracting(LogDescription.ActiveProducer::lastTimestampMs)
+        .containsExactly(lastMs);
   }
 }

@@ -78,7 +78,10 @@ class TransactionStateTest {
         ProducerSnapshot.decode(ProducerSnapshot.encode(state, nextOffset), nextOffset, LIMITS, 0);
 
     // then
-    assertThat(read.active()).isEqualTo(state.active()).hasSize(3);
+    assertThat(read.active())
+        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("lastTimestampMs")
+        .containsExactlyElementsOf(state.active())
+        .hasSize(3);
     assertThat(read.known(1, 0).coordinatorEpoch()).isEqualTo(4);
     assertThat(read.known(1, 0).nextSequence()).isEqualTo(1);
     assertThat(read.known(7, 0).epoch()).isEqualTo((short) 3);
