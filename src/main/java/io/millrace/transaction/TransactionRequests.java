@@ -103,7 +103,7 @@ final class TransactionRequests {
         value.state(),
         value.producer(),
         value.timeoutMs(),
-        value.openSinceMs(),
+        value.startMs(),
         value.partitions().stream().map(TransactionPartition::id).toList());
   }
 
@@ -286,6 +286,9 @@ final class TransactionRequests {
       TransactionBatch batch, long requestId, EndTransaction request, TransactionValue value) {
     if (value.isEnded(request.commit())) {
       batch.reply(requestId, ProducerGiven.of(value.client()));
+    } else if (request.version() == TransactionVersion.V2 && value.isEnded(false)) {
+      // As after a timeout. Applications recover from this error, and end at INVALID_TXN_STATE.
+      refuseFenced(batch, requestId, request);
     } else {
       refuseState(batch, requestId, request, value);
     }

@@ -287,6 +287,43 @@ class TransactionCoordinatorTest {
         .isEqualTo(ProducerGiven.of(producer.raised()));
   }
 
+  @ParameterizedTest
+  @EnumSource(TransactionVersion.class)
+  void shouldFenceACommitThatComesAfterTheTimeout(TransactionVersion version) {
+    // given
+    ProducerIdAndEpoch producer = init();
+    add(producer, 0);
+    coordinator.advanceMs(TIMEOUT_MS);
+    coordinator.commitAll();
+
+    // when
+    ProducerGiven whilePrepared = ask(ending(producer, true, version));
+    answer(markers.remove(0), ErrorCode.NONE);
+    ProducerGiven whenComplete = ask(ending(producer, true, version));
+
+    // then
+    assertThat(whilePrepared.error()).isEqualTo(ErrorCode.PRODUCER_FENCED);
+    assertThat(whenComplete.error()).isEqualTo(ErrorCode.PRODUCER_FENCED);
+    assertThat(state()).isEqualTo(TransactionState.COMPLETE_ABORT);
+  }
+
+  @Test
+  void shouldDescribeWhenTheLastTransactionBegan() {
+    // given
+    ProducerIdAndEpoch producer = init();
+    add(producer, 0);
+    long startMs = ask(new TransactionRequest.Describe(ID)).startMs();
+
+    // when
+    end(producer, true, TransactionVersion.V2);
+    answer(markers.remove(0), ErrorCode.NONE);
+
+    // then
+    assertThat(ask(new TransactionRequest.Describe(ID)).startMs())
+        .isNotNegative()
+        .isEqualTo(startMs);
+  }
+
   @Test
   void shouldNotAbortEarlyAfterALoad() {
     // given

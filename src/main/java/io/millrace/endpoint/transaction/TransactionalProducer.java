@@ -283,7 +283,7 @@ final class TransactionalProducer {
     if (FENCED.contains(known.code()) && !session.equals(ProducerIdAndEpoch.NONE)) {
       return new StreamException(
           ErrorCode.CONCURRENT_TRANSACTIONS,
-          "a later request with the same transactionalId has aborted the transaction");
+          "a later request with the same transactionalId, or its timeout, has aborted the transaction");
     }
     return known.code() == ErrorCode.UNKNOWN_OUTCOME
         ? new StreamException(
