@@ -3,10 +3,10 @@ package io.millrace.endpoint.kafka.admin;
 import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
-import io.millrace.endpoint.kafka.BoundedCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;

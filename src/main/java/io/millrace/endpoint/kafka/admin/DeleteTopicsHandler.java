@@ -4,10 +4,10 @@ import static io.millrace.model.access.Operation.DELETE;
 import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
-import io.millrace.endpoint.kafka.BoundedCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;

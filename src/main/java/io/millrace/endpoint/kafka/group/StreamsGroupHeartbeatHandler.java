@@ -7,10 +7,10 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
-import io.millrace.endpoint.kafka.BoundedCalls;
 import io.millrace.endpoint.kafka.CoordinatorCalls;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;

@@ -1,4 +1,4 @@
-package io.millrace.endpoint.kafka;
+package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.millrace.endpoint.kafka;
+package io.millrace.endpoint;
 
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
