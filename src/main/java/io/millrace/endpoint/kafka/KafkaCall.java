@@ -234,7 +234,7 @@ public final class KafkaCall {
     }
     ApiMessage refusal;
     try {
-      refusal = ErrorResponses.of(head, request, told);
+      refusal = ErrorResponses.of(head.api(), head.version(), request, told);
     } catch (RuntimeException e) {
       LOG.error("no error response for a {} request from {}", head, connection.peer(), e);
       close("a request failed: " + told.getMessage());

@@ -100,14 +100,19 @@ final class StreamsGroupHeartbeatHandler extends ApiHandler<StreamsGroupHeartbea
 
   private static @Nullable String problem(StreamsGroupHeartbeatRequestData request) {
     boolean joins = request.memberEpoch() == 0;
-    if (request.groupId().isEmpty() || request.memberId().isEmpty()) {
-      return "the group id or the member id is empty; both are required";
+    // The first texts are Kafka's: its tests compare them.
+    if (request.memberId().isEmpty()) {
+      return "MemberId can't be empty.";
+    } else if (request.groupId().isEmpty()) {
+      return "GroupId can't be empty.";
+    } else if (joins && request.topology() == null) {
+      return "Topology must be non-null when (re-)joining.";
+    } else if (!joins && request.topology() != null) {
+      return "Topology can only be provided when (re-)joining.";
     } else if (request.instanceId() != null) {
       return "Streams groups have no static members; remove group.instance.id";
     } else if (request.memberEpoch() < -1) {
       return "member epoch %s is invalid, expected -1 or above".formatted(request.memberEpoch());
-    } else if (joins != (request.topology() != null)) {
-      return "a topology is required from a client that joins, and from no other";
     } else if (joins && (request.processId() == null || request.rebalanceTimeoutMs() < 0)) {
       return "a client that joins must send its process id and its rebalance timeout";
     }

@@ -7,7 +7,11 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.StreamsTopology;
 import io.millrace.model.group.StreamsTopology.InternalTopic;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,12 +31,45 @@ final class StreamsTopologyReader {
 
   /**
    * @throws StreamsInvalidTopologyException if it names topics that an application cannot use, or
-   *     patterns
+   *     patterns, or if the partitions of an internal topic cannot be derived
    */
   static StreamsTopology read(Topology topology) {
-    return new StreamsTopology(
-        topology.epoch(),
-        topology.subtopologies().stream().map(StreamsTopologyReader::subtopology).toList());
+    List<StreamsTopology.Subtopology> subtopologies =
+        topology.subtopologies().stream().map(StreamsTopologyReader::subtopology).toList();
+    requireDerivablePartitions(subtopologies);
+    return new StreamsTopology(topology.epoch(), subtopologies);
+  }
+
+  /** A repartition topic without a number of partitions must get records from a topic with one. */
+  private static void requireDerivablePartitions(List<StreamsTopology.Subtopology> subtopologies) {
+    Map<TopicName, List<StreamsTopology.Subtopology>> readersOfUnknown = new TreeMap<>();
+    Set<StreamsTopology.Subtopology> reached = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (StreamsTopology.Subtopology each : subtopologies) {
+      if (!each.sourceTopics().isEmpty()) {
+        reached.add(each);
+      }
+      for (InternalTopic topic : each.repartitionSourceTopics()) {
+        if (topic.partitions() > 0) {
+          reached.add(each);
+        } else {
+          readersOfUnknown.computeIfAbsent(topic.name(), name -> new ArrayList<>()).add(each);
+        }
+      }
+    }
+    ArrayDeque<StreamsTopology.Subtopology> writers = new ArrayDeque<>(reached);
+    while (!writers.isEmpty()) {
+      for (TopicName sink : writers.remove().repartitionSinkTopics()) {
+        readersOfUnknown.getOrDefault(sink, List.of()).stream()
+            .filter(reached::add)
+            .forEach(writers::add);
+        readersOfUnknown.remove(sink);
+      }
+    }
+    if (!readersOfUnknown.isEmpty()) {
+      throw new StreamsInvalidTopologyException(
+          "The partitions of repartition topic %s do not follow from other topics; set their number in the application."
+              .formatted(readersOfUnknown.keySet().iterator().next()));
+    }
   }
 
   private static StreamsTopology.Subtopology subtopology(Subtopology read) {
@@ -40,6 +77,13 @@ final class StreamsTopologyReader {
       throw new StreamsInvalidTopologyException(
           "Patterns of source topics are not supported; name the topics, or use"
               + " group.protocol=classic.");
+    }
+    for (TopicInfo changelog : read.stateChangelogTopics()) {
+      if (changelog.partitions() != 0) {
+        throw new StreamsInvalidTopologyException(
+            "Changelog topic %s must have an undefined partition count, but it is set to %s."
+                .formatted(changelog.name(), changelog.partitions()));
+      }
     }
     return new StreamsTopology.Subtopology(
         read.subtopologyId(),
