@@ -156,7 +156,7 @@ final class Link {
     lastHeardNanos = loop.nanoTime();
     pinged = false;
     String clientId = settings.get(ClientSettings.CLIENT_ID);
-    List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT));
+    List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT, Features.EMPTY_RECORDS));
     if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);
     }

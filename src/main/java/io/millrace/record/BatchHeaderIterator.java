@@ -68,6 +68,11 @@ public final class BatchHeaderIterator {
     return nextOffset - BatchHeader.baseOffset(window, headerAt);
   }
 
+  /** The number of records, which is below {@link #offsetCount} after compaction. */
+  public int recordCount() {
+    return BatchHeader.recordCount(window, headerAt);
+  }
+
   boolean isControl() {
     return BatchHeader.isControl(window, headerAt);
   }

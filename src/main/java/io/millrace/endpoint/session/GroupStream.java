@@ -6,14 +6,11 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.TopicPartitions;
-import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Assigned;
-import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -285,26 +282,9 @@ public final class GroupStream {
     pollTimeout.expectActivity(isActivityExpected());
   }
 
-  /**
-   * The position moved past records that the client does not see. One that commits by itself has to
-   * know of it, or the group's lag would stay.
-   */
-  void onHidden(StreamCursor cursor, long before) {
-    if (!options.commitsByItself() && session.format() == WireFormat.AVRO) {
-      session.send(
-          new Records(
-              stream.id(),
-              cursor.topic.value(),
-              cursor.topicIdText,
-              cursor.partition.partition(),
-              before,
-              cursor.position,
-              cursor.leaderEpoch,
-              0L,
-              0L,
-              false,
-              ByteBuffer.allocate(0)));
-    }
+  /** True if the client sends its own commits. */
+  boolean isCommittedByClient() {
+    return !options.commitsByItself();
   }
 
   /** The client has moved the position in this partition. */

@@ -71,6 +71,24 @@ final class JsonDelivery {
     stream.delivered(cursor, range.nextOffset(), range.creditRecords(), range.creditBytes());
   }
 
+  /** Writes a message without records, which has the cursor's position. */
+  static void deliverNone(RecordStream stream, StreamCursor cursor) {
+    SessionTransport transport = stream.session().transport();
+    ByteBuf frame = transport.newFrame(256);
+    RecordsEncoder.encodePrefix(WireFormat.JSON, stream.id(), frame);
+    try (JsonRecords none = new JsonRecords(ByteBuffer.allocate(0), cursor.position, 0)) {
+      none.writeBody(
+          cursor.topic.value(),
+          cursor.topicIdText,
+          cursor.partition.partition(),
+          cursor.leaderEpoch,
+          0,
+          0,
+          frame);
+    }
+    transport.write(frame);
+  }
+
   /** A slice's bytes, valid until the loop's scratch memory is used again. */
   static ByteBuffer read(SessionLoop loop, RecordSlice slice) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(loop.scratch(slice.sizeBytes()), 0, slice.sizeBytes());

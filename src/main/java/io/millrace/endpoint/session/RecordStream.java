@@ -3,10 +3,13 @@ package io.millrace.endpoint.session;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ResumeToken;
+import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.Subscribed;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,10 +188,37 @@ public final class RecordStream {
     }
     if (member != null) {
       member.onDelivered(cursor, records);
-      if (bytes == 0 && before < nextOffset) {
-        member.onHidden(cursor, before);
-      }
     }
+    if (bytes == 0 && before < nextOffset && tellsOfHidden()) {
+      tellOfHidden(cursor, before);
+    }
+  }
+
+  /**
+   * A member that commits has to know of offsets without records, or the group's lag would stay.
+   */
+  private boolean tellsOfHidden() {
+    return session.wantsEmptyRecords() || (member != null && member.isCommittedByClient());
+  }
+
+  private void tellOfHidden(StreamCursor cursor, long before) {
+    if (session.format() == WireFormat.JSON) {
+      JsonDelivery.deliverNone(this, cursor);
+      return;
+    }
+    session.send(
+        new Records(
+            id,
+            cursor.topic.value(),
+            cursor.topicIdText,
+            cursor.partition.partition(),
+            before,
+            cursor.position,
+            cursor.leaderEpoch,
+            0L,
+            0L,
+            false,
+            ByteBuffer.allocate(0)));
   }
 
   /**
@@ -199,6 +229,9 @@ public final class RecordStream {
     boolean fits = mayRead() && credit.covers(batch.records(), batch.sizeBytes());
     if (!fits && batch.sizeBytes() > 0) {
       cursor.slow = true;
+      return false;
+    }
+    if (batch.sizeBytes() == 0 && tellsOfHidden() && !session.isWritable()) {
       return false;
     }
     cursor.leaderEpoch = batch.leaderEpoch();

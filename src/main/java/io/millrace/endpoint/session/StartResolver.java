@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.BoundedCalls;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
@@ -13,6 +14,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +25,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its loop's event loop.
  */
 final class StartResolver {
+  /** The time for counting the last records of all partitions together. */
+  private static final int COUNT_TIMEOUT_MS = 2_000;
+
+  private static final int PARTITIONS_AT_ONCE = 4;
+
+  private final StreamSession session;
   private final SessionLoop loop;
   private final Isolation isolation;
 
   StartResolver(StreamSession session) {
+    this.session = session;
     this.loop = session.loop();
     this.isolation = loop.readIsolation(session.isolation());
   }
@@ -126,14 +135,36 @@ final class StartResolver {
       StartSpec start, List<PartitionQuery> open, Map<PartitionId, StartPosition> positions) {
     List<OffsetsRequest.Entry> entries = open.stream().map(PartitionQuery::entry).toList();
     return loop.offsets(entries)
-        .map(
+        .compose(
             reply -> {
               for (int i = 0; i < open.size(); i++) {
                 PartitionId partition = open.get(i).cursor.partition;
                 positions.put(partition, place(start, partition, reply.results().get(i)));
               }
-              return positions;
+              return start instanceof StartSpec.Last last
+                  ? moveBack(last.records(), open, reply.results(), positions)
+                  : Future.succeededFuture(positions);
             });
+  }
+
+  /** Moves from the end of each partition back by a number of records. */
+  private Future<Map<PartitionId, StartPosition>> moveBack(
+      long records,
+      List<PartitionQuery> open,
+      List<OffsetResult> ends,
+      Map<PartitionId, StartPosition> positions) {
+    long deadlineNanos = loop.inMs(COUNT_TIMEOUT_MS);
+    return BoundedCalls.forEach(
+            IntStream.range(0, open.size()).boxed().toList(),
+            PARTITIONS_AT_ONCE,
+            i -> {
+              PartitionId partition = open.get(i).cursor.partition;
+              OffsetResult end = ends.get(i);
+              return new LastRecords(session, partition, end.logStartOffset(), deadlineNanos)
+                  .find(records, end.offset())
+                  .onSuccess(offset -> positions.put(partition, StartPosition.at(offset)));
+            })
+        .map(positions);
   }
 
   private static StartPosition place(StartSpec start, PartitionId partition, OffsetResult result) {
@@ -145,8 +176,6 @@ final class StartResolver {
       if (position != null) {
         return StartPosition.had(position, result.offset());
       }
-    } else if (start instanceof StartSpec.Last last) {
-      return StartPosition.at(Math.max(result.logStartOffset(), result.offset() - last.records()));
     }
     // No record is that new: start with the next one.
     return StartPosition.at(result.offset() >= 0 ? result.offset() : result.highWatermark());

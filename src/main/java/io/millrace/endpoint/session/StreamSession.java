@@ -68,6 +68,7 @@ public final class StreamSession implements FrameHandler {
   private Isolation isolation = Isolation.COMMITTED;
   private @Nullable ContentDecoder decoder;
   private boolean byUrl;
+  private boolean wantsEmptyRecords;
 
   StreamSession(
       SessionLoop loop,
@@ -208,6 +209,10 @@ public final class StreamSession implements FrameHandler {
     return peer;
   }
 
+  boolean wantsEmptyRecords() {
+    return wantsEmptyRecords;
+  }
+
   /** Completes the handshake. */
   public void toOpen(String clientId, List<String> features) {
     this.clientId = clientId;
@@ -215,6 +220,7 @@ public final class StreamSession implements FrameHandler {
     phase = Phase.OPEN;
     transport.setKnown();
     liveness.onHello(features.contains(Features.HEARTBEAT));
+    wantsEmptyRecords = features.contains(Features.EMPTY_RECORDS);
     if (features.contains(Features.UNCOMMITTED)) {
       isolation = Isolation.UNCOMMITTED;
     }

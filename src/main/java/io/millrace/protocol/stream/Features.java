@@ -17,6 +17,12 @@ public final class Features {
    */
   public static final String DECODE_SCHEMA = "decodeSchema";
 
+  /**
+   * The connection's streams send records messages without records, which move the position past
+   * markers and aborted transactions; the server announces that it can.
+   */
+  public static final String EMPTY_RECORDS = "emptyRecords";
+
   /** The server tells the loads of topics, and creates topics with a replication factor. */
   public static final String TOPIC_LOADS = "topicLoads";
 

@@ -9,6 +9,8 @@ import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
+import io.millrace.log.Batches;
+import io.millrace.model.AbortedTransaction;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
@@ -32,6 +34,7 @@ import io.millrace.record.CompressionType;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordSlice;
+import io.millrace.record.TransactionMarker;
 import io.millrace.testing.TestImage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -49,6 +52,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 
 /**
  * Partitions and metadata in memory, on the test's thread. Replies to produce requests come when
@@ -72,6 +76,9 @@ final class FakeBroker implements PartitionClient, MetadataClient {
 
     /** Where the first transaction begins that is still open. */
     long openFrom = Long.MAX_VALUE;
+
+    final List<AbortedTransaction> aborted = new ArrayList<>();
+    boolean hasMarkers;
 
     /** The ends of the epochs before. */
     final TreeMap<Integer, Long> epochEnds = new TreeMap<>();
@@ -239,6 +246,23 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     wake();
   }
 
+  /** Appends a transaction with these values and its marker, and wakes who waits. */
+  void appendTransaction(TopicImage topic, int partition, boolean isCommit, String... values) {
+    Log log = log(topic, partition);
+    long producerId = nextProducerId++;
+    log.openFrom = log.end;
+    log.append(Batches.transactional(1_000, producerId, 0, 0, values));
+    if (!isCommit) {
+      log.aborted.add(new AbortedTransaction(producerId, log.openFrom));
+    }
+    ByteBuffer marker = new TransactionMarker(producerId, (short) 1, isCommit, 0).toBatch(1_000);
+    BatchHeader.setBaseOffset(marker, 0, log.end++);
+    log.batches.add(marker);
+    log.hasMarkers = true;
+    log.openFrom = Long.MAX_VALUE;
+    wake();
+  }
+
   private void wake() {
     for (Waiter waiter : List.copyOf(waiters)) {
       FetchReply reply = read(waiter.request);
@@ -320,7 +344,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
             : Optional.of(
                 new CountedSlice(BufferSlice.of(ByteBuffer.wrap(bytes.toByteArray())), heldSlices));
     return new ReadResult(ErrorCode.NONE, "", slice, log.end, log.start, log.leaderEpoch)
-        .committed(end, List.of(), false);
+        .committed(end, log.aborted, log.hasMarkers);
   }
 
   @Override

@@ -75,6 +75,7 @@ final class ConnectionHandlers {
                 Features.HEARTBEAT,
                 Features.UNCOMMITTED,
                 Features.DECODE_SCHEMA,
+                Features.EMPTY_RECORDS,
                 Features.TOPIC_LOADS,
                 Features.TRANSACTIONS,
                 Features.ACCESS,
