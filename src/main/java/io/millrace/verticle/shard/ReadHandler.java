@@ -51,7 +51,7 @@ final class ReadHandler {
 
   private void done(ShardRequest.Read request, ReadPass pass) {
     ShardRequest.WaitFor waitFor = request.waitFor();
-    boolean enough = pass.isFailed() || pass.sizeBytes() >= waitFor.minBytes();
+    boolean enough = pass.isFailed() || pass.sizeBytes() >= waitFor.minBytes() || pass.isFull();
     if (waitFor.minBytes() <= 0 || enough) {
       answer(request, pass.results(), false);
     } else if (pass.isStale()) {

@@ -102,6 +102,25 @@ final class ReadPass {
     return sizeBytes;
   }
 
+  /** True if {@code maxBytes} has kept records out, so that waiting cannot add any. */
+  boolean isFull() {
+    long left = maxBytes;
+    for (int i = 0; i < results.size() && sizeBytes > 0; i++) {
+      FetchRequest.Entry entry = entries.get(i);
+      ReadResult result = results.get(i);
+      long end =
+          entry.isolation() == Isolation.COMMITTED
+              ? result.lastStableOffset()
+              : result.highWatermark();
+      if (left <= entry.maxBytes()
+          && result.slice().map(RecordSlice::nextOffset).orElse(entry.offset()) < end) {
+        return true;
+      }
+      left -= result.slice().map(RecordSlice::sizeBytes).orElse(0);
+    }
+    return false;
+  }
+
   boolean isFailed() {
     return failed;
   }

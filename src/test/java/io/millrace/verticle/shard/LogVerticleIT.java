@@ -404,4 +404,24 @@ class LogVerticleIT {
       Thread.onSpinWait();
     }
   }
+
+  @Test
+  void shouldNotWaitForMinBytesThatMaxBytesKeepsOut() {
+    // given
+    start(1, 1, "event-loop");
+    TopicImage topic = TestNode.topic("flights", 1, 1, Map.of());
+    TestNode.get(node.publish(topic));
+    PartitionId partition = topic.partitionId(0);
+    int limitBytes = 5 * TestBatches.of(1).remaining() / 2;
+    for (int i = 0; i < 3; i++) {
+      node.produce(partition, TestBatches.of(1));
+    }
+
+    // when
+    FetchReply fetched =
+        TestNode.get(node.fetch(limitBytes, limitBytes, TestNode.FAR_MS, 0L, List.of(partition)));
+
+    // then
+    assertThat(next(fetched.results().get(0))).isEqualTo(2);
+  }
 }

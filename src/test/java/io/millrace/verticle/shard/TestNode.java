@@ -264,15 +264,18 @@ public final class TestNode implements AutoCloseable {
 
   public CompletableFuture<FetchReply> fetch(
       int minBytes, long timeoutMs, long offset, PartitionId... partitions) {
+    return fetch(minBytes, 1_000_000, timeoutMs, offset, List.of(partitions));
+  }
+
+  public CompletableFuture<FetchReply> fetch(
+      int minBytes, int maxBytes, long timeoutMs, long offset, List<PartitionId> partitions) {
     List<FetchRequest.Entry> entries =
-        List.of(partitions).stream()
-            .map(p -> new FetchRequest.Entry(p, offset, -1, 1_000_000))
-            .toList();
+        partitions.stream().map(p -> new FetchRequest.Entry(p, offset, -1, 1_000_000)).toList();
     CompletableFuture<FetchReply> reply = new CompletableFuture<>();
     call(
         () ->
             client.fetch(
-                new FetchRequest(entries, minBytes, 1_000_000, version, inMs(timeoutMs)),
+                new FetchRequest(entries, minBytes, maxBytes, version, inMs(timeoutMs)),
                 reply::complete));
     return reply;
   }
