@@ -1,7 +1,9 @@
 package io.millrace.record;
 
+import io.millrace.model.RecordConverter;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -89,6 +91,42 @@ public final class BatchRewriter {
     return result;
   }
 
+  /**
+   * The batch with converted keys and values, without headers and compression.
+   *
+   * @param decompressionBudgetBytes as for {@link RecordReader#of}
+   * @throws io.millrace.model.StreamException if the records cannot be read
+   */
+  public static ByteBuffer converted(
+      ByteBuffer batch, int at, RecordConverter converter, long decompressionBudgetBytes) {
+    RecordOutput output = new RecordOutput(CompressionType.NONE, BatchHeader.SIZE_BYTES);
+    int count = 0;
+    try (RecordReader reader = RecordReader.of(batch, at, decompressionBudgetBytes)) {
+      while (reader.advance()) {
+        RecordConverter.Converted record = converter.convert(reader.key(), reader.value());
+        if (record != null) {
+          long timestampDelta =
+              reader.producerTimestampMs() - BatchHeader.baseTimestampMs(batch, at);
+          write(
+              output,
+              record,
+              timestampDelta,
+              (int) (reader.offset() - BatchHeader.baseOffset(batch, at)));
+          count++;
+        }
+      }
+    } catch (RuntimeException e) {
+      output.close();
+      throw e;
+    }
+    ByteBuffer result = output.finish();
+    copyHeader(batch, at, result, count);
+    int attributes = BatchHeader.attributes(batch, at) & ~BatchHeader.COMPRESSION_MASK;
+    result.putShort(BatchHeader.ATTRIBUTES, (short) attributes);
+    BatchHeader.updateCrc(result, 0);
+    return result;
+  }
+
   /** The batch without its records, which preserves its producer's state. */
   public static ByteBuffer withoutRecords(ByteBuffer batch, int at) {
     ByteBuffer result = ByteBuffer.allocate(BatchHeader.SIZE_BYTES);
@@ -147,5 +185,19 @@ public final class BatchRewriter {
     at = Varints.write(bytes, at, timestampDelta);
     rest.get(0, bytes, at, rest.remaining());
     output.wrote(at + rest.remaining());
+  }
+
+  private static void write(
+      RecordOutput output, RecordConverter.Converted record, long timestampDelta, int offsetDelta) {
+    byte[] body =
+        new byte
+            [Math.toIntExact(
+                RecordBatchBuilder.recordSizeUpperBoundBytes(
+                    record.key(), record.value(), List.of()))];
+    int at = Varints.write(body, 1, timestampDelta); // Behind the attributes, which are 0.
+    at = Varints.write(body, at, offsetDelta);
+    at = RecordBatchBuilder.writeField(body, at, record.key());
+    at = RecordBatchBuilder.writeField(body, at, record.value());
+    write(output, ByteBuffer.wrap(body, 0, Varints.write(body, at, 0)));
   }
 }

@@ -201,7 +201,7 @@ public final class RecordBatchBuilder implements AutoCloseable {
     return size;
   }
 
-  private static int writeField(byte[] bytes, int from, @Nullable ByteBuffer field) {
+  static int writeField(byte[] bytes, int from, @Nullable ByteBuffer field) {
     if (field == null) {
       return Varints.write(bytes, from, -1);
     }

@@ -20,6 +20,7 @@ import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.endpoint.websocket.StreamRoutes;
+import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SchemaSettings;
@@ -127,6 +128,7 @@ final class Endpoints {
             () -> clients.current().localTransactions(),
             fetchSessions,
             readers,
+            KafkaGroupRecords::new,
             this::nodeId));
   }
 

@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -38,6 +39,7 @@ public final class FetchedPartition {
   private long toldLastStableOffset = NEVER_TOLD;
   private long toldLogStartOffset = NEVER_TOLD;
   private long lookedUpIn = -1;
+  private boolean isOfOffsetsTopic;
   private @Nullable Errors refusal;
   private FetchRequest.@Nullable Entry entry;
   private OptionalInt preferredReplica = OptionalInt.empty();
@@ -74,6 +76,7 @@ public final class FetchedPartition {
     }
     lookedUpIn = image.version();
     TopicImage topic = topics.find(key.topic(), key.topicId());
+    isOfOffsetsTopic = topic != null && topic.name().equals(InternalTopics.OFFSETS);
     refusal = null;
     entry = null;
     preferredReplica = OptionalInt.empty();
@@ -93,6 +96,11 @@ public final class FetchedPartition {
               !rack.isEmpty(),
               isolation);
     }
+  }
+
+  /** True for a partition of {@code __consumer_offsets}; only after a successful lookup. */
+  public boolean isOfOffsetsTopic() {
+    return isOfOffsetsTopic;
   }
 
   /** Whether another replica may be preferred, provided that it has the position. */

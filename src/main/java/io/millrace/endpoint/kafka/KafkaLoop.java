@@ -11,6 +11,7 @@ import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RecordConverter;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
@@ -101,6 +102,11 @@ public final class KafkaLoop {
 
   public SettingValues settings() {
     return services.listener().settings();
+  }
+
+  /** The converter of the records of {@code __consumer_offsets} to Kafka's format. */
+  public RecordConverter offsetsFormat() {
+    return services.offsetsFormat().apply(image());
   }
 
   KafkaLimits limits() {

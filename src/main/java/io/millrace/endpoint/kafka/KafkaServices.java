@@ -6,6 +6,9 @@ import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.ListenerServices;
+import io.millrace.model.RecordConverter;
+import io.millrace.model.image.ClusterImage;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
@@ -15,6 +18,7 @@ import java.util.function.Supplier;
  *
  * @param fetchSessions limits the fetch sessions of the node
  * @param readers is told where to ask who reads
+ * @param offsetsFormat converts the records of {@code __consumer_offsets} to Kafka's format
  * @param nodeId this node's number
  */
 public record KafkaServices(
@@ -25,4 +29,5 @@ public record KafkaServices(
     Supplier<TransactionClient> transactions,
     FetchSessionSlots fetchSessions,
     Readers readers,
+    Function<ClusterImage, RecordConverter> offsetsFormat,
     IntSupplier nodeId) {}

@@ -4,6 +4,7 @@ import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.EndpointFixture;
 import io.millrace.endpoint.kafka.listener.ApiHandlers;
 import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
+import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.model.Metrics;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.TopicImage;
@@ -37,6 +38,7 @@ final class KafkaFixture extends EndpointFixture {
             () -> transactions,
             fetchSessions,
             new Readers(),
+            KafkaGroupRecords::new,
             () -> 0);
     endpoint = new KafkaEndpoint(services);
     deploy(endpoint);

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -149,5 +152,40 @@ class KafkaGroupsIT {
       KafkaBroker.await(admin.deleteConsumerGroups(List.of("g")).all());
       assertThat(KafkaBroker.await(admin.listGroups().all())).isEmpty();
     }
+  }
+
+  @Test
+  void shouldShowCommittedOffsetsInKafkasFormatAndOtherTopicsAsTheyAre() {
+    // given
+    try (var member = member("consumer")) {
+      member.commitSync(Map.of(new TopicPartition("t", 3), new OffsetAndMetadata(7)));
+    }
+    HexFormat hex = HexFormat.of();
+    Map<String, String> read = new HashMap<>();
+
+    // when
+    try (var monitor =
+        new KafkaConsumer<>(
+            broker.client(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+      String offsets = "__consumer_offsets";
+      monitor.assign(
+          List.of(
+              new TopicPartition("t", 0),
+              new TopicPartition(offsets, 0),
+              new TopicPartition(offsets, 1)));
+      monitor.seekToBeginning(List.of());
+      long deadline = System.nanoTime() + KafkaBroker.TIMEOUT_MS * 1_000_000;
+      while (read.size() < 2) {
+        monitor
+            .poll(POLL)
+            .forEach(
+                record -> read.put(hex.formatHex(record.key()), hex.formatHex(record.value())));
+        assertThat(System.nanoTime()).as("%s", read).isLessThan(deadline);
+      }
+    }
+
+    // then: the key k, and that of group g in partition 3 of t
+    assertThat(read).containsOnlyKeys("6b", "000100016700017400000003");
+    assertThat(read.get("000100016700017400000003")).startsWith("00030000000000000007");
   }
 }

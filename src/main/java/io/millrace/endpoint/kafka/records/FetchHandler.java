@@ -18,6 +18,9 @@ import io.millrace.model.Isolation;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.record.ReadResult;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -113,28 +116,48 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
       answer.send(List.of());
       return;
     }
-    int most =
+    BitSet toConvert = entriesOfOffsetsTopic(partitions);
+    int allowed =
         Math.min(
             call.connection().copiesRecords() ? maxCopiedBytes : maxBytes,
             call.access().quotas().burst(CONSUMER_BYTE_RATE));
+    int wanted = Math.max(0, Math.min(request.maxBytes(), allowed));
+    int most = toConvert.isEmpty() ? wanted : Math.min(wanted, ConvertedRecords.MAX_FETCH_BYTES);
     // A preferred replica is told at once. A partition that does not exist has to wait for the
     // others, as in Kafka: some clients go on asking for it, and would do so without a pause.
     boolean isTold = partitions.stream().anyMatch(FetchedPartition::hasPreferredReplica);
-    int minBytes = isTold ? 0 : Math.max(0, Math.min(request.minBytes(), most));
+    int minBytes = isTold ? 0 : Math.max(0, Math.min(request.minBytes(), Math.max(1, most)));
     long deadlineNanos = loop.inMs(Math.max(0, request.maxWaitMs()));
     call.connection().fetches().onFetch(call.head().clientId(), partitions, deadlineNanos);
     PartitionClient.Waiting waiting =
         loop.partitions()
             .fetch(
-                new FetchRequest(
-                    entries,
-                    minBytes,
-                    Math.max(0, Math.min(request.maxBytes(), most)),
-                    loop.image().version(),
-                    deadlineNanos),
-                reply -> call.guarded(() -> answer.send(reply.results())));
+                new FetchRequest(entries, minBytes, most, loop.image().version(), deadlineNanos),
+                reply ->
+                    call.guarded(() -> answer.send(inKafkaFormat(reply.results(), toConvert))));
     if (!call.isAnswered()) {
       call.onCancel(waiting::cancel);
     }
+  }
+
+  private static BitSet entriesOfOffsetsTopic(List<FetchedPartition> partitions) {
+    BitSet found = new BitSet(0);
+    int entry = 0;
+    for (FetchedPartition partition : partitions) {
+      if (partition.refusal().isEmpty()) {
+        found.set(entry++, partition.isOfOffsetsTopic());
+      }
+    }
+    return found;
+  }
+
+  private List<ReadResult> inKafkaFormat(List<ReadResult> results, BitSet toConvert) {
+    if (toConvert.isEmpty()) {
+      return results;
+    }
+    List<ReadResult> converted = new ArrayList<>(results);
+    toConvert.stream()
+        .forEach(i -> converted.set(i, ConvertedRecords.of(results.get(i), loop.offsetsFormat())));
+    return converted;
   }
 }
