@@ -7,6 +7,7 @@ import io.millrace.client.ConsumerSettings;
 import io.millrace.client.Subscription;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
 import io.vertx.core.Vertx;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -186,9 +187,12 @@ final class ConsumeCommand implements Callable<Integer> {
     Vertx vertx = CommandVertx.open();
     // Not closed here: that would write once more to a reader that may be gone.
     OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
-    try (BlockingConsumer consumer = BlockingConsumer.of(reader(vertx, settings))) {
-      consumer.subscribe(subscription);
-      copy(consumer, out);
+    try {
+      Consumer reader = reader(vertx, settings);
+      try (BlockingConsumer consumer = BlockingConsumer.of(reader)) {
+        consumer.subscribe(subscription);
+        copy(reader, consumer, out);
+      }
     } finally {
       vertx.close();
     }
@@ -231,16 +235,24 @@ final class ConsumeCommand implements Callable<Integer> {
             });
   }
 
-  private void copy(BlockingConsumer consumer, OutputStream out) throws InterruptedException {
+  private void copy(Consumer reader, BlockingConsumer consumer, OutputStream out)
+      throws InterruptedException {
     boolean atEnd = false;
     boolean isRead = true;
+    boolean isIdle = false;
     while (written < max && !atEnd && isRead) {
       // Read before the poll: what was there when the end was reached is polled before the end is
       // believed.
       boolean endSeen = caughtUp.get();
+      Map<TopicPartition, Long> received =
+          ends != null && isIdle ? AdminSession.await(reader.positions()) : Map.of();
       List<ConsumerRecord> records =
           consumer.poll(PATIENCE, (int) Math.min(Integer.MAX_VALUE, max - written));
       isRead = write(records, out);
+      isIdle = records.isEmpty();
+      if (ends != null && isIdle) {
+        ends.reach(received);
+      }
       atEnd = (!follow && endSeen && records.isEmpty()) || (ends != null && ends.areReached());
     }
   }

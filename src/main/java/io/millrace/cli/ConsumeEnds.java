@@ -42,12 +42,22 @@ final class ConsumeEnds {
   boolean include(ConsumerRecord record) {
     TopicPartition partition = TopicPartition.of(record.topic(), record.partition());
     long end = ends.getOrDefault(partition, 0L);
-    if (record.offset() >= end - 1 && end > 0) {
+    reach(partition, record.offset() + 1);
+    return record.offset() < end;
+  }
+
+  /** Takes note of how far partitions are read, also past offsets without a record. */
+  void reach(Map<TopicPartition, Long> positions) {
+    positions.forEach(this::reach);
+  }
+
+  private void reach(TopicPartition partition, long position) {
+    long end = ends.getOrDefault(partition, 0L);
+    if (position >= end && end > 0) {
       // Counted once: from now on, each record is behind it.
       ends.put(partition, 0L);
       left--;
     }
-    return record.offset() < end;
   }
 
   /** Whether all partitions have been read up to their ends. */

@@ -70,4 +70,23 @@ class RecordTemplateTest {
     assertThat(compacted).isFalse();
     assertThat(ends.areReached()).isTrue();
   }
+
+  @Test
+  void shouldEndWhereAPartitionHasNoRecordBeforeItsEnd() {
+    // given
+    TopicPartition marked = TopicPartition.of("flights", 0);
+    TopicPartition other = TopicPartition.of("flights", 1);
+    ConsumeEnds ends = new ConsumeEnds(Map.of(marked, 2L, other, 5L));
+
+    // when
+    ends.include(record(0, 0));
+    ends.reach(Map.of(marked, 2L, other, 4L));
+    ends.reach(Map.of(marked, 3L, other, 4L));
+    boolean early = ends.areReached();
+    ends.reach(Map.of(other, 9L));
+
+    // then
+    assertThat(early).isFalse();
+    assertThat(ends.areReached()).isTrue();
+  }
 }
