@@ -22,6 +22,8 @@ public enum Feature {
   GROUP_SETTINGS(6),
   /** The schema registry writes to its topic, and topics have settings about schemas. */
   SCHEMA_REGISTRY(6),
+  /** The schema coordinator takes {@code validateNewSchemas}. */
+  SCHEMA_VALIDATION_SETTING(7),
   /** Deleted topic ids, replication factors, forgotten brokers, losses, and their commands. */
   SAFE_OPERATIONS(7);
 

@@ -42,8 +42,16 @@ final class SchemaDecision {
         return SchemaReply.deleted(delete.permanent() ? remove(delete) : delete(delete));
       } else if (request instanceof SchemaRequest.SetConfig set) {
         requireWritable(set.subject());
-        SchemaValue value = set.config() == null ? null : new SchemaValue.Config(set.config());
+        SchemaValue value =
+            set.config() == null
+                ? null
+                : new SchemaValue.Config(set.config(), config(set).validates());
         put(SchemaKey.of(Kind.CONFIG, set.subject()), value);
+      } else if (request instanceof SchemaRequest.SetValidation set) {
+        requireWritable(set.subject());
+        put(
+            SchemaKey.of(Kind.CONFIG, set.subject()),
+            new SchemaValue.Config(config(set).config(), set.validates()));
       } else if (request instanceof SchemaRequest.SetMode set) {
         setMode(set);
       }
@@ -52,6 +60,10 @@ final class SchemaDecision {
       records.clear();
       return SchemaReply.refused(e.error(), Objects.requireNonNull(e.getMessage()));
     }
+  }
+
+  private SchemaValue.Config config(SchemaRequest request) {
+    return image.config(request.subject()).orElse(SchemaValue.Config.UNSET);
   }
 
   private SchemaReply register(SchemaRequest.Register request) {

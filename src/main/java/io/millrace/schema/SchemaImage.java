@@ -41,14 +41,14 @@ public final class SchemaImage {
 
   private final TextMap<List<SchemaVersion>> subjects;
   private final SchemaIds ids;
-  private final TextMap<SubjectConfig> configs;
+  private final TextMap<SchemaValue.Config> configs;
   private final TextMap<SchemaMode> modes;
   private final ForeignKeys foreignKeys;
 
   private SchemaImage(
       TextMap<List<SchemaVersion>> subjects,
       SchemaIds ids,
-      TextMap<SubjectConfig> configs,
+      TextMap<SchemaValue.Config> configs,
       TextMap<SchemaMode> modes,
       ForeignKeys foreignKeys) {
     this.subjects = subjects;
@@ -181,19 +181,27 @@ public final class SchemaImage {
   }
 
   /** The settings that were made for exactly this subject, context or registry. */
-  public Optional<SubjectConfig> config(String subject) {
+  public Optional<SchemaValue.Config> config(String subject) {
     return configs.get(subject);
   }
 
   /** The settings that a subject has: each its own, or else that of its context or the registry. */
   public SubjectConfig effectiveConfig(String subject) {
+    Function<String, Optional<SubjectConfig>> own =
+        name -> config(name).map(SchemaValue.Config::config);
     boolean normalizes =
-        effective(subject, name -> config(name).filter(SubjectConfig::normalize)).isPresent();
+        effective(subject, name -> own.apply(name).filter(SubjectConfig::normalize)).isPresent();
     String level =
-        effective(subject, name -> config(name).filter(own -> !own.compatibilityLevel().isEmpty()))
+        effective(
+                subject, name -> own.apply(name).filter(one -> !one.compatibilityLevel().isEmpty()))
             .orElse(DEFAULT_CONFIG)
             .compatibilityLevel();
     return new SubjectConfig(level, normalizes);
+  }
+
+  /** The same for {@code validateNewSchemas}; empty if it is set nowhere, and then it holds. */
+  public Optional<Boolean> effectiveValidation(String subject) {
+    return effective(subject, name -> config(name).map(SchemaValue.Config::validates));
   }
 
   /** The mode that was set for exactly this subject, context or registry. */
@@ -239,7 +247,7 @@ public final class SchemaImage {
     } else if (value instanceof SchemaVersion version) {
       return known.withVersion(key.subject(), key.version(), version);
     } else if (value instanceof SchemaValue.Config config) {
-      return known.withSettings(configs.with(key.subject(), config.config()), modes);
+      return known.withSettings(configs.with(key.subject(), config), modes);
     } else if (value instanceof SchemaValue.Mode mode) {
       return known.withSettings(configs, modes.with(key.subject(), mode.mode()));
     } else if (value instanceof SchemaValue.DeletedVersions deleted) {
@@ -260,7 +268,7 @@ public final class SchemaImage {
   }
 
   private SchemaImage withSettings(
-      TextMap<SubjectConfig> newConfigs, TextMap<SchemaMode> newModes) {
+      TextMap<SchemaValue.Config> newConfigs, TextMap<SchemaMode> newModes) {
     return new SchemaImage(subjects, ids, newConfigs, newModes, foreignKeys);
   }
 

@@ -3,6 +3,7 @@ package io.millrace.schema;
 import io.millrace.model.schema.SchemaMode;
 import io.millrace.model.schema.SubjectConfig;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The value of a record of {@code _schemas}, of the kind that its key names. */
 public sealed interface SchemaValue
@@ -12,7 +13,18 @@ public sealed interface SchemaValue
         SchemaValue.DeletedVersions,
         SchemaValue.HighestIds {
 
-  record Config(SubjectConfig config) implements SchemaValue {}
+  /**
+   * The settings of a subject, a context or the registry.
+   *
+   * @param validates {@code validateNewSchemas}; null if it is not set
+   */
+  record Config(SubjectConfig config, @Nullable Boolean validates) implements SchemaValue {
+    public static final Config UNSET = new Config(new SubjectConfig("", false));
+
+    public Config(SubjectConfig config) {
+      this(config, null);
+    }
+  }
 
   record Mode(SchemaMode mode) implements SchemaValue {}
 

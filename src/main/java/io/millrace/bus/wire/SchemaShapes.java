@@ -16,7 +16,8 @@ final class SchemaShapes {
               SchemaRequest.Register.class,
               SchemaRequest.Delete.class,
               SchemaRequest.SetConfig.class,
-              SchemaRequest.SetMode.class));
+              SchemaRequest.SetMode.class,
+              SchemaRequest.SetValidation.class));
 
   static final RecordShape REPLY = ShapeFactory.body(SchemaReply.class);
 

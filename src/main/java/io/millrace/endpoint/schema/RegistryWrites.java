@@ -1,5 +1,6 @@
 package io.millrace.endpoint.schema;
 
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.ServerSettings;
@@ -129,6 +130,20 @@ final class RegistryWrites {
               draft.version(),
               image.basis(subject, comparison.content().references())));
     }
+  }
+
+  /** Sets {@code validateNewSchemas}, which the coordinator of an older release does not know. */
+  Future<SchemaReply> setValidation(String subject, boolean validates) {
+    return services
+        .coordinator()
+        .cluster()
+        .refusal(Feature.SCHEMA_VALIDATION_SETTING, "set validateNewSchemas")
+        .map(
+            refusal ->
+                Future.<SchemaReply>failedFuture(
+                    new SchemaException(
+                        SchemaError.NOT_PERMITTED, String.valueOf(refusal.getMessage()))))
+        .orElseGet(() -> ask(new SchemaRequest.SetValidation(subject, validates)));
   }
 
   /** Makes another change; fails if it is refused. */

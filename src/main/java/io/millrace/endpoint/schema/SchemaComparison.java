@@ -99,8 +99,11 @@ final class SchemaComparison {
 
   /** Refuses a schema that is not valid by the rules for new ones. */
   private void requireValid() {
-    if (fault != null) {
-      throw invalid(fault);
+    if (fault != null && image.effectiveValidation(subject).orElse(true)) {
+      throw new SchemaException(
+          SchemaError.INVALID_SCHEMA,
+          fault.getMessage()
+              + "; with validateNewSchemas false in the subject's config it is accepted");
     }
   }
 

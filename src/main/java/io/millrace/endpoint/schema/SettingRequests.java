@@ -11,6 +11,7 @@ import io.millrace.model.schema.SchemaMode;
 import io.millrace.model.schema.SchemaRequest;
 import io.millrace.model.schema.SubjectConfig;
 import io.millrace.schema.SchemaImage;
+import io.millrace.schema.SchemaValue;
 import io.millrace.schema.format.CompatibilityLevel;
 import io.vertx.core.Future;
 import java.util.Arrays;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class SettingRequests {
-  private static final Set<String> CONFIG = Set.of("compatibility", "normalize");
+  private static final String VALIDATES = "validateNewSchemas";
+  private static final Set<String> CONFIG = Set.of("compatibility", "normalize", VALIDATES);
 
   private final RegistryReads reads;
   private final RegistryWrites writes;
@@ -49,17 +51,27 @@ final class SettingRequests {
   }
 
   Future<JsonNode> config(RegistryCall call) {
-    return get(call, SchemaImage::config, SchemaImage::effectiveConfig, SchemaError.CONFIG_NOT_SET)
+    return get(
+            call, SchemaImage::config, SettingRequests::effectiveConfig, SchemaError.CONFIG_NOT_SET)
         .map(SettingRequests::json);
   }
 
-  private static JsonNode json(SubjectConfig config) {
+  private static SchemaValue.Config effectiveConfig(SchemaImage image, String subject) {
+    return new SchemaValue.Config(
+        image.effectiveConfig(subject), image.effectiveValidation(subject).orElse(null));
+  }
+
+  private static JsonNode json(SchemaValue.Config all) {
+    SubjectConfig config = all.config();
     ObjectNode json = RegistryCall.MAPPER.createObjectNode();
     if (config.normalize()) {
       json.put("normalize", true);
     }
     if (!config.compatibilityLevel().isEmpty()) {
       json.put("compatibilityLevel", config.compatibilityLevel());
+    }
+    if (all.validates() != null) {
+      json.put(VALIDATES, all.validates());
     }
     return json;
   }
@@ -104,7 +116,7 @@ final class SettingRequests {
       return unset(
           subject,
           SchemaImage::config,
-          SchemaImage::effectiveConfig,
+          SettingRequests::effectiveConfig,
           SettingRequests::json,
           new SchemaRequest.SetConfig(subject, null));
     }
@@ -117,9 +129,13 @@ final class SettingRequests {
           "Invalid compatibility level. Valid values are none, backward, forward, full,"
               + " backward_transitive, forward_transitive, and full_transitive");
     }
-    return reads
-        .newest()
-        .map(image -> image.config(subject).orElse(new SubjectConfig("", false)))
+    Future<?> validation =
+        body.hasNonNull(VALIDATES)
+            ? writes.setValidation(subject, body.get(VALIDATES).asBoolean())
+            : Future.succeededFuture();
+    return validation
+        .compose(done -> reads.newest())
+        .map(image -> image.config(subject).orElse(SchemaValue.Config.UNSET).config())
         .map(
             before ->
                 new SubjectConfig(
@@ -136,7 +152,7 @@ final class SettingRequests {
       if (isSet && !CONFIG.contains(member.getKey())) {
         throw new SchemaException(
             SchemaError.NOT_PERMITTED,
-            "'%s' is not a setting of this registry; expected compatibility or normalize"
+            "'%s' is not a setting of this registry; expected compatibility, normalize or validateNewSchemas"
                 .formatted(member.getKey()));
       }
     }

@@ -39,4 +39,12 @@ public sealed interface SchemaRequest {
    */
   record SetMode(String subject, @Nullable SchemaMode mode, boolean force)
       implements SchemaRequest {}
+
+  /**
+   * Changes one setting, and leaves those of {@link SetConfig} as they are.
+   *
+   * @param validates whether new schemas are held to today's rules, not only to those of stored
+   *     ones
+   */
+  record SetValidation(String subject, boolean validates) implements SchemaRequest {}
 }

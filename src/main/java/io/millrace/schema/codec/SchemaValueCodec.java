@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The conversion of values in {@code _schemas} to JSON and back. */
 final class SchemaValueCodec {
+  private static final String VALIDATES = "validateNewSchemas";
   private static final String HIGHEST_IDS = "highestIds";
 
   private static final Set<String> VERSION_MEMBERS =
@@ -52,6 +53,9 @@ final class SchemaValueCodec {
       json.put("compatibilityLevel", level.isEmpty() ? null : level);
       if (config.config().normalize()) {
         json.put("normalize", true);
+      }
+      if (config.validates() != null) {
+        json.put(VALIDATES, config.validates());
       }
     } else if (value instanceof SchemaValue.Mode mode) {
       json.put("mode", mode.mode().name());
@@ -121,7 +125,8 @@ final class SchemaValueCodec {
       case CONFIG ->
           new SchemaValue.Config(
               new SubjectConfig(
-                  json.path("compatibilityLevel").asText(""), json.path("normalize").asBoolean()));
+                  json.path("compatibilityLevel").asText(""), json.path("normalize").asBoolean()),
+              json.hasNonNull(VALIDATES) ? json.get(VALIDATES).asBoolean() : null);
       case MODE -> new SchemaValue.Mode(mode(json.path("mode").asText()));
       case DELETE_SUBJECT -> new SchemaValue.DeletedVersions(json.path("version").asInt());
       case NOOP -> readHighestIds(json.path(HIGHEST_IDS));

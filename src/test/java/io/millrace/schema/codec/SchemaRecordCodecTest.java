@@ -47,6 +47,7 @@ class SchemaRecordCodecTest {
           {"keytype":"SCHEMA","subject":"s","version":2,"magic":1} | {"subject":"s","version":2,"id":8,"schemaType":"JSON","references":[{"name":"n","subject":"r","version":3}],"metadata":{"properties":{"a":"b"}},"ruleSet":{"domainRules":[{"name":"x"}]},"schema":"{}","deleted":true,"ts":5}
           {"keytype":"CONFIG","subject":null,"magic":0} | {"compatibilityLevel":"FULL"}
           {"keytype":"CONFIG","subject":"s","magic":0} | {"compatibilityLevel":null,"normalize":true}
+          {"keytype":"CONFIG","subject":"s","magic":0} | {"compatibilityLevel":null,"validateNewSchemas":false}
           {"keytype":"MODE","subject":":.c:","magic":0} | {"mode":"IMPORT"}
           {"keytype":"DELETE_SUBJECT","subject":"s","magic":0} | {"subject":"s","version":2}
           {"keytype":"NOOP","magic":0} | {"highestIds":{".":9}}
