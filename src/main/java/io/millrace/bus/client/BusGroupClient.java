@@ -66,12 +66,7 @@ public final class BusGroupClient implements GroupClient {
     Promise<CoordinatorReply> promise = Promise.promise();
     CoordinatorCall call =
         coordinators.ask(
-            request.groupId(),
-            GroupRequestSize.bytes(request),
-            deadlineNanos,
-            promise,
-            (id, replyTo, partition) ->
-                new CoordinatorRequest.Ask(id, replyTo, partition, request, deadlineNanos));
+            request.groupId(), request, GroupRequestSize.bytes(request), deadlineNanos, promise);
     @SuppressWarnings("unchecked") // each request names the kind of its response
     Future<R> answer = promise.future().map(reply -> (R) response(reply));
     return new Asking<>(call, answer);
@@ -81,12 +76,7 @@ public final class BusGroupClient implements GroupClient {
   public Future<GroupReply.Done> writeMarker(
       int partition, GroupRequest.WriteMarker marker, long deadlineNanos) {
     Promise<CoordinatorReply> promise = Promise.promise();
-    coordinators.ask(
-        partition,
-        GroupRequestSize.bytes(marker),
-        deadlineNanos,
-        promise,
-        (id, replyTo, to) -> new CoordinatorRequest.Ask(id, replyTo, to, marker, deadlineNanos));
+    coordinators.ask(partition, marker, GroupRequestSize.bytes(marker), deadlineNanos, promise);
     return promise.future().map(reply -> (GroupReply.Done) response(reply));
   }
 
@@ -96,7 +86,7 @@ public final class BusGroupClient implements GroupClient {
    */
   private static GroupReply response(CoordinatorReply reply) {
     if (reply instanceof CoordinatorReply.Answered answered) {
-      return answered.response();
+      return (GroupReply) answered.response();
     }
     throw new StreamException(
         ErrorCode.UNSUPPORTED_VERSION,
@@ -114,7 +104,7 @@ public final class BusGroupClient implements GroupClient {
     List<Future<CoordinatorReply>> lists =
         coordinators.askAll(
             deadlineNanos,
-            (id, replyTo, partition) ->
+            (id, replyTo) ->
                 new CoordinatorRequest.ListGroups(
                     id, replyTo, Set.copyOf(states), Set.copyOf(types)));
     return Future.all(lists)

@@ -3,7 +3,6 @@ package io.millrace.bus.client;
 import io.millrace.bus.Admission;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.CoordinatorReply;
-import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
@@ -59,26 +58,14 @@ public final class BusTransactionClient implements TransactionClient {
       TransactionRequest<R> request, long deadlineNanos) {
     Promise<CoordinatorReply> promise = Promise.promise();
     coordinators.ask(
-        request.transactionalId(),
-        sizeBytes(request),
-        deadlineNanos,
-        promise,
-        message(request, deadlineNanos));
+        request.transactionalId(), request, sizeBytes(request), deadlineNanos, promise);
     return response(promise);
-  }
-
-  private static CoordinatorClient.Request message(
-      TransactionRequest<?> request, long deadlineNanos) {
-    return (id, replyTo, partition) ->
-        new CoordinatorRequest.AskTransaction(id, replyTo, partition, request, deadlineNanos);
   }
 
   @SuppressWarnings("unchecked") // each request names the kind of its reply
   private static <R extends TransactionReply> Future<R> response(
       Promise<CoordinatorReply> promise) {
-    return promise
-        .future()
-        .map(reply -> (R) ((CoordinatorReply.TransactionAnswered) reply).response());
+    return promise.future().map(reply -> (R) ((CoordinatorReply.Answered) reply).response());
   }
 
   @Override
@@ -94,10 +81,10 @@ public final class BusTransactionClient implements TransactionClient {
       Promise<CoordinatorReply> promise = Promise.promise();
       coordinators.ask(
           partition,
+          new TransactionRequest.ListTransactions(),
           OBJECT_BYTES,
           deadlineNanos,
-          promise,
-          message(new TransactionRequest.ListTransactions(), deadlineNanos));
+          promise);
       lists.add(
           BusTransactionClient.<TransactionReply.Listed>response(promise)
               .map(TransactionReply.Listed::transactions)

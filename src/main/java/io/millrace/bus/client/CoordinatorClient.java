@@ -52,22 +52,22 @@ final class CoordinatorClient {
     this.ports = new CoordinatorPorts(loop.bus(), topic, localOnly, metadata::image);
   }
 
-  /** Makes a request to the coordinator of a partition. */
+  /** A factory of a request to all coordinators of a node. */
   @FunctionalInterface
   interface Request {
-    CoordinatorRequest of(long correlationId, Address<ReplyBatch> replyTo, int partition);
+    CoordinatorRequest of(long correlationId, Address<ReplyBatch> replyTo);
   }
 
   /** Sends a request to the coordinator that the key belongs to. */
   CoordinatorCall ask(
       String key,
+      Object request,
       long sizeBytes,
       long deadlineNanos,
-      Promise<CoordinatorReply> promise,
-      Request request) {
+      Promise<CoordinatorReply> promise) {
     Optional<TopicImage> known = metadata.image().topic(topic.name());
     if (known.isPresent()) {
-      return ask(partition(known.get(), key), sizeBytes, deadlineNanos, promise, request);
+      return ask(partition(known.get(), key), request, sizeBytes, deadlineNanos, promise);
     }
     CoordinatorCall call = call(ports.of(0), sizeBytes, deadlineNanos, promise);
     call.fail(
@@ -80,12 +80,15 @@ final class CoordinatorClient {
   /** Sends a request to the coordinator of a partition. */
   CoordinatorCall ask(
       int partition,
+      Object request,
       long sizeBytes,
       long deadlineNanos,
-      Promise<CoordinatorReply> promise,
-      Request request) {
+      Promise<CoordinatorReply> promise) {
     CoordinatorCall call = call(ports.of(partition), sizeBytes, deadlineNanos, promise);
-    call.send(id -> request.of(id, call.replyTo(), partition));
+    call.send(
+        id ->
+            new CoordinatorRequest.Ask(
+                id, call.replyTo(), topic.kind(), partition, request, deadlineNanos));
     return call;
   }
 
@@ -105,7 +108,7 @@ final class CoordinatorClient {
             port -> {
               Promise<CoordinatorReply> promise = Promise.promise();
               CoordinatorCall call = call(port, 0, deadlineNanos, promise);
-              call.send(id -> request.of(id, call.replyTo(), 0));
+              call.send(id -> request.of(id, call.replyTo()));
               return promise.future();
             })
         .toList();

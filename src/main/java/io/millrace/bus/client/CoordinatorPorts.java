@@ -30,7 +30,7 @@ final class CoordinatorPorts {
       TypedBus bus, CoordinatorTopic topic, boolean localOnly, Supplier<ClusterImage> image) {
     this.bus = bus;
     this.topic = topic;
-    this.local = new CoordinatorPort(false, bus.sender(topic.local()));
+    this.local = new CoordinatorPort(false, bus.sender(Addresses.coordinators(topic.kind())));
     this.localOnly = localOnly || bus.selfKey().isEmpty();
     this.image = image;
   }
@@ -72,6 +72,9 @@ final class CoordinatorPorts {
     return self
         ? local
         : nodes.computeIfAbsent(
-            node, to -> new CoordinatorPort(true, bus.sender(topic.remote().apply(to))));
+            node,
+            to ->
+                new CoordinatorPort(
+                    true, bus.sender(Addresses.nodeCoordinators(to, topic.kind()))));
   }
 }

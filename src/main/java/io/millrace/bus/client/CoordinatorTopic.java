@@ -1,10 +1,7 @@
 package io.millrace.bus.client;
 
-import io.millrace.bus.request.Address;
-import io.millrace.bus.request.Addresses;
-import io.millrace.bus.request.CoordinatorRequest;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.model.InternalTopics;
-import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.ListenerSettings;
@@ -14,21 +11,16 @@ import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.control.ControllerCommand;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
- * The internal topic of one type of coordinators, and their addresses.
+ * The internal topic of one kind of coordinators.
  *
  * @param coordinated what a coordinator is for, in errors
  * @param creation the command that creates the topic
- * @param local the address of this node's coordinators
- * @param remote the address of another node's coordinators
  */
 record CoordinatorTopic(
-    String coordinated,
-    ControllerCommand.CreateTopic creation,
-    Address<CoordinatorRequest> local,
-    Function<NodeId, Address<CoordinatorRequest>> remote) {
+    CoordinatorKind kind, String coordinated, ControllerCommand.CreateTopic creation) {
+
   /**
    * The records of one request are one batch, and the assignments of a large group can exceed the
    * usual maximum size of a topic's batches.
@@ -39,14 +31,13 @@ record CoordinatorTopic(
 
   static CoordinatorTopic ofGroups(SettingValues settings) {
     return new CoordinatorTopic(
+        CoordinatorKind.GROUP,
         "group",
         creation(
             InternalTopics.OFFSETS,
             settings.get(CoordinatorSettings.OFFSETS_TOPIC_NUM_PARTITIONS),
             0,
-            settings(settings.get(CoordinatorSettings.OFFSETS_TOPIC_SEGMENT_BYTES))),
-        Addresses.coordinators(),
-        Addresses::nodeCoordinators);
+            settings(settings.get(CoordinatorSettings.OFFSETS_TOPIC_SEGMENT_BYTES))));
   }
 
   static CoordinatorTopic ofTransactions(SettingValues settings) {
@@ -58,14 +49,13 @@ record CoordinatorTopic(
       ofTopic.put(TopicSettings.MIN_INSYNC_REPLICAS.name(), Integer.toString(minInSync));
     }
     return new CoordinatorTopic(
+        CoordinatorKind.TRANSACTION,
         "transactional id",
         creation(
             InternalTopics.TRANSACTIONS,
             settings.get(TransactionSettings.TRANSACTION_STATE_LOG_NUM_PARTITIONS),
             settings.get(TransactionSettings.TRANSACTION_STATE_LOG_REPLICATION_FACTOR),
-            ofTopic),
-        Addresses.transactionCoordinators(),
-        Addresses::nodeTransactionCoordinators);
+            ofTopic));
   }
 
   static CoordinatorTopic ofSchemas(SettingValues settings) {
@@ -75,10 +65,7 @@ record CoordinatorTopic(
         settings.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES).toString());
     ofTopic.put(TopicSettings.SCHEMA_REGISTRY.name(), "true");
     return new CoordinatorTopic(
-        "schema",
-        creation(InternalTopics.SCHEMAS, 1, 0, ofTopic),
-        Addresses.schemaCoordinator(),
-        Addresses::nodeSchemaCoordinator);
+        CoordinatorKind.SCHEMA, "schema", creation(InternalTopics.SCHEMAS, 1, 0, ofTopic));
   }
 
   /**

@@ -3,7 +3,6 @@ package io.millrace.bus.client;
 import io.millrace.bus.Admission;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.CoordinatorReply;
-import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
@@ -85,14 +84,10 @@ public final class SchemaClient {
       return coordinators.find("").compose(found -> send(request, deadlineNanos));
     }
     Promise<CoordinatorReply> promise = Promise.promise();
-    coordinators.ask(
-        0,
-        sizeBytes(request),
-        deadlineNanos,
-        promise,
-        (id, replyTo, partition) ->
-            new CoordinatorRequest.AskSchemas(id, replyTo, partition, request, deadlineNanos));
-    return promise.future().map(reply -> ((CoordinatorReply.SchemasAnswered) reply).response());
+    coordinators.ask(0, request, sizeBytes(request), deadlineNanos, promise);
+    return promise
+        .future()
+        .map(reply -> (SchemaReply) ((CoordinatorReply.Answered) reply).response());
   }
 
   private static boolean isPassing(Throwable failure, SchemaRequest request) {

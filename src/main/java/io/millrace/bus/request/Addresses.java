@@ -29,9 +29,9 @@ public final class Addresses {
     return new Address<>("metadata.requests", Scope.LOCAL, MetadataRequest.class);
   }
 
-  /** Requests to this node's group coordinators; consumed by its GroupVerticle. */
-  public static Address<CoordinatorRequest> coordinators() {
-    return new Address<>("coordinators.requests", Scope.LOCAL, CoordinatorRequest.class);
+  /** Requests to this node's coordinators of one kind; consumed by their CoordinatorHost. */
+  public static Address<CoordinatorRequest> coordinators(CoordinatorKind kind) {
+    return new Address<>(kind.service() + ".requests", Scope.LOCAL, CoordinatorRequest.class);
   }
 
   /** Fetches of followers from the partitions of one shard; consumed by its LogVerticle. */
@@ -67,29 +67,9 @@ public final class Addresses {
     return node(keyOf(node), "shards", ShardRequest.class);
   }
 
-  /** Requests to the group coordinators of another node; consumed by its GroupVerticle. */
-  public static Address<CoordinatorRequest> nodeCoordinators(NodeId node) {
-    return node(keyOf(node), "coordinators", CoordinatorRequest.class);
-  }
-
-  /** Requests to this node's transaction coordinators; consumed by its TransactionVerticle. */
-  public static Address<CoordinatorRequest> transactionCoordinators() {
-    return new Address<>("transactions.requests", Scope.LOCAL, CoordinatorRequest.class);
-  }
-
-  /** The same from other nodes; consumed by its TransactionVerticle. */
-  public static Address<CoordinatorRequest> nodeTransactionCoordinators(NodeId node) {
-    return node(keyOf(node), "transactions", CoordinatorRequest.class);
-  }
-
-  /** Requests to this node's schema coordinator; consumed by its SchemaVerticle. */
-  public static Address<CoordinatorRequest> schemaCoordinator() {
-    return new Address<>("schemas.requests", Scope.LOCAL, CoordinatorRequest.class);
-  }
-
-  /** The same from other nodes; consumed by its SchemaVerticle. */
-  public static Address<CoordinatorRequest> nodeSchemaCoordinator(NodeId node) {
-    return node(keyOf(node), "schemas", CoordinatorRequest.class);
+  /** Requests to another node's coordinators of one kind; consumed by their CoordinatorHost. */
+  public static Address<CoordinatorRequest> nodeCoordinators(NodeId node, CoordinatorKind kind) {
+    return node(keyOf(node), kind.service(), CoordinatorRequest.class);
   }
 
   /** Requests for this node's reports on itself; consumed by its NodeReportVerticle. */

@@ -2,21 +2,24 @@ package io.millrace.bus.request;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.group.GroupReply;
-import io.millrace.model.schema.SchemaReply;
-import io.millrace.model.transaction.TransactionReply;
 import java.util.List;
 
 /** A reply of a node's coordinators to a {@link CoordinatorRequest}. */
 public sealed interface CoordinatorReply extends BusReply {
-  /** The coordinator's response; the records that it depends on are committed. */
-  record Answered(long correlationId, GroupReply response) implements CoordinatorReply {}
-
-  /** The same of a transaction coordinator. */
-  record TransactionAnswered(long correlationId, TransactionReply response)
-      implements CoordinatorReply {}
-
-  /** The same of the schema coordinator. */
-  record SchemasAnswered(long correlationId, SchemaReply response) implements CoordinatorReply {}
+  /**
+   * The coordinator's response; the records that it depends on are committed.
+   *
+   * @param response of the kind's {@link CoordinatorKind#responseType()}
+   */
+  record Answered(long correlationId, CoordinatorKind kind, Object response)
+      implements CoordinatorReply {
+    public Answered {
+      if (!kind.responseType().isInstance(response)) {
+        throw new IllegalArgumentException(
+            "not a response of %s coordinators: %s".formatted(kind.label(), response.getClass()));
+      }
+    }
+  }
 
   /** The awaited coordinator is loaded. */
   record Loaded(long correlationId) implements CoordinatorReply {}

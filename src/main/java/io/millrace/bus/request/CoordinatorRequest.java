@@ -3,12 +3,10 @@ package io.millrace.bus.request;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
-import io.millrace.model.schema.SchemaRequest;
-import io.millrace.model.transaction.TransactionRequest;
 import java.util.Set;
 
 /**
- * A request to the coordinators of one type on a node. Each is answered by one {@link
+ * A request to the coordinators of one kind on a node. Each is answered by one {@link
  * CoordinatorReply} with its correlation id, except {@link Forget}, which makes the coordinator
  * answer the request that it names at once.
  */
@@ -19,56 +17,33 @@ public sealed interface CoordinatorRequest extends BusMessage {
   Address<ReplyBatch> replyTo();
 
   /**
-   * A request for a group's coordinator; answered by {@link CoordinatorReply.Answered} or {@link
+   * A request for one coordinator; answered by {@link CoordinatorReply.Answered} or {@link
    * CoordinatorReply.Failed}.
    *
-   * @param partition the partition of {@code __consumer_offsets} whose coordinator handles the
-   *     request
+   * @param partition of the coordinators' topic
+   * @param request of the kind's {@link CoordinatorKind#requestType()}
    * @param deadlineNanos monotonic; a request that is read later is refused, not executed
    */
   record Ask(
       long correlationId,
       Address<ReplyBatch> replyTo,
+      CoordinatorKind kind,
       int partition,
-      GroupRequest<?> request,
+      Object request,
       long deadlineNanos)
       implements CoordinatorRequest {
+    public Ask {
+      if (!kind.requestType().isInstance(request)) {
+        throw new IllegalArgumentException(
+            "not a request to %s coordinators: %s".formatted(kind.label(), request.getClass()));
+      }
+    }
+
     @Override
     public long sizeBytes() {
-      return GroupRequestSize.bytes(request);
+      return request instanceof GroupRequest<?> ofGroup ? GroupRequestSize.bytes(ofGroup) : 0;
     }
   }
-
-  /**
-   * A request for a transaction coordinator; answered by {@link
-   * CoordinatorReply.TransactionAnswered} or {@link CoordinatorReply.Failed}.
-   *
-   * @param partition the partition of {@code __transaction_state} whose coordinator handles the
-   *     request
-   * @param deadlineNanos monotonic; a request that is read later is refused, not executed
-   */
-  record AskTransaction(
-      long correlationId,
-      Address<ReplyBatch> replyTo,
-      int partition,
-      TransactionRequest<?> request,
-      long deadlineNanos)
-      implements CoordinatorRequest {}
-
-  /**
-   * A request for the schema coordinator; answered by {@link CoordinatorReply.SchemasAnswered} or
-   * {@link CoordinatorReply.Failed}.
-   *
-   * @param partition of {@code _schemas}
-   * @param deadlineNanos monotonic; a request that is read later is refused, not executed
-   */
-  record AskSchemas(
-      long correlationId,
-      Address<ReplyBatch> replyTo,
-      int partition,
-      SchemaRequest request,
-      long deadlineNanos)
-      implements CoordinatorRequest {}
 
   /**
    * Waits until a coordinator is loaded, without a deadline of its own; answered by {@link

@@ -1,7 +1,11 @@
 package io.millrace.bus.wire;
 
+import static java.util.function.Function.identity;
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import io.millrace.bus.request.Address;
 import io.millrace.bus.request.BusMessage;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -12,12 +16,10 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.OpaqueBytes;
-import io.millrace.model.schema.SchemaReply;
-import io.millrace.model.schema.SchemaRequest;
-import io.millrace.model.transaction.TransactionReply;
-import io.millrace.model.transaction.TransactionRequest;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -27,54 +29,31 @@ import java.util.Set;
  * as its body: nodes of older releases, which do not know it, ignore the body and answer at once.
  */
 final class CoordinatorWire {
-  private static final int ASK = 0;
+  // The numbers of the questions and answers that belong to no row.
   private static final int AWAIT = 1;
   private static final int FORGET = 2;
   private static final int LIST = 3;
-  private static final int ASK_TRANSACTION = 4;
-  private static final int ASK_SCHEMAS = 5;
-  private static final int ANSWERED = 0;
   private static final int LOADED = 1;
   private static final int LISTED = 2;
   private static final int FAILED = 3;
-  private static final int TRANSACTION_ANSWERED = 4;
-  private static final int SCHEMAS_ANSWERED = 5;
+
   private static final int NONE = -1;
-  private static final RecordShape REQUESTS =
-      ShapeFactory.body(
-          GroupRequest.class,
-          List.of(
-              GroupRequest.CommitOffsets.class,
-              GroupRequest.ConsumerHeartbeat.class,
-              GroupRequest.DeleteGroup.class,
-              GroupRequest.DeleteOffsets.class,
-              GroupRequest.Describe.class,
-              GroupRequest.FetchOffsets.class,
-              GroupRequest.Heartbeat.class,
-              GroupRequest.Join.class,
-              GroupRequest.Leave.class,
-              GroupRequest.Sync.class,
-              GroupRequest.AwaitNews.class,
-              GroupRequest.CommitInTransaction.class,
-              GroupRequest.WriteMarker.class,
-              GroupRequest.ReaderHeartbeat.class,
-              GroupRequest.StreamsHeartbeat.class,
-              GroupRequest.DescribeStreams.class));
-  private static final RecordShape RESPONSES =
-      ShapeFactory.body(
-          GroupReply.class,
-          List.of(
-              GroupReply.ConsumerHeartbeatDone.class,
-              GroupReply.Described.class,
-              GroupReply.Done.class,
-              GroupReply.Joined.class,
-              GroupReply.Left.class,
-              GroupReply.OffsetsCommitted.class,
-              GroupReply.OffsetsDeleted.class,
-              GroupReply.OffsetsFetched.class,
-              GroupReply.Synced.class,
-              GroupReply.StreamsHeartbeatDone.class,
-              GroupReply.StreamsDescribed.class));
+
+  private static final List<Row> ROWS =
+      List.of(
+          new Row(CoordinatorKind.GROUP, 0, GroupShapes.REQUESTS, GroupShapes.REPLIES),
+          new Row(
+              CoordinatorKind.TRANSACTION,
+              4,
+              TransactionShapes.REQUESTS,
+              TransactionShapes.REPLIES),
+          new Row(CoordinatorKind.SCHEMA, 5, SchemaShapes.REQUESTS, SchemaShapes.REPLY));
+
+  private static final Map<CoordinatorKind, Row> BY_KIND =
+      ROWS.stream().collect(toUnmodifiableMap(Row::kind, identity()));
+  private static final Map<Integer, Row> BY_NUMBER =
+      ROWS.stream().collect(toUnmodifiableMap(Row::number, identity()));
+
   private static final RecordShape FILTERS = ShapeFactory.body(Filter.class);
   private static final RecordShape GROUPS = ShapeFactory.body(Groups.class);
 
@@ -82,6 +61,14 @@ final class CoordinatorWire {
   private static final RemainingTime NO_TIME = new RemainingTime(TimeSource.SYSTEM);
 
   private CoordinatorWire() {}
+
+  /**
+   * The form of one kind's requests and responses between nodes.
+   *
+   * @param number the {@code what} of its questions and answers; a new row takes the next higher
+   */
+  private record Row(
+      CoordinatorKind kind, int number, RecordShape requests, RecordShape responses) {}
 
   /** The envelope of a request. */
   record Question(
@@ -117,15 +104,10 @@ final class CoordinatorWire {
     long id = request.correlationId();
     Address<ReplyBatch> replyTo = request.replyTo();
     if (request instanceof CoordinatorRequest.Ask ask) {
-      int what = ask.request() instanceof GroupRequest.AwaitNews ? AWAIT : ASK;
-      OpaqueBytes body = bytes(REQUESTS, ask.request());
+      Row row = row(ask.kind());
+      int what = ask.request() instanceof GroupRequest.AwaitNews ? AWAIT : row.number();
+      OpaqueBytes body = bytes(row.requests(), ask.request());
       return new Question(id, replyTo, what, ask.partition(), ask.deadlineNanos(), body);
-    } else if (request instanceof CoordinatorRequest.AskTransaction ask) {
-      OpaqueBytes body = bytes(TransactionShapes.REQUESTS, ask.request());
-      return new Question(id, replyTo, ASK_TRANSACTION, ask.partition(), ask.deadlineNanos(), body);
-    } else if (request instanceof CoordinatorRequest.AskSchemas ask) {
-      OpaqueBytes body = bytes(SchemaShapes.REQUESTS, ask.request());
-      return new Question(id, replyTo, ASK_SCHEMAS, ask.partition(), ask.deadlineNanos(), body);
     } else if (request instanceof CoordinatorRequest.AwaitLoaded await) {
       return new Question(id, replyTo, AWAIT, await.partition(), 0, OpaqueBytes.EMPTY);
     } else if (request instanceof CoordinatorRequest.ListGroups list) {
@@ -138,19 +120,27 @@ final class CoordinatorWire {
   static Answer answer(CoordinatorReply reply) {
     long id = reply.correlationId();
     if (reply instanceof CoordinatorReply.Answered answered) {
-      return new Answer(id, ANSWERED, ErrorCode.NONE, "", bytes(RESPONSES, answered.response()));
-    } else if (reply instanceof CoordinatorReply.TransactionAnswered answered) {
-      OpaqueBytes body = bytes(TransactionShapes.REPLIES, answered.response());
-      return new Answer(id, TRANSACTION_ANSWERED, ErrorCode.NONE, "", body);
-    } else if (reply instanceof CoordinatorReply.SchemasAnswered answered) {
-      OpaqueBytes body = bytes(SchemaShapes.REPLY, answered.response());
-      return new Answer(id, SCHEMAS_ANSWERED, ErrorCode.NONE, "", body);
+      Row row = row(answered.kind());
+      OpaqueBytes body = bytes(row.responses(), answered.response());
+      return new Answer(id, row.number(), ErrorCode.NONE, "", body);
     } else if (reply instanceof CoordinatorReply.Listed listed) {
       return new Answer(id, LISTED, ErrorCode.NONE, "", bytes(GROUPS, new Groups(listed.groups())));
     } else if (reply instanceof CoordinatorReply.Failed failed) {
       return new Answer(id, FAILED, failed.error(), failed.reason(), OpaqueBytes.EMPTY);
     }
     return new Answer(id, LOADED, ErrorCode.NONE, "", OpaqueBytes.EMPTY);
+  }
+
+  private static Row row(CoordinatorKind kind) {
+    return Objects.requireNonNull(BY_KIND.get(kind), kind.name());
+  }
+
+  private static Row row(int number, String message) {
+    Row row = BY_NUMBER.get(number);
+    if (row == null) {
+      throw WireFormatError.of("unknown coordinator %s %s".formatted(message, number));
+    }
+    return row;
   }
 
   private static OpaqueBytes bytes(RecordShape shape, Object value) {
@@ -172,59 +162,41 @@ final class CoordinatorWire {
     long id = wire.correlationId();
     Address<ReplyBatch> replyTo = wire.replyTo();
     return switch (wire.what()) {
-      case ASK -> ask(wire);
       case AWAIT ->
           wire.body().size() > 0
-              ? ask(wire)
+              ? ask(row(CoordinatorKind.GROUP), wire)
               : new CoordinatorRequest.AwaitLoaded(id, replyTo, wire.partition());
       case FORGET -> new CoordinatorRequest.Forget(id, replyTo);
       case LIST -> {
         Filter filter = value(FILTERS, Filter.class, wire.body());
         yield new CoordinatorRequest.ListGroups(id, replyTo, filter.states(), filter.types());
       }
-      case ASK_TRANSACTION ->
-          new CoordinatorRequest.AskTransaction(
-              id,
-              replyTo,
-              wire.partition(),
-              value(TransactionShapes.REQUESTS, TransactionRequest.class, wire.body()),
-              wire.deadlineNanos());
-      case ASK_SCHEMAS ->
-          new CoordinatorRequest.AskSchemas(
-              id,
-              replyTo,
-              wire.partition(),
-              value(SchemaShapes.REQUESTS, SchemaRequest.class, wire.body()),
-              wire.deadlineNanos());
-      default -> throw WireFormatError.of("unknown coordinator request %s".formatted(wire.what()));
+      default -> ask(row(wire.what(), "request"), wire);
     };
   }
 
-  private static CoordinatorRequest ask(Question wire) {
+  private static CoordinatorRequest ask(Row row, Question wire) {
     return new CoordinatorRequest.Ask(
         wire.correlationId(),
         wire.replyTo(),
+        row.kind(),
         wire.partition(),
-        value(REQUESTS, GroupRequest.class, wire.body()),
+        value(row.requests(), row.kind().requestType(), wire.body()),
         wire.deadlineNanos());
   }
 
   private static CoordinatorReply reply(Answer wire) {
     long id = wire.correlationId();
     return switch (wire.what()) {
-      case ANSWERED ->
-          new CoordinatorReply.Answered(id, value(RESPONSES, GroupReply.class, wire.body()));
       case LOADED -> new CoordinatorReply.Loaded(id);
       case LISTED ->
           new CoordinatorReply.Listed(id, value(GROUPS, Groups.class, wire.body()).groups());
       case FAILED -> new CoordinatorReply.Failed(id, wire.error(), wire.reason());
-      case TRANSACTION_ANSWERED ->
-          new CoordinatorReply.TransactionAnswered(
-              id, value(TransactionShapes.REPLIES, TransactionReply.class, wire.body()));
-      case SCHEMAS_ANSWERED ->
-          new CoordinatorReply.SchemasAnswered(
-              id, value(SchemaShapes.REPLY, SchemaReply.class, wire.body()));
-      default -> throw WireFormatError.of("unknown coordinator reply %s".formatted(wire.what()));
+      default -> {
+        Row row = row(wire.what(), "reply");
+        yield new CoordinatorReply.Answered(
+            id, row.kind(), value(row.responses(), row.kind().responseType(), wire.body()));
+      }
     };
   }
 }

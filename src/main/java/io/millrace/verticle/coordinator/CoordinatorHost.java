@@ -5,6 +5,7 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.model.PartitionId;
@@ -74,7 +75,7 @@ public final class CoordinatorHost<C extends Coordinator<R, T>, R, T> {
     this.loop = loop;
     this.worker =
         vertx.createSharedWorkerExecutor(
-            type.name() + "-load",
+            type.kind().label() + "-load",
             type.limits().loadThreads(),
             WARN_AFTER_MINUTES,
             TimeUnit.MINUTES);
@@ -120,14 +121,19 @@ public final class CoordinatorHost<C extends Coordinator<R, T>, R, T> {
     return runtime;
   }
 
-  /** A consumer of requests on the bus that handles each as an event of the runtime. */
-  public Consumer<CoordinatorRequest> consumer(Consumer<CoordinatorRequest> handler) {
-    return request -> runtime.run(() -> handler.accept(request));
-  }
-
-  /** Takes over a registration of such a consumer, which ends with this host. */
-  public void own(TypedBus.Registration registration) {
-    registrations.add(registration);
+  /**
+   * Accepts requests of this node and, in a cluster, of the others, until this host is closed.
+   *
+   * @param handler gets each request as an event of the runtime
+   */
+  public void serve(Consumer<CoordinatorRequest> handler) {
+    Consumer<CoordinatorRequest> consumer = request -> runtime.run(() -> handler.accept(request));
+    TypedBus bus = node.bus();
+    registrations.add(bus.consume(Addresses.coordinators(type.kind()), consumer));
+    if (bus.selfKey().isPresent()) {
+      registrations.add(
+          bus.consume(Addresses.nodeCoordinators(node.self(), type.kind()), consumer));
+    }
   }
 
   /** Accepts no more requests, fails all waiting ones and stops the coordinators. */

@@ -95,7 +95,7 @@ public final class CoordinatorRuntime<C extends Coordinator<R, T>, R, T> {
     this.outbox = outbox;
     this.nextPass = nextPass;
     this.logs = logs;
-    this.pending = new PendingCoordinatorRequests<>(type.answers(), outbox);
+    this.pending = new PendingCoordinatorRequests<>(type.kind(), outbox);
     this.parts =
         new RuntimeParts<>(
             type,
@@ -113,7 +113,7 @@ public final class CoordinatorRuntime<C extends Coordinator<R, T>, R, T> {
       event.run();
     } catch (RuntimeException e) {
       // A failed event must not stop the others.
-      LOG.error("unexpected error in an event of the {} coordinators", type.name(), e);
+      LOG.error("unexpected error in an event of the {} coordinators", type.kind().label(), e);
     }
     if (!passEndDue) {
       passEndDue = true;
@@ -175,7 +175,7 @@ public final class CoordinatorRuntime<C extends Coordinator<R, T>, R, T> {
       forget(caller);
     } else {
       throw new IllegalArgumentException(
-          "not a request to " + type.name() + " coordinators: " + request);
+          "not a request to " + type.kind().label() + " coordinators: " + request);
     }
   }
 

@@ -45,7 +45,7 @@ final class CoordinatorShard<C extends Coordinator<R, T>, R, T> {
     this.partition = partition;
     this.log = log;
     this.parts = parts;
-    this.name = parts.type().name();
+    this.name = parts.type().kind().label();
   }
 
   @SuppressWarnings("ClassCanBeStatic") // records and static classes do not see C, R and T

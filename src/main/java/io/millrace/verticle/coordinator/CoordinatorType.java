@@ -1,6 +1,6 @@
 package io.millrace.verticle.coordinator;
 
-import io.millrace.bus.request.CoordinatorReply;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.Effect;
 import io.millrace.coordinator.RecordCodec;
@@ -14,12 +14,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The kind of coordinators that a runtime runs.
+ * The coordinators that a runtime runs.
  *
- * @param name what they coordinate, for logs, errors and threads: {@code group}
+ * @param kind their addresses and messages on the bus
  * @param topic the internal topic that is their log; each partition has one coordinator
  * @param factory creates an empty coordinator
- * @param answers makes the message that takes a reply to its caller
  * @param loadTimer measures the duration of loads, including the wait for a slot
  * @param isOurs whether these coordinators write to the topic; while others do, there are none
  * @param <C> the coordinators
@@ -27,32 +26,24 @@ import java.util.function.Supplier;
  * @param <T> their replies
  */
 public record CoordinatorType<C extends Coordinator<R, T>, R, T>(
-    String name,
+    CoordinatorKind kind,
     TopicName topic,
     Supplier<C> factory,
     RecordCodec<R> codec,
-    Answers<T> answers,
     Effects<C, R, T> effects,
     Limits limits,
     Metrics.Timer loadTimer,
     Predicate<TopicImage> isOurs) {
   /** Coordinators with a topic that nobody else ever writes to. */
   public CoordinatorType(
-      String name,
+      CoordinatorKind kind,
       TopicName topic,
       Supplier<C> factory,
       RecordCodec<R> codec,
-      Answers<T> answers,
       Effects<C, R, T> effects,
       Limits limits,
       Metrics.Timer loadTimer) {
-    this(name, topic, factory, codec, answers, effects, limits, loadTimer, image -> true);
-  }
-
-  /** The form in which replies travel on the bus. */
-  @FunctionalInterface
-  public interface Answers<T> {
-    CoordinatorReply message(long correlationId, T response);
+    this(kind, topic, factory, codec, effects, limits, loadTimer, image -> true);
   }
 
   /** What carries out the effects of the coordinators, on the runtime's thread. */

@@ -1,6 +1,7 @@
 package io.millrace.verticle.coordinator;
 
 import io.millrace.bus.request.Caller;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.model.ErrorCode;
 import io.millrace.verticle.Outbox;
@@ -17,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the verticle's context.
  */
 final class PendingCoordinatorRequests<T> {
-  private final CoordinatorType.Answers<T> answers;
+  private final CoordinatorKind kind;
   private final Outbox outbox;
   private final Map<Long, Pending> byId = new HashMap<>();
   private final Map<Caller, Long> ids = new HashMap<>();
   private long nextId = 1;
 
-  PendingCoordinatorRequests(CoordinatorType.Answers<T> answers, Outbox outbox) {
-    this.answers = answers;
+  PendingCoordinatorRequests(CoordinatorKind kind, Outbox outbox) {
+    this.kind = kind;
     this.outbox = outbox;
   }
 
@@ -41,7 +42,8 @@ final class PendingCoordinatorRequests<T> {
     Pending pending = remove(id);
     if (pending != null) {
       Caller caller = pending.caller();
-      outbox.reply(caller.replyTo(), answers.message(caller.correlationId(), response));
+      outbox.reply(
+          caller.replyTo(), new CoordinatorReply.Answered(caller.correlationId(), kind, response));
     }
   }
 

@@ -7,6 +7,7 @@ import io.millrace.group.GroupCoordinator;
 import io.millrace.group.GroupRecord;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.verticle.coordinator.CoordinatorRuntime;
 import java.util.List;
 
@@ -23,13 +24,13 @@ final class GroupRequestHandler {
   }
 
   void onRequest(CoordinatorRequest request) {
-    if (request instanceof CoordinatorRequest.Ask ask) {
+    if (request instanceof CoordinatorRequest.Ask ask
+        && ask.request() instanceof GroupRequest<?> asked) {
       runtime.call(
           Caller.of(ask),
           ask.partition(),
           ask.deadlineNanos(),
-          (coordinator, id, nowNanos, nowMs) ->
-              coordinator.handle(id, ask.request(), nowNanos, nowMs));
+          (coordinator, id, nowNanos, nowMs) -> coordinator.handle(id, asked, nowNanos, nowMs));
     } else if (request instanceof CoordinatorRequest.ListGroups list) {
       runtime.reply(Caller.of(list), list(list));
     } else {

@@ -4,9 +4,7 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusGroupClient;
 import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusTransactionClient;
-import io.millrace.bus.request.Addresses;
-import io.millrace.bus.request.CoordinatorReply;
-import io.millrace.bus.request.CoordinatorRequest;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.group.GroupCoordinator;
 import io.millrace.group.GroupRecord;
 import io.millrace.group.codec.GroupRecordCodec;
@@ -23,7 +21,6 @@ import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,11 +51,10 @@ public final class GroupVerticle extends VerticleBase {
       SettingValues settings,
       Metrics metrics) {
     return new CoordinatorType<>(
-        "group",
+        CoordinatorKind.GROUP,
         InternalTopics.OFFSETS,
         coordinators,
         new GroupRecordCodec(),
-        CoordinatorReply.Answered::new,
         effects,
         CoordinatorType.Limits.of(
             settings,
@@ -78,12 +74,7 @@ public final class GroupVerticle extends VerticleBase {
             node,
             type(coordinators, questions(loop), node.settings(), node.metrics()));
     host = opened;
-    Consumer<CoordinatorRequest> onRequest =
-        opened.consumer(new GroupRequestHandler(opened.runtime())::onRequest);
-    opened.own(node.bus().consume(Addresses.coordinators(), onRequest));
-    if (node.bus().selfKey().isPresent()) {
-      opened.own(node.bus().consume(Addresses.nodeCoordinators(node.self()), onRequest));
-    }
+    opened.serve(new GroupRequestHandler(opened.runtime())::onRequest);
     return Future.succeededFuture();
   }
 

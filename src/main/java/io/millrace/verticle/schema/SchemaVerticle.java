@@ -3,9 +3,8 @@ package io.millrace.verticle.schema;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.Caller;
-import io.millrace.bus.request.CoordinatorReply;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
@@ -18,6 +17,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.schema.SchemaReply;
+import io.millrace.model.schema.SchemaRequest;
 import io.millrace.record.CompressionType;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaCoordinator;
@@ -35,7 +35,6 @@ import io.vertx.core.WorkerExecutor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,12 +69,7 @@ public final class SchemaVerticle extends VerticleBase {
     CoordinatorHost<SchemaCoordinator, SchemaRecord, SchemaReply> opened =
         new CoordinatorHost<>(vertx, loop, node, type);
     host = opened;
-    Consumer<CoordinatorRequest> onRequest =
-        opened.consumer(request -> onRequest(opened.runtime(), request));
-    opened.own(node.bus().consume(Addresses.schemaCoordinator(), onRequest));
-    if (node.bus().selfKey().isPresent()) {
-      opened.own(node.bus().consume(Addresses.nodeSchemaCoordinator(node.self()), onRequest));
-    }
+    opened.serve(request -> onRequest(opened.runtime(), request));
     worker = vertx.createSharedWorkerExecutor("schema-follower", 1);
     PartitionClient partitions =
         BusPartitionClient.ofCluster(loop, node.admissions(), node.self(), node.latest());
@@ -130,12 +124,13 @@ public final class SchemaVerticle extends VerticleBase {
   private static void onRequest(
       CoordinatorRuntime<SchemaCoordinator, SchemaRecord, SchemaReply> runtime,
       CoordinatorRequest request) {
-    if (request instanceof CoordinatorRequest.AskSchemas ask) {
+    if (request instanceof CoordinatorRequest.Ask ask
+        && ask.request() instanceof SchemaRequest asked) {
       runtime.call(
           Caller.of(ask),
           ask.partition(),
           ask.deadlineNanos(),
-          (coordinator, id, nowNanos, nowMs) -> coordinator.handle(id, ask.request()));
+          (coordinator, id, nowNanos, nowMs) -> coordinator.handle(id, asked));
     } else {
       runtime.onRequest(request);
     }
@@ -143,11 +138,10 @@ public final class SchemaVerticle extends VerticleBase {
 
   private CoordinatorType<SchemaCoordinator, SchemaRecord, SchemaReply> type() {
     return new CoordinatorType<>(
-        "schema",
+        CoordinatorKind.SCHEMA,
         InternalTopics.SCHEMAS,
         () -> new SchemaCoordinator(memory),
         new SchemaRecordCodec(),
-        CoordinatorReply.SchemasAnswered::new,
         (effect, origin) -> {
           throw new IllegalStateException("the schema coordinator has no effects: " + effect);
         },

@@ -5,6 +5,7 @@ import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.transaction.TransactionReply;
+import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.transaction.TransactionCoordinator;
 import io.millrace.transaction.TransactionRecord;
 import io.millrace.verticle.coordinator.CoordinatorRuntime;
@@ -27,14 +28,16 @@ final class TransactionRequestHandler {
   }
 
   void onRequest(CoordinatorRequest request) {
-    if (request instanceof CoordinatorRequest.AskTransaction ask) {
-      ask(Caller.of(ask), ask);
+    if (request instanceof CoordinatorRequest.Ask ask
+        && ask.request() instanceof TransactionRequest<?> asked) {
+      ask(ask, asked);
     } else {
       runtime.onRequest(request);
     }
   }
 
-  private void ask(Caller caller, CoordinatorRequest.AskTransaction ask) {
+  private void ask(CoordinatorRequest.Ask ask, TransactionRequest<?> request) {
+    Caller caller = Caller.of(ask);
     if (producerIds.isEmpty()) {
       producerIds.fill();
       runtime.reply(
@@ -49,7 +52,6 @@ final class TransactionRequestHandler {
         caller,
         ask.partition(),
         ask.deadlineNanos(),
-        (coordinator, id, nowNanos, nowMs) ->
-            coordinator.handle(id, ask.request(), nowNanos, nowMs));
+        (coordinator, id, nowNanos, nowMs) -> coordinator.handle(id, request, nowNanos, nowMs));
   }
 }

@@ -5,9 +5,7 @@ import io.millrace.bus.client.BusGroupClient;
 import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.request.Addresses;
-import io.millrace.bus.request.CoordinatorReply;
-import io.millrace.bus.request.CoordinatorRequest;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StateMemory;
 import io.millrace.model.config.ServerSettings;
@@ -24,7 +22,6 @@ import io.millrace.verticle.coordinator.CoordinatorType;
 import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,12 +59,7 @@ public final class TransactionVerticle extends VerticleBase {
     CoordinatorHost<TransactionCoordinator, TransactionRecord, TransactionReply> opened =
         new CoordinatorHost<>(vertx, loop, node, type(producerIds, markers));
     host = opened;
-    Consumer<CoordinatorRequest> onRequest =
-        opened.consumer(new TransactionRequestHandler(opened.runtime(), producerIds)::onRequest);
-    opened.own(node.bus().consume(Addresses.transactionCoordinators(), onRequest));
-    if (node.bus().selfKey().isPresent()) {
-      opened.own(node.bus().consume(Addresses.nodeTransactionCoordinators(node.self()), onRequest));
-    }
+    opened.serve(new TransactionRequestHandler(opened.runtime(), producerIds)::onRequest);
     return Future.succeededFuture();
   }
 
@@ -75,14 +67,13 @@ public final class TransactionVerticle extends VerticleBase {
       SpareProducerIds producerIds, MarkerWriter markers) {
     SettingValues settings = node.settings();
     return new CoordinatorType<>(
-        "transaction",
+        CoordinatorKind.TRANSACTION,
         InternalTopics.TRANSACTIONS,
         () -> {
           producerIds.fill();
           return new TransactionCoordinator(TransactionConfig.of(settings), producerIds, memory);
         },
         new TransactionRecordCodec(),
-        CoordinatorReply.TransactionAnswered::new,
         markers,
         CoordinatorType.Limits.of(
             settings,

@@ -9,6 +9,7 @@ import io.millrace.bus.LatestImage;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.request.Addresses;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.MetadataReply;
@@ -85,7 +86,7 @@ class BusGroupClientIT {
 
   @BeforeEach
   void start() {
-    node.run(() -> bus.consume(Addresses.coordinators(), asked::add));
+    node.run(() -> bus.consume(Addresses.coordinators(CoordinatorKind.GROUP), asked::add));
     node.run(() -> bus.consume(Addresses.metadata(), changes::add));
     loopBus =
         loop.call(
@@ -114,7 +115,9 @@ class BusGroupClientIT {
     GroupReply.Done answer = new GroupReply.Done(GroupError.of(ErrorCode.UNKNOWN_MEMBER_ID));
 
     // when
-    reply(request, new CoordinatorReply.Answered(request.correlationId(), answer));
+    reply(
+        request,
+        new CoordinatorReply.Answered(request.correlationId(), CoordinatorKind.GROUP, answer));
 
     // then
     assertThat(get(question.answer())).isEqualTo(answer);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.bus.request.Address;
 import io.millrace.bus.request.BusMessage;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -220,7 +221,8 @@ class CoordinatorWireTest {
   @MethodSource("requests")
   void shouldCarryEveryRequest(GroupRequest<?> request) {
     // given
-    CoordinatorRequest ask = new CoordinatorRequest.Ask(5, LOOP, 17, request, 3_000_000_000L);
+    CoordinatorRequest ask =
+        new CoordinatorRequest.Ask(5, LOOP, CoordinatorKind.GROUP, 17, request, 3_000_000_000L);
 
     // when // then
     assertThat(roundTrip(ask)).isEqualTo(ask);
@@ -230,7 +232,8 @@ class CoordinatorWireTest {
   @MethodSource("responses")
   void shouldCarryEveryResponse(GroupReply response) {
     // given
-    ReplyBatch mail = new ReplyBatch(List.of(new CoordinatorReply.Answered(5, response)));
+    ReplyBatch mail =
+        new ReplyBatch(List.of(new CoordinatorReply.Answered(5, CoordinatorKind.GROUP, response)));
 
     // when // then
     assertThat(roundTrip(mail)).isEqualTo(mail);
@@ -263,7 +266,9 @@ class CoordinatorWireTest {
   void shouldRefuseARequestThatIsCutShort(GroupRequest<?> request) {
     // given
     Buffer whole = Buffer.buffer();
-    codec.encodeToWire(whole, new CoordinatorRequest.Ask(5, LOOP, 17, request, 3_000_000_000L));
+    codec.encodeToWire(
+        whole,
+        new CoordinatorRequest.Ask(5, LOOP, CoordinatorKind.GROUP, 17, request, 3_000_000_000L));
 
     // when // then
     for (int end = 0; end < whole.length(); end++) {

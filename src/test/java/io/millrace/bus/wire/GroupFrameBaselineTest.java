@@ -3,6 +3,7 @@ package io.millrace.bus.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.BusMessage;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -45,11 +46,14 @@ class GroupFrameBaselineTest {
   private static String frame(GroupRequest<?> request) {
     return line(
         request,
-        new CoordinatorRequest.Ask(5, CoordinatorWireTest.LOOP, 17, request, 3_000_000_000L));
+        new CoordinatorRequest.Ask(
+            5, CoordinatorWireTest.LOOP, CoordinatorKind.GROUP, 17, request, 3_000_000_000L));
   }
 
   private static String frame(GroupReply response) {
-    return line(response, new ReplyBatch(List.of(new CoordinatorReply.Answered(5, response))));
+    return line(
+        response,
+        new ReplyBatch(List.of(new CoordinatorReply.Answered(5, CoordinatorKind.GROUP, response))));
   }
 
   private static String line(Object what, BusMessage message) {

@@ -3,6 +3,7 @@ package io.millrace.bus.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.BusMessage;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -42,10 +43,18 @@ class SchemaFrameBaselineTest {
                 new SchemaRequest.SetMode("s", null, false))
             .map(
                 request ->
-                    new CoordinatorRequest.AskSchemas(
-                        5, CoordinatorWireTest.LOOP, 0, request, 3_000_000_000L)),
+                    new CoordinatorRequest.Ask(
+                        5,
+                        CoordinatorWireTest.LOOP,
+                        CoordinatorKind.SCHEMA,
+                        0,
+                        request,
+                        3_000_000_000L)),
         Stream.of(SchemaReply.registered(7, 8), SchemaReply.refused(SchemaError.REFERENCED, "why"))
-            .map(reply -> new ReplyBatch(List.of(new CoordinatorReply.SchemasAnswered(5, reply)))));
+            .map(
+                reply ->
+                    new ReplyBatch(
+                        List.of(new CoordinatorReply.Answered(5, CoordinatorKind.SCHEMA, reply)))));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.millrace.bus.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.request.BusMessage;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -45,8 +46,13 @@ class TransactionFrameBaselineTest {
                 new TransactionRequest.ListTransactions())
             .map(
                 request ->
-                    new CoordinatorRequest.AskTransaction(
-                        5, CoordinatorWireTest.LOOP, 17, request, 3_000_000_000L)),
+                    new CoordinatorRequest.Ask(
+                        5,
+                        CoordinatorWireTest.LOOP,
+                        CoordinatorKind.TRANSACTION,
+                        17,
+                        request,
+                        3_000_000_000L)),
         Stream.of(
                 new TransactionReply.Done(ErrorCode.PRODUCER_FENCED, "why"),
                 new TransactionReply.ProducerGiven(PRODUCER, "c"),
@@ -64,7 +70,10 @@ class TransactionFrameBaselineTest {
                     List.of(new ListedTransaction("t", TransactionState.EMPTY, PRODUCER, -1))))
             .map(
                 reply ->
-                    new ReplyBatch(List.of(new CoordinatorReply.TransactionAnswered(5, reply)))));
+                    new ReplyBatch(
+                        List.of(
+                            new CoordinatorReply.Answered(
+                                5, CoordinatorKind.TRANSACTION, reply)))));
   }
 
   @Test
@@ -85,10 +94,9 @@ class TransactionFrameBaselineTest {
 
   private String line(BusMessage message) {
     Object what =
-        message instanceof CoordinatorRequest.AskTransaction ask
+        message instanceof CoordinatorRequest.Ask ask
             ? ask.request()
-            : ((CoordinatorReply.TransactionAnswered) ((ReplyBatch) message).replies().get(0))
-                .response();
+            : ((CoordinatorReply.Answered) ((ReplyBatch) message).replies().get(0)).response();
     return what.getClass().getSimpleName()
         + " "
         + HexFormat.of().formatHex(WireFrames.encoded(codec, message).getBytes());

@@ -5,6 +5,7 @@ import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.ControllerReply;
 import io.millrace.bus.request.ControllerRequest;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.FetchRequest;
@@ -131,6 +132,14 @@ final class WireSamples {
     };
   }
 
+  private static BusMessage ask(GroupRequest<?> request) {
+    return new CoordinatorRequest.Ask(13, LOOP, CoordinatorKind.GROUP, 17, request, DEADLINE_NANOS);
+  }
+
+  private static BusMessage answer(GroupReply response) {
+    return new CoordinatorReply.Answered(14, CoordinatorKind.GROUP, response);
+  }
+
   private static BusMessage described(ActiveProducer producer) {
     LogDescription log = new LogDescription(1L << 41, 3, 9, 4, List.of(producer));
     return new ShardReply.LogsDescribed(10, List.of(new LogsReply.Result(ErrorCode.NONE, "", log)));
@@ -153,12 +162,9 @@ final class WireSamples {
                   Set.of(NODE),
                   "0@founder",
                   List.of(new NodeIdentity.Broker(NODE, "founder", 12, "localhost", 7801))));
-      case COORDINATOR_QUESTION ->
-          new CoordinatorRequest.Ask(
-              13, LOOP, 17, new GroupRequest.Describe("group"), DEADLINE_NANOS);
+      case COORDINATOR_QUESTION -> ask(new GroupRequest.Describe("group"));
       case COORDINATOR_ANSWER ->
-          new CoordinatorReply.Answered(
-              14, new GroupReply.Done(GroupError.of(ErrorCode.UNKNOWN_MEMBER_ID)));
+          answer(new GroupReply.Done(GroupError.of(ErrorCode.UNKNOWN_MEMBER_ID)));
       case CONTROLLER_QUESTION ->
           request(
               new ControllerCommand.AlterPartition(

@@ -2,6 +2,7 @@ package io.millrace.verticle.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.group.GroupRecord;
@@ -279,6 +280,7 @@ class CoordinatorRuntimeTest extends ScriptedCoordinators {
                 new CoordinatorRequest.Ask(
                     id,
                     LOOP,
+                    CoordinatorKind.GROUP,
                     0,
                     TestCoordinators.commit("g", "flights", 1, 17),
                     time.monotonicNanos() - 1)));
@@ -350,7 +352,12 @@ class CoordinatorRuntimeTest extends ScriptedCoordinators {
         () ->
             handler.accept(
                 new CoordinatorRequest.Ask(
-                    id, LOOP, 0, request, time.monotonicNanos() + 60_000_000_000L)));
+                    id,
+                    LOOP,
+                    CoordinatorKind.GROUP,
+                    0,
+                    request,
+                    time.monotonicNanos() + 60_000_000_000L)));
     return id;
   }
 
@@ -372,6 +379,6 @@ class CoordinatorRuntimeTest extends ScriptedCoordinators {
   }
 
   private GroupReply answer(long correlationId) {
-    return ((CoordinatorReply.Answered) reply(correlationId)).response();
+    return (GroupReply) ((CoordinatorReply.Answered) reply(correlationId)).response();
   }
 }

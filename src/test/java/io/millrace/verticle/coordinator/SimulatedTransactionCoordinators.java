@@ -3,6 +3,7 @@ package io.millrace.verticle.coordinator;
 import io.millrace.bus.request.Address;
 import io.millrace.bus.request.BusReply;
 import io.millrace.bus.request.Caller;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
@@ -62,7 +63,7 @@ public final class SimulatedTransactionCoordinators {
   private final CoordinatorRuntime<TransactionCoordinator, TransactionRecord, TransactionReply>
       runtime;
   private final Map<Long, Consumer<TransactionReply>> callers = new HashMap<>();
-  private final Map<Long, TransactionReply> answers = new HashMap<>();
+
   private long nextCall;
 
   /** The node in one life. */
@@ -91,12 +92,11 @@ public final class SimulatedTransactionCoordinators {
     this.runtime =
         new CoordinatorRuntime<>(
             new CoordinatorType<>(
-                "transaction",
+                CoordinatorKind.TRANSACTION,
                 InternalTopics.TRANSACTIONS,
                 () ->
                     new TransactionCoordinator(TransactionConfig.of(settings), node::newProducerId),
                 codec,
-                this::message,
                 (effect, origin) -> write((WriteMarkers) effect, origin),
                 CoordinatorType.Limits.of(settings, 1, CompressionType.NONE),
                 Metrics.NONE.timer("", "")),
@@ -108,18 +108,12 @@ public final class SimulatedTransactionCoordinators {
             node.time());
   }
 
-  /** Keeps the reply here, so that messages of the bus do not need its class. */
-  private CoordinatorReply message(long call, TransactionReply reply) {
-    answers.put(call, reply);
-    return new CoordinatorReply.Loaded(call);
-  }
-
   private void deliver(BusReply reply) {
     Consumer<TransactionReply> caller = callers.remove(reply.correlationId());
     caller.accept(
         reply instanceof CoordinatorReply.Failed failed
             ? new TransactionReply.Done(failed.error(), failed.reason())
-            : answers.remove(reply.correlationId()));
+            : (TransactionReply) ((CoordinatorReply.Answered) reply).response());
   }
 
   private void write(

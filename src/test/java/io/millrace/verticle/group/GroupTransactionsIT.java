@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.Sender;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.request.Addresses;
+import io.millrace.bus.request.CoordinatorKind;
 import io.millrace.bus.request.CoordinatorReply;
 import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
@@ -53,20 +54,25 @@ class GroupTransactionsIT {
     coordinators = new GroupNode(logs, Map.of());
     node = coordinators.node;
     transactions =
-        node.call(() -> node.bus.consume(Addresses.transactionCoordinators(), this::onQuestion));
+        node.call(
+            () ->
+                node.bus.consume(
+                    Addresses.coordinators(CoordinatorKind.TRANSACTION), this::onQuestion));
     TestNode.get(node.publish(FLIGHTS, OFFSETS, TRANSACTIONS));
     TestNode.get(node.call(() -> coordinators.client.findCoordinator("g")));
   }
 
   /** The transaction is open. */
   private void onQuestion(CoordinatorRequest request) {
-    questions.add(((CoordinatorRequest.AskTransaction) request).request());
+    questions.add((TransactionRequest<?>) ((CoordinatorRequest.Ask) request).request());
     Sender<ReplyBatch> sender = node.bus.sender(request.replyTo());
     sender.send(
         new ReplyBatch(
             List.of(
-                new CoordinatorReply.TransactionAnswered(
-                    request.correlationId(), TransactionReply.Done.SUCCESS))));
+                new CoordinatorReply.Answered(
+                    request.correlationId(),
+                    CoordinatorKind.TRANSACTION,
+                    TransactionReply.Done.SUCCESS))));
   }
 
   @AfterEach
