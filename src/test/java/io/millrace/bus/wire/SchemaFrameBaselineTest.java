@@ -40,7 +40,8 @@ class SchemaFrameBaselineTest {
                 new SchemaRequest.SetConfig("s", new SubjectConfig("NONE", true)),
                 new SchemaRequest.SetConfig("s", null),
                 new SchemaRequest.SetMode("s", SchemaMode.IMPORT, true),
-                new SchemaRequest.SetMode("s", null, false))
+                new SchemaRequest.SetMode("s", null, false),
+                new SchemaRequest.SetValidation("s", false))
             .map(
                 request ->
                     new CoordinatorRequest.Ask(
