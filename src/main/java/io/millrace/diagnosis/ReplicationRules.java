@@ -6,10 +6,10 @@ import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.TopicImage;
@@ -28,16 +28,16 @@ public final class ReplicationRules {
 
   private final ClusterImage image;
   private final Set<PartitionId> unserved;
-  private final TopicDefaults defaults;
+  private final NodeSettings settings;
   private final int maxProblems;
 
   /**
    * @param unserved the partitions that this node leads and cannot serve
    */
   public ReplicationRules(
-      ClusterImage image, Set<PartitionId> unserved, TopicDefaults defaults, int maxProblems) {
+      ClusterImage image, Set<PartitionId> unserved, NodeSettings settings, int maxProblems) {
     this.image = image;
-    this.defaults = defaults;
+    this.settings = settings;
     this.unserved = unserved;
     this.maxProblems = maxProblems;
   }
@@ -182,7 +182,7 @@ public final class ReplicationRules {
     boolean isNew = partition.addingReplicas().containsAll(missing);
     int needed =
         TopicSettings.minInSyncReplicas(
-            defaults.effective(topic.settings()),
+            settings.ofTopic(topic),
             partition.replicas().size() - partition.addingReplicas().size());
     boolean isTooFew = partition.inSyncReplicas().size() < needed;
     return problem(

@@ -1,10 +1,9 @@
 package io.millrace.group;
 
-import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.Setting;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -17,7 +16,7 @@ final class GroupContext {
   private final GroupDependencies parts;
   private final GroupConfig config;
   private final ConsumerGroupConfig consumerConfig;
-  private final SettingValues ofAllGroups;
+  private final NodeSettings settings;
   private final Assignors assignors;
   private final Timers timers = new Timers();
   private final List<Consumer<GroupBatch>> inNextBatch = new ArrayList<>();
@@ -27,7 +26,7 @@ final class GroupContext {
     this.parts = parts;
     this.config = GroupConfig.of(parts.settings());
     this.consumerConfig = ConsumerGroupConfig.of(parts.settings());
-    this.ofAllGroups = OwnGroupSettings.effective(OwnGroupSettings.none(), parts.settings());
+    this.settings = new NodeSettings(parts.settings(), this::image);
     this.assignors = new Assignors(parts.assignors(), consumerConfig.assignorNames());
   }
 
@@ -50,9 +49,7 @@ final class GroupContext {
 
   /** The value of a setting for this group: its own, else the broker's. */
   <T> T setting(String groupId, Setting<T> setting) {
-    SettingValues own = image.group(groupId).settings();
-    return (own.given().isEmpty() ? ofAllGroups : OwnGroupSettings.effective(own, parts.settings()))
-        .get(setting);
+    return settings.ofGroup(image.group(groupId)).get(setting);
   }
 
   Assignors assignors() {

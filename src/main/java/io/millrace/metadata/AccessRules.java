@@ -20,9 +20,9 @@ import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.Setting;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaImage;
 import java.util.ArrayList;
@@ -39,10 +39,10 @@ import java.util.random.RandomGenerator;
 final class AccessRules {
   private static final int KEY_BYTES = 32;
 
-  private final SettingValues settings;
+  private final NodeSettings settings;
   private final RandomGenerator random;
 
-  AccessRules(SettingValues settings, RandomGenerator random) {
+  AccessRules(NodeSettings settings, RandomGenerator random) {
     this.settings = settings;
     this.random = random;
   }

@@ -3,7 +3,6 @@ package io.millrace.metadata;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.HeartbeatRequest;
@@ -13,6 +12,7 @@ import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRemoval;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class BrokerDecisions {
   private final RetentionRules retention = new RetentionRules();
   private final MaintenanceRules maintenance;
 
-  BrokerDecisions(Controller controller, SettingValues settings, AccessRules access) {
+  BrokerDecisions(Controller controller, NodeSettings settings, AccessRules access) {
     this.controller = controller;
     this.recovery = new RecoveryRules(settings);
     this.maintenance = new MaintenanceRules(settings, recovery, access);

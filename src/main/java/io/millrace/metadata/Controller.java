@@ -12,6 +12,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.GroupImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ import java.util.random.RandomGenerator;
  * <p>Threading: one thread. No clock, no I/O; randomness is given.
  */
 public final class Controller {
-  private final SettingValues settings;
+  private final NodeSettings settings;
   private final TopicRules topics;
   private final GroupSettingRules groups;
   private final AccessRules access;
@@ -42,11 +43,11 @@ public final class Controller {
   /**
    * Creates a controller that is not active yet.
    *
-   * @param settings the broker's
+   * @param start the settings that the node was started with
    * @param random generates topic ids and keys; must be secure, since ids must never repeat
    */
-  public Controller(SettingValues settings, RandomGenerator random) {
-    this(settings, random, new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)));
+  public Controller(SettingValues start, RandomGenerator random) {
+    this(start, random, new StateMemory(start.get(ServerSettings.STATE_MEMORY_BYTES)));
   }
 
   /**
@@ -54,9 +55,9 @@ public final class Controller {
    *
    * @param memory the node's, in which it counts the metadata whether it leads or not
    */
-  public Controller(SettingValues settings, RandomGenerator random, StateMemory memory) {
+  public Controller(SettingValues start, RandomGenerator random, StateMemory memory) {
     this.memory = memory;
-    this.settings = settings;
+    this.settings = new NodeSettings(start, () -> latest.cluster());
     this.topics = new TopicRules(settings, random);
     this.groups = new GroupSettingRules(settings);
     this.access = new AccessRules(settings, random);

@@ -9,14 +9,15 @@ import io.millrace.model.config.GroupSettings;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.GroupImage;
+import io.millrace.model.image.NodeSettings;
 import java.util.List;
 import java.util.Map;
 
 /** The rules for the settings of single groups, and the records that changes write. */
 final class GroupSettingRules {
-  private final SettingValues broker;
+  private final NodeSettings broker;
 
-  GroupSettingRules(SettingValues broker) {
+  GroupSettingRules(NodeSettings broker) {
     this.broker = broker;
   }
 
@@ -33,7 +34,7 @@ final class GroupSettingRules {
       if (!changes.isEmpty()) {
         OwnGroupSettings.checkReadable(state.metadataVersion());
       }
-      OwnGroupSettings.check(now.with(changes), broker);
+      OwnGroupSettings.check(broker.ofGroup(new GroupImage(groupId, now.with(changes))));
     } catch (StreamException e) {
       return new Deny<>(e.code(), String.valueOf(e.getMessage()));
     }

@@ -4,9 +4,9 @@ import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.config.ControllerSettings;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.QuorumImage;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * records there is nothing to do.
  */
 final class MaintenanceRules {
-  private final SettingValues settings;
+  private final NodeSettings settings;
 
   private final RecoveryRules recovery;
   private final AccessRules access;
   private QuorumMembers quorum = QuorumMembers.NONE;
 
-  MaintenanceRules(SettingValues settings, RecoveryRules recovery, AccessRules access) {
+  MaintenanceRules(NodeSettings settings, RecoveryRules recovery, AccessRules access) {
     this.settings = settings;
 
     this.recovery = recovery;

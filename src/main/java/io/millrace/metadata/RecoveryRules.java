@@ -6,12 +6,11 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ReplicationSettings;
-import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: one thread; times are monotonic and given.
  */
 final class RecoveryRules {
-  private final TopicDefaults topicDefaults;
+  private final NodeSettings settings;
   private final long sessionNanos;
   private final long startNanos;
   private final Map<PartitionId, Round> rounds = new LinkedHashMap<>();
@@ -54,8 +53,8 @@ final class RecoveryRules {
 
   private record Report(long incarnation, ReplicaPosition position) {}
 
-  RecoveryRules(SettingValues settings) {
-    this.topicDefaults = TopicDefaults.of(settings);
+  RecoveryRules(NodeSettings settings) {
+    this.settings = settings;
     this.sessionNanos =
         TimeUnit.MILLISECONDS.toNanos(settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS));
     this.startNanos =
@@ -234,7 +233,7 @@ final class RecoveryRules {
   PartitionDraft draftForElection(TopicImage topic, PartitionImage partition) {
     PartitionDraft draft = new PartitionDraft(topic, partition);
     int replicas = partition.settledReplicas();
-    if (TopicSettings.minInSyncReplicas(topicDefaults.effective(topic.settings()), replicas)
+    if (TopicSettings.minInSyncReplicas(settings.ofTopic(topic), replicas)
         < TopicSettings.minInSyncReplicas(topic.settings(), replicas)) {
       partition.eligibleLeaderReplicas().forEach(draft::markLacking);
     }
@@ -243,8 +242,6 @@ final class RecoveryRules {
 
   private boolean mayLeadUncleanly(TopicImage topic) {
     return !topic.name().equals(InternalTopics.TRANSACTIONS)
-        && topicDefaults
-            .effective(topic.settings())
-            .get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE);
+        && settings.ofTopic(topic).get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE);
   }
 }

@@ -17,6 +17,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
@@ -28,12 +29,12 @@ import java.util.random.RandomGenerator;
 
 /** The rules for creating, changing and deleting topics, and the records that they write. */
 final class TopicRules {
-  private final SettingValues settings;
+  private final NodeSettings settings;
   private final RandomGenerator random;
   private final ReplicaPlacement placement;
   private final TopicSettingRules settingRules;
 
-  TopicRules(SettingValues settings, RandomGenerator random) {
+  TopicRules(NodeSettings settings, RandomGenerator random) {
     this.settings = settings;
     this.random = random;
     this.placement = new ReplicaPlacement(random);

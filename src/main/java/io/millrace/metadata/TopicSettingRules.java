@@ -11,6 +11,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
+import io.millrace.model.image.NodeSettings;
 import java.util.Map;
 import java.util.Set;
 
@@ -47,9 +48,9 @@ final class TopicSettingRules {
           "max.compaction.lag.ms",
           "min.cleanable.dirty.ratio");
 
-  private final SettingValues broker;
+  private final NodeSettings broker;
 
-  TopicSettingRules(SettingValues broker) {
+  TopicSettingRules(NodeSettings broker) {
     this.broker = broker;
   }
 

@@ -24,7 +24,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -105,10 +104,8 @@ final class SettingsCheck {
   /** Warns of a size limit that accepts what a later limit rejects. */
   private static void sizes(SettingValues settings, List<String> warnings) {
     int request = settings.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES);
-    int message =
-        TopicDefaults.of(settings)
-            .effective(TopicSettings.of(Map.of()))
-            .get(TopicSettings.MAX_MESSAGE_BYTES);
+    int message = TopicDefaults.of(settings).get(TopicSettings.MAX_MESSAGE_BYTES);
+
     if (message > request) {
       warnings.add(
           String.format(

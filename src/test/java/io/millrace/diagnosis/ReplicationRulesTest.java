@@ -8,9 +8,9 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.testing.TestImage;
@@ -43,7 +43,10 @@ class ReplicationRulesTest {
                     TopicSettings.of(Map.of()),
                     false)));
     return new ReplicationRules(
-            image, Set.of(unserved), TopicDefaults.of(BrokerSettings.of(Map.of())), 50)
+            image,
+            Set.of(unserved),
+            new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty),
+            50)
         .examine(subject);
   }
 
@@ -109,7 +112,11 @@ class ReplicationRulesTest {
 
     // when
     Problem ofEmptied =
-        new ReplicationRules(image, Set.of(), TopicDefaults.of(BrokerSettings.of(Map.of())), 50)
+        new ReplicationRules(
+                image,
+                Set.of(),
+                new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty),
+                50)
             .examine("")
             .get(0);
     Problem ofUnserved = examine(false, "partition t 0", new PartitionId(TOPIC, 0)).get(0);

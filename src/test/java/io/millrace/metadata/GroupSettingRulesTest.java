@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class GroupSettingRulesTest {
-  private final GroupSettingRules rules = new GroupSettingRules(BrokerSettings.of(Map.of()));
+  private final GroupSettingRules rules =
+      new GroupSettingRules(new NodeSettings(BrokerSettings.of(Map.of()), ClusterImage::empty));
 
   @Test
   void shouldWriteWhatEarlierReleasesCannotReadOnceAllNodesCan() {

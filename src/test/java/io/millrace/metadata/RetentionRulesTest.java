@@ -9,6 +9,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.image.ClusterRetention;
+import io.millrace.model.image.NodeSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +47,12 @@ class RetentionRulesTest {
 
   /** The settings of a topic on node 1, which has no settings of its own. */
   private SettingValues effective(Map<String, String> topicSettings) {
+    NodeSettings node =
+        new NodeSettings(BrokerSettings.of(Map.of()), () -> rules.state().cluster());
     return retention()
-        .topicDefaults(ONE, BrokerSettings.of(Map.of()))
-        .effective(TopicSettings.of(topicSettings));
+        .imposedOn(ONE)
+        .orElse(TopicSettings.of(topicSettings))
+        .orElse(node.topicDefaults());
   }
 
   @Test

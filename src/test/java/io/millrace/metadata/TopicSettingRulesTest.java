@@ -10,6 +10,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +21,10 @@ final class TopicSettingRulesTest {
   private static final SettingValues NOTHING_SET = TopicSettings.of(Map.of());
 
   private final TopicSettingRules rules =
-      new TopicSettingRules(BrokerSettings.of(Map.of("socket.request.max.bytes", "2000000")));
+      new TopicSettingRules(
+          new NodeSettings(
+              BrokerSettings.of(Map.of("socket.request.max.bytes", "2000000")),
+              ClusterImage::empty));
 
   @ParameterizedTest
   @CsvSource({

@@ -68,10 +68,7 @@ class ConfigurationTest {
     assertThat(configuration.settings().get(ListenerSettings.HTTP_PORT)).isEqualTo(8081);
     assertThat(configuration.settings().get(ListenerSettings.HTTP_ALLOWED_HOSTS))
         .containsExactly("a.example", "b.example:8080");
-    assertThat(
-            TopicDefaults.of(configuration.settings())
-                .effective(TopicSettings.of(Map.of()))
-                .get(TopicSettings.RETENTION_MS))
+    assertThat(TopicDefaults.of(configuration.settings()).get(TopicSettings.RETENTION_MS))
         .isEqualTo(5000L);
   }
 

@@ -39,12 +39,12 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.node.ClusterStart;
 import io.millrace.node.NodeFiles;
@@ -162,7 +162,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     List<Problem> problems =
         new ArrayList<>(new UnleasedLeader(node.id(), lease()).problems(image()));
     problems.addAll(
-        new ReplicationRules(image(), unserved.all(), TopicDefaults.of(settings), 50).examine(""));
+        new ReplicationRules(image(), unserved.all(), new NodeSettings(settings, this::image), 50)
+            .examine(""));
     return problems;
   }
 

@@ -200,9 +200,11 @@ class OperatorMutationSimulationTest {
             MISCONFIGURE,
             54,
             piece(
-                "model/image/ClusterRetention",
-                "isClockInDoubt ? defaults.withoutExpiry() : defaults",
-                "TopicDefaults.of(brokerSettings)")));
+                "model/image/ClusterRetention", "isClockInDoubt ? NO_EXPIRY", "false ? NO_EXPIRY"),
+            piece(
+                "model/image/NodeSettings",
+                "new ClusterRetention(image).longerThan(start)",
+                "Map.of()")));
   }
 
   private static Stream<Mistake> inTheController() {

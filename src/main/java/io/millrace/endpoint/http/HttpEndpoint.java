@@ -133,7 +133,7 @@ public final class HttpEndpoint extends ListenerVerticle {
   private void makeRoutes(SessionServices shared, SessionLoop loop, RequestBodies bodies) {
     PartitionClient partitions = shared.partitions();
     MetadataClient metadata = shared.metadata();
-    TopicListing listing = new TopicListing(shared.reports(), settings);
+    TopicListing listing = new TopicListing(shared.reports(), loop.settings());
     TopicDescriptions descriptions =
         new TopicDescriptions(
             partitions,
@@ -141,7 +141,7 @@ public final class HttpEndpoint extends ListenerVerticle {
             shared.blockingTransactions(),
             () -> metadata.image().version(),
             listener.time(),
-            settings);
+            loop.settings());
     routes.addAll(services.routes().apply(loop, bodies));
     if (services.kind() != Listener.HTTP) {
       return;
@@ -150,7 +150,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new ClusterRoutes(shared, loop.admin(), services.state()));
     RecordDeletions deletions =
         new RecordDeletions(
-            partitions, () -> metadata.image().version(), listener.time(), settings);
+            partitions, () -> metadata.image().version(), listener.time(), loop.settings());
     routes.add(new TopicRoutes(descriptions, listing, deletions, bodies));
     routes.add(new GroupRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));

@@ -19,8 +19,8 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -45,21 +45,18 @@ final class RecordDeletions {
   private final PartitionClient partitions;
   private final LongSupplier imageVersion;
   private final TimeSource time;
-  private final TopicDefaults defaults;
+  private final NodeSettings broker;
   private final long timeoutNanos;
 
   /**
    * @param broker has the defaults for topics and {@code request.timeout.ms}
    */
   RecordDeletions(
-      PartitionClient partitions,
-      LongSupplier imageVersion,
-      TimeSource time,
-      SettingValues broker) {
+      PartitionClient partitions, LongSupplier imageVersion, TimeSource time, NodeSettings broker) {
     this.partitions = partitions;
     this.imageVersion = imageVersion;
     this.time = time;
-    this.defaults = TopicDefaults.of(broker);
+    this.broker = broker;
     this.timeoutNanos =
         TimeUnit.MILLISECONDS.toNanos(broker.get(ServerSettings.REQUEST_TIMEOUT_MS));
   }
@@ -108,8 +105,8 @@ final class RecordDeletions {
    * @return -1 if that is not known, because the topic is compacted from then on
    */
   Future<Long> bytesDeletedBy(TopicImage topic, SettingValues changed) {
-    SettingValues before = defaults.effective(topic.settings());
-    SettingValues after = defaults.effective(changed);
+    SettingValues before = broker.ofTopic(topic);
+    SettingValues after = changed.orElse(broker.topicDefaults());
     if (has(after, CleanupPolicy.COMPACT) && !has(before, CleanupPolicy.COMPACT)) {
       return Future.succeededFuture(UNKNOWN);
     }

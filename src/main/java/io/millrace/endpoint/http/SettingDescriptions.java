@@ -2,29 +2,26 @@ package io.millrace.endpoint.http;
 
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TopicImage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.Map;
 
 /**
  * JSON descriptions of the settings of topics: what each is for, and the values of a topic.
  * Settings that accept only their default are left out, unless a topic has them.
  */
 final class SettingDescriptions {
-  private final TopicDefaults defaults;
+  private final NodeSettings node;
 
-  /**
-   * @param broker has the defaults for topics
-   */
-  SettingDescriptions(SettingValues broker) {
-    this.defaults = TopicDefaults.of(broker);
+  SettingDescriptions(NodeSettings node) {
+    this.node = node;
   }
 
   /** What each setting is for, in the areas in which the console shows them. */
   JsonObject all() {
-    SettingValues values = defaults.effective(TopicSettings.of(Map.of()));
+    SettingValues values = node.topicDefaults();
     JsonArray settings = new JsonArray();
     TopicSettings.all().stream()
         .filter(setting -> !isQuiet(setting))
@@ -50,11 +47,11 @@ final class SettingDescriptions {
   }
 
   /** The values of a topic by name, and whether each is the default. */
-  JsonObject of(SettingValues own) {
-    SettingValues values = defaults.effective(own);
+  JsonObject of(TopicImage topic) {
+    SettingValues values = node.ofTopic(topic);
     JsonObject json = new JsonObject();
     for (Setting<?> setting : values.settings()) {
-      boolean isDefault = !own.given().containsKey(setting.name());
+      boolean isDefault = !topic.settings().given().containsKey(setting.name());
       if (!isDefault || !isQuiet(setting)) {
         json.put(
             setting.name(),

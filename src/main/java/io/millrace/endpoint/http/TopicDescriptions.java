@@ -16,7 +16,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.BlockingTransaction;
@@ -55,7 +55,7 @@ final class TopicDescriptions {
       BlockingTransactionFinder blocking,
       LongSupplier imageVersion,
       TimeSource time,
-      SettingValues broker) {
+      NodeSettings broker) {
     this.partitions = partitions;
     this.listing = listing;
     this.blocking = blocking;
@@ -107,7 +107,7 @@ final class TopicDescriptions {
                       one -> addBlocking(described.getJsonObject(one.partition()), one, access));
               JsonObject description = row.result().put("partitions", described);
               return access.allows(DESCRIBE_CONFIGS, TOPIC, topic.name().value())
-                  ? description.put("settings", settings.of(topic.settings()))
+                  ? description.put("settings", settings.of(topic))
                   : description;
             });
   }

@@ -13,9 +13,9 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.TopicImage;
@@ -48,14 +48,11 @@ final class TopicListing {
           "bytesInPerSecond", Comparator.comparing(row -> row.load().bytesInPerSecond()));
 
   private final NodeReportClient reports;
-  private final TopicDefaults defaults;
+  private final NodeSettings node;
 
-  /**
-   * @param broker has the defaults for topics
-   */
-  TopicListing(NodeReportClient reports, SettingValues broker) {
+  TopicListing(NodeReportClient reports, NodeSettings node) {
     this.reports = reports;
-    this.defaults = TopicDefaults.of(broker);
+    this.node = node;
   }
 
   private record Row(TopicImage topic, Traffic load) {
@@ -143,7 +140,7 @@ final class TopicListing {
     if (!access.allows(DESCRIBE_CONFIGS, TOPIC, row.name())) {
       return json;
     }
-    SettingValues settings = defaults.effective(topic.settings());
+    SettingValues settings = node.ofTopic(topic);
     return json.put("retentionMs", JsonReply.number(settings.get(TopicSettings.RETENTION_MS)))
         .put("compact", settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT));
   }

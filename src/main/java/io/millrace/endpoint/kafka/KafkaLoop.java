@@ -17,8 +17,8 @@ import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.kafka.RequestDecoder;
 import java.util.LinkedHashSet;
@@ -38,6 +38,7 @@ import java.util.function.Function;
 public final class KafkaLoop {
   private final KafkaServices services;
   private final Optional<ClientAddress> advertised;
+  private final NodeSettings settings;
   private final KafkaLimits limits;
   private final RequestDecoder decoder;
   private final PartitionClient partitions;
@@ -58,15 +59,16 @@ public final class KafkaLoop {
       Function<KafkaLoop, SupportedApis> handlers) {
     this.services = services;
     this.advertised = advertised;
-    this.limits = KafkaLimits.of(settings());
+    this.metadata = services.metadata().get();
+    this.settings = new NodeSettings(services.listener().settings(), metadata::image);
+    this.limits = KafkaLimits.of(settings.ofBroker());
     this.decoder = new RequestDecoder(settings().get(KafkaSettings.KAFKA_REQUEST_MAX_FIELDS));
     this.partitions = services.partitions().get();
-    this.metadata = services.metadata().get();
     this.groups = services.groups().get();
     this.transactions = services.transactions().get();
     this.access =
         new AccessControl(
-            settings(),
+            services.listener().settings(),
             metadata,
             services.listener().quotas(),
             services.listener().logins().journal());
@@ -100,8 +102,8 @@ public final class KafkaLoop {
     List.copyOf(connections).forEach(KafkaConnection::end);
   }
 
-  public SettingValues settings() {
-    return services.listener().settings();
+  public NodeSettings settings() {
+    return settings;
   }
 
   /** The converter of the records of {@code __consumer_offsets} to Kafka's format. */

@@ -12,6 +12,7 @@ import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -48,6 +49,7 @@ public final class SessionLoop implements AutoCloseable {
   static final long DECOMPRESSION_BUDGET_BYTES = 64L << 20;
 
   private final SessionServices services;
+  private final NodeSettings settings;
   private final SessionLimits limits;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
   private final MessageDispatcher messages;
@@ -64,6 +66,7 @@ public final class SessionLoop implements AutoCloseable {
   public SessionLoop(SessionServices services, MessageDispatcher messages) {
     this.services = services;
     this.messages = messages;
+    this.settings = new NodeSettings(services.settings(), services.metadata()::image);
     this.limits = SessionLimits.of(services.settings());
     this.access =
         new AccessControl(
@@ -151,6 +154,11 @@ public final class SessionLoop implements AutoCloseable {
 
   public SessionServices services() {
     return services;
+  }
+
+  /** The settings in force. */
+  public NodeSettings settings() {
+    return settings;
   }
 
   public SessionLimits limits() {

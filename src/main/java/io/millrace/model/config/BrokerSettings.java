@@ -15,6 +15,8 @@ public final class BrokerSettings {
   private static final List<Setting<?>> ALL =
       AREAS.values().stream().flatMap(List::stream).toList();
 
+  private static final SettingValues DEFAULTS = SettingValues.of(ALL, Map.of());
+
   private BrokerSettings() {}
 
   /** Every setting, area by area. */
@@ -31,7 +33,7 @@ public final class BrokerSettings {
 
   /** Parses and checks the given values; settings that are not given have their defaults. */
   public static SettingValues of(Map<String, String> given) {
-    return SettingValues.of(ALL, given);
+    return DEFAULTS.onlyWith(given);
   }
 
   /** The setting of this name. */

@@ -74,8 +74,8 @@ public final class OwnGroupSettings {
     return "group." + setting.name();
   }
 
-  /** The group's own values, then the broker's. */
-  public static SettingValues effective(SettingValues own, SettingValues broker) {
+  /** The defaults among a broker's settings, as the settings of a group. */
+  public static SettingValues defaults(SettingValues broker) {
     Map<String, String> merged = new HashMap<>();
     for (Setting<?> setting : NONE.settings()) {
       String given = broker.given().get(brokerWide(setting));
@@ -83,7 +83,6 @@ public final class OwnGroupSettings {
         merged.put(setting.name(), given);
       }
     }
-    merged.putAll(own.given());
     return NONE.onlyWith(merged);
   }
 
@@ -105,10 +104,10 @@ public final class OwnGroupSettings {
   /**
    * Checks values that depend on each other.
    *
+   * @param effective the group's, with the broker's where it has none
    * @throws StreamException INVALID_CONFIG if members would time out between two heartbeats
    */
-  public static void check(SettingValues own, SettingValues broker) {
-    SettingValues effective = effective(own, broker);
+  public static void check(SettingValues effective) {
     checkLonger(effective, CONSUMER_SESSION_TIMEOUT_MS, CONSUMER_HEARTBEAT_INTERVAL_MS);
     checkLonger(effective, STREAMS_SESSION_TIMEOUT_MS, STREAMS_HEARTBEAT_INTERVAL_MS);
   }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The broker settings that decide what is deleted. Every replica deletes by itself, and followers
@@ -84,6 +85,15 @@ public final class RetentionSettings {
     Map<String, String> longest = new TreeMap<>();
     ALL.forEach(kind -> kind.longestText(nodes).ifPresent(text -> longest.put(kind.name(), text)));
     return longest;
+  }
+
+  /** The values that count among these nodes and keep more than a broker with the given ones. */
+  public static Map<String, String> longerThan(
+      Map<String, String> given, Collection<Map<String, String>> nodes) {
+    Map<String, String> own = of(given);
+    Map<String, String> longer = longest(Stream.concat(Stream.of(own), nodes.stream()).toList());
+    longer.entrySet().removeAll(own.entrySet());
+    return longer;
   }
 
   /** The longest time for which one of these nodes keeps offsets; 0 if there is no node. */

@@ -3,6 +3,8 @@ package io.millrace.model.config;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,18 @@ public final class SettingValues {
     Map<String, Object> parsed = new LinkedHashMap<>();
     given.forEach((name, text) -> parsed.put(name, settingNamed(known, name).parse(text)));
     this.values = Map.copyOf(parsed);
+  }
+
+  private SettingValues(SettingValues stronger, SettingValues weaker) {
+    this.known = stronger.known;
+    this.given = merged(stronger.given, weaker.given);
+    this.values = merged(stronger.values, weaker.values);
+  }
+
+  private static <V> Map<String, V> merged(Map<String, V> stronger, Map<String, V> weaker) {
+    Map<String, V> all = new HashMap<>(weaker);
+    all.putAll(stronger);
+    return Collections.unmodifiableMap(all);
   }
 
   /**
@@ -69,6 +83,18 @@ public final class SettingValues {
     }
     Object value = values.get(setting.name());
     return value == null ? setting.defaultValue() : (T) Objects.requireNonNull(value);
+  }
+
+  /**
+   * These values, and the others where these have none; nothing is parsed again.
+   *
+   * @param others values for the same settings
+   */
+  public SettingValues orElse(SettingValues others) {
+    if (others.given.isEmpty()) {
+      return this;
+    }
+    return given.isEmpty() ? others : new SettingValues(this, others);
   }
 
   /** The given values as they were written. */

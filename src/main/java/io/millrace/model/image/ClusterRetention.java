@@ -4,7 +4,7 @@ import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.config.TopicSettings;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +15,15 @@ import java.util.Map;
  * does not delete for all. A single node declares nothing, and trusts its own.
  */
 public final class ClusterRetention {
+  /** Compaction stops too, since it removes tombstones by time. */
+  private static final SettingValues NO_EXPIRY =
+      TopicSettings.of(
+          Map.of(
+              TopicSettings.RETENTION_MS.name(),
+              "-1",
+              TopicSettings.MIN_COMPACTION_LAG_MS.name(),
+              String.valueOf(Long.MAX_VALUE)));
+
   private final ClusterImage image;
   private final Map<NodeId, NodeRetention> declared = new LinkedHashMap<>();
 
@@ -60,15 +69,20 @@ public final class ClusterRetention {
     return declared.values().stream().map(NodeRetention::settings).toList();
   }
 
+  /** The values of other nodes that keep more than these broker settings. */
+  Map<String, String> longerThan(SettingValues brokerSettings) {
+    return RetentionSettings.longerThan(brokerSettings.given(), settings());
+  }
+
   /**
-   * The defaults with which a node keeps its partitions. It deletes nothing by time if its clock is
-   * ahead, or while it is fenced: the controller checks a clock before it unfences the node.
+   * The topic settings that hold on a node whatever a topic sets. It deletes nothing by time if its
+   * clock is ahead, or while it is fenced: the controller checks a clock before it unfences the
+   * node.
    */
-  public TopicDefaults topicDefaults(NodeId self, SettingValues brokerSettings) {
-    TopicDefaults defaults = TopicDefaults.of(brokerSettings).keepingAsLongAs(settings());
+  public SettingValues imposedOn(NodeId self) {
     boolean isClockInDoubt =
         clocksAhead().contains(self) || (image.supports(Feature.SAFE_OPERATIONS) && isFenced(self));
-    return isClockInDoubt ? defaults.withoutExpiry() : defaults;
+    return isClockInDoubt ? NO_EXPIRY : TopicSettings.of(Map.of());
   }
 
   /**

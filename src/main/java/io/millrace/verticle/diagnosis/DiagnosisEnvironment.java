@@ -16,6 +16,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.quota.QuotaPauses;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Vertx;
@@ -58,4 +59,9 @@ public record DiagnosisEnvironment(
     Supplier<Map<PartitionId, String>> offline,
     List<ProblemSource> sources,
     Path data,
-    TimeSource time) {}
+    TimeSource time) {
+
+  NodeSettings nodeSettings() {
+    return new NodeSettings(settings, () -> metadata.image());
+  }
+}

@@ -9,7 +9,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.DescribedMember;
@@ -19,6 +18,7 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.image.GroupCoordinators;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -46,13 +46,13 @@ final class GroupExaminer {
       "An examination has less than a second, and that was not enough.";
 
   private final DiagnosisEnvironment node;
-  private final TopicDefaults defaults;
+  private final NodeSettings nodeSettings;
   private final ProgressFinder progress;
   private final BacklogTimes times = new BacklogTimes();
 
   GroupExaminer(DiagnosisEnvironment node) {
     this.node = node;
-    this.defaults = TopicDefaults.of(node.settings());
+    this.nodeSettings = node.nodeSettings();
     this.progress = new ProgressFinder(node.partitions(), node.metadata(), node.subscriptions());
   }
 
@@ -242,7 +242,7 @@ final class GroupExaminer {
   }
 
   private long retentionMs(TopicImage topic) {
-    SettingValues settings = defaults.effective(topic.settings());
+    SettingValues settings = nodeSettings.ofTopic(topic);
     return settings.get(TopicSettings.CLEANUP_POLICY).contains(TopicSettings.CleanupPolicy.DELETE)
         ? settings.get(TopicSettings.RETENTION_MS)
         : -1;

@@ -22,8 +22,8 @@ import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
 import io.millrace.verticle.shard.TopicMeters.Totals;
@@ -61,6 +61,7 @@ public final class NodeDiagnosis {
   private static final int GROUP_SECONDS = 60;
 
   private final DiagnosisEnvironment node;
+  private final NodeSettings settings;
   private final long delayMs;
   private final GroupExaminer groups;
   private final ReaderFinder readers;
@@ -84,6 +85,7 @@ public final class NodeDiagnosis {
   public NodeDiagnosis(DiagnosisEnvironment node) {
     this.node = node;
     this.delayMs = node.settings().get(ServerSettings.PROBLEM_DELAY_MS);
+    this.settings = node.nodeSettings();
     this.groups = new GroupExaminer(node);
     this.readers = new ReaderFinder(node);
     this.groupRules = new GroupRules(delayMs);
@@ -138,10 +140,7 @@ public final class NodeDiagnosis {
               node.pauses().get().forEach(each -> all.add(QuotaRule.slowed(each, nowMs)));
               all.addAll(
                   new ReplicationRules(
-                          image,
-                          node.metadata().unserved(),
-                          TopicDefaults.of(node.settings()),
-                          MAX_PROBLEMS + 1)
+                          image, node.metadata().unserved(), settings, MAX_PROBLEMS + 1)
                       .examine(about));
               List<ProblemReport.Entry> problems = new ArrayList<>();
               List<Problem> lasting = known.lasting(all, about, nowMs);

@@ -8,12 +8,12 @@ import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.ImageChanges;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.Partition;
@@ -54,7 +54,9 @@ final class ShardPartitions {
   private @Nullable Following current;
   private final PartitionEnvironment partitionEnvironment;
   private ClusterImage image = ClusterImage.empty();
-  private TopicDefaults defaults;
+  private final NodeSettings nodeSettings;
+  private SettingValues defaults = TopicSettings.of(Map.of());
+  private SettingValues imposed = defaults;
 
   ShardPartitions(
       ShardEnvironment environment,
@@ -63,7 +65,7 @@ final class ShardPartitions {
       TransactionVerifier transactions) {
     this.environment = environment;
     this.tasks = tasks;
-    this.defaults = TopicDefaults.of(environment.settings());
+    this.nodeSettings = new NodeSettings(environment.settings(), this::latestImage);
     this.listener = listener;
     this.partitionEnvironment =
         new PartitionEnvironment(
@@ -189,9 +191,10 @@ final class ShardPartitions {
 
   /** The topics that an image changes: all, if it changes the defaults. */
   private Collection<TopicImage> toFollow(ClusterImage next, ImageChanges changes) {
-    TopicDefaults before = defaults;
-    defaults = new ClusterRetention(next).topicDefaults(environment.self(), environment.settings());
-    return defaults.equals(before)
+    List<SettingValues> before = List.of(defaults, imposed);
+    defaults = nodeSettings.topicDefaults();
+    imposed = new ClusterRetention(next).imposedOn(environment.self());
+    return before.equals(List.of(defaults, imposed))
         ? Stream.concat(
                 changes.created().stream(),
                 changes.changed().stream().map(ImageChanges.Change::now))
@@ -217,13 +220,17 @@ final class ShardPartitions {
       PartitionImage partition = image.partition(id).orElse(null);
       if (topic != null && partition != null) {
         TopicPartition name = new TopicPartition(topic.name(), id.partition());
-        open(id, name, partition, defaults.effective(topic.settings()), following);
+        open(id, name, partition, settingsOf(topic), following);
       }
     }
   }
 
+  private SettingValues settingsOf(TopicImage topic) {
+    return imposed.orElse(nodeSettings.ofTopic(topic));
+  }
+
   private void openOrFollow(TopicImage topic, Following following) {
-    SettingValues settings = defaults.effective(topic.settings());
+    SettingValues settings = settingsOf(topic);
     for (PartitionImage partition : topic.partitions()) {
       PartitionId id = topic.partitionId(partition.partition());
       HostedPartition hosted = open.get(id);

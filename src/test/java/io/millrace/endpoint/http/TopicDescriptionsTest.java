@@ -22,8 +22,9 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.BrokerSettings;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.testing.TestQuotas;
@@ -71,7 +72,9 @@ class TopicDescriptionsTest {
                 new TestQuotas().node(time),
                 new AccessJournal(AuditTrail.NONE))
             .of(Identity.of(Principal.ANONYMOUS), "127.0.0.1", needs);
-    SettingValues broker = BrokerSettings.of(Map.of("request.timeout.ms", "" + timeoutMs));
+    NodeSettings broker =
+        new NodeSettings(
+            BrokerSettings.of(Map.of("request.timeout.ms", "" + timeoutMs)), ClusterImage::empty);
     return new TopicDescriptions(
             partitions,
             new TopicListing(

@@ -91,13 +91,13 @@ class BrokerSettingsTest {
     SettingValues topic = TopicSettings.of(Map.of("retention.ms", "7000"));
 
     // when
-    SettingValues effective = TopicDefaults.of(broker).effective(topic);
+    SettingValues effective = topic.orElse(TopicDefaults.of(broker));
 
     // then
     assertThat(effective.get(TopicSettings.RETENTION_MS)).isEqualTo(7000L);
     assertThat(effective.get(TopicSettings.SEGMENT_BYTES)).isEqualTo(4096);
     assertThat(effective.get(TopicSettings.FLUSH_MS)).isEqualTo(1000L);
-    assertThat(TopicDefaults.of(BrokerSettings.of(Map.of())).effective(topic)).isSameAs(topic);
+    assertThat(topic.orElse(TopicDefaults.of(BrokerSettings.of(Map.of())))).isSameAs(topic);
   }
 
   @Test

@@ -4,14 +4,14 @@ import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.admin.DescribedSetting.Level;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TransactionSettings;
-import java.util.ArrayList;
+import io.millrace.model.image.NodeSettings;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ final class BrokerConfigs {
   private static final int MOST_DEFAULT_REPLICAS = 3;
 
   private final KafkaLoop loop;
-  private final SettingValues settings;
+  private final NodeSettings settings;
   private final TopicConfigs topics;
 
   BrokerConfigs(KafkaLoop loop, TopicConfigs topics) {
@@ -42,27 +42,16 @@ final class BrokerConfigs {
     Map<String, DescribedSetting> all = new TreeMap<>();
     int replicas = defaultReplicas();
     topics.ofBroker(replicas).forEach(setting -> all.put(setting.name(), setting));
-    settings.settings().forEach(setting -> all.put(setting.name(), own(setting, replicas)));
+    BrokerSettings.all().forEach(setting -> all.put(setting.name(), own(setting, replicas)));
     named().forEach(setting -> all.put(setting.name(), setting));
     return all.values();
   }
 
   private DescribedSetting own(Setting<?> setting, int replicas) {
-    List<Level> levels = new ArrayList<>();
-    String given = settings.given().get(setting.name());
-    if (given != null) {
-      levels.add(
-          new Level(
-              setting.name(),
-              inForce(setting, given, replicas),
-              ConfigSource.STATIC_BROKER_CONFIG));
-    }
-    levels.add(
-        new Level(
-            setting.name(),
-            inForce(setting, setting.defaultText(), replicas),
-            ConfigSource.DEFAULT_CONFIG));
-    return DescribedSetting.of(setting.name(), setting, true, levels);
+    String name = setting.name();
+    List<Level> levels =
+        Level.of(settings.levels(setting), name, name, text -> inForce(setting, text, replicas));
+    return DescribedSetting.of(name, setting, true, levels);
   }
 
   /** The value in use where the setting leaves it to the server. */
@@ -77,13 +66,10 @@ final class BrokerConfigs {
       return Integer.toString(replicas(InternalTopics.TRANSACTIONS));
     } else if (setting == TransactionSettings.TRANSACTION_STATE_LOG_MIN_ISR) {
       return Integer.toString(
-          TopicSettings.minInSyncReplicas(ofTopics(), replicas(InternalTopics.TRANSACTIONS)));
+          TopicSettings.minInSyncReplicas(
+              settings.topicDefaults(), replicas(InternalTopics.TRANSACTIONS)));
     }
     return text;
-  }
-
-  private SettingValues ofTopics() {
-    return TopicDefaults.of(settings).effective(TopicSettings.of(Map.of()));
   }
 
   /** The number of replicas of an internal topic, or that it will have when it is created. */
@@ -104,7 +90,7 @@ final class BrokerConfigs {
 
   /** Kafka's names for settings that have another name here, or a fixed value. */
   private List<DescribedSetting> named() {
-    SettingValues topic = ofTopics();
+    SettingValues topic = settings.topicDefaults();
     long retentionMs = topic.get(TopicSettings.RETENTION_MS);
     String directory = settings.get(ServerSettings.DATA_DIR);
     return List.of(

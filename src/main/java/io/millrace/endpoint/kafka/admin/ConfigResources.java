@@ -105,7 +105,8 @@ final class ConfigResources {
     ConfigChanges collected = new ConfigChanges(group.settings());
     changing.accept(collected);
     Map<String, String> changes = collected.checked();
-    OwnGroupSettings.check(group.settings().with(changes), loop.settings());
+    OwnGroupSettings.check(
+        loop.settings().ofGroup(new GroupImage(group.groupId(), group.settings().with(changes))));
     if (changes.isEmpty() || validateOnly) {
       return Future.succeededFuture();
     }

@@ -1,8 +1,12 @@
 package io.millrace.endpoint.kafka.admin;
 
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingLevel;
+import io.millrace.model.config.SettingSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
@@ -20,7 +24,42 @@ record DescribedSetting(
   private static final Set<String> SENSITIVE_WORDS = Set.of("password", "secret");
 
   /** A value with the name and the source of the setting that it is from. */
-  record Level(String name, String value, ConfigSource source) {}
+  record Level(String name, String value, ConfigSource source) {
+
+    /**
+     * Converts the levels of a setting.
+     *
+     * @param ownName its name in a topic or a group
+     * @param brokerName its name among the settings of a broker
+     * @param notation converts a value to Kafka's notation
+     */
+    static List<Level> of(
+        List<SettingLevel> levels,
+        String ownName,
+        String brokerName,
+        UnaryOperator<String> notation) {
+      List<Level> converted = new ArrayList<>();
+      for (SettingLevel level : levels) {
+        boolean isOwn =
+            level.source() == SettingSource.TOPIC || level.source() == SettingSource.GROUP;
+        converted.add(
+            new Level(
+                isOwn ? ownName : brokerName,
+                notation.apply(level.text()),
+                source(level.source())));
+      }
+      return converted;
+    }
+
+    private static ConfigSource source(SettingSource source) {
+      return switch (source) {
+        case TOPIC -> ConfigSource.TOPIC_CONFIG;
+        case GROUP -> ConfigSource.GROUP_CONFIG;
+        case OTHER_NODE, START -> ConfigSource.STATIC_BROKER_CONFIG;
+        case DEFAULT -> ConfigSource.DEFAULT_CONFIG;
+      };
+    }
+  }
 
   /** Describes one of this server's settings. */
   static DescribedSetting of(

@@ -2,14 +2,14 @@ package io.millrace.endpoint.kafka.admin;
 
 import io.millrace.endpoint.kafka.admin.DescribedSetting.Level;
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingLevel;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /**
  * The settings of topics as Kafka clients see them: with Kafka's names, and values that Kafka's
@@ -58,10 +58,10 @@ final class TopicConfigs {
           Map.entry("segment.ms", "log.roll.ms"),
           Map.entry("unclean.leader.election.enable", "unclean.leader.election.enable"));
 
-  private final Map<String, String> brokerWide;
+  private final NodeSettings node;
 
-  TopicConfigs(SettingValues broker) {
-    this.brokerWide = TopicDefaults.of(broker).effective(DEFAULTS).given();
+  TopicConfigs(NodeSettings node) {
+    this.node = node;
   }
 
   /** All settings of a topic. */
@@ -69,22 +69,16 @@ final class TopicConfigs {
     int replicas = topic.partitions().get(0).settledReplicas();
     List<DescribedSetting> all = new ArrayList<>();
     for (Setting<?> setting : topic.settings().settings()) {
-      List<Level> levels = new ArrayList<>();
-      String own = topic.settings().given().get(setting.name());
-      if (own == null && TopicSettings.isHidden(setting)) {
+      if (TopicSettings.isHidden(setting)
+          && !topic.settings().given().containsKey(setting.name())) {
         continue;
       }
-      if (own != null) {
-        String value = told(setting, own, replicas);
-        levels.add(new Level(setting.name(), value, ConfigSource.TOPIC_CONFIG));
-      }
-      levels.addAll(brokerLevels(setting, replicas));
       all.add(
           DescribedSetting.of(
               setting.name(),
               setting,
               TopicSettings.isOnlyHere(setting) || TopicSettings.isFixed(setting),
-              List.copyOf(levels)));
+              told(setting, node.levels(topic, setting), replicas)));
     }
     return all;
   }
@@ -100,21 +94,16 @@ final class TopicConfigs {
         .map(
             setting ->
                 DescribedSetting.of(
-                    brokerName(setting), setting, true, brokerLevels(setting, replicas)))
+                    brokerName(setting),
+                    setting,
+                    true,
+                    told(setting, node.levelsOfTopicDefault(setting), replicas)))
         .toList();
   }
 
-  private List<Level> brokerLevels(Setting<?> setting, int replicas) {
-    List<Level> levels = new ArrayList<>();
-    String name = brokerName(setting);
-    String given = brokerWide.get(setting.name());
-    if (given != null) {
-      levels.add(
-          new Level(name, told(setting, given, replicas), ConfigSource.STATIC_BROKER_CONFIG));
-    }
-    String builtIn = told(setting, setting.defaultText(), replicas);
-    levels.add(new Level(name, builtIn, ConfigSource.DEFAULT_CONFIG));
-    return levels;
+  private static List<Level> told(Setting<?> setting, List<SettingLevel> levels, int replicas) {
+    return Level.of(
+        levels, setting.name(), brokerName(setting), text -> told(setting, text, replicas));
   }
 
   private static String brokerName(Setting<?> setting) {

@@ -1,0 +1,144 @@
+package io.millrace.model.image;
+
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingLevel;
+import io.millrace.model.config.SettingSource;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The settings in force on a node: those of its start, combined with the newest image. This class
+ * alone decides which value wins, in the order of {@link SettingSource}. Ask it where a value is
+ * used, and do not keep the answer; the values are built again only when an image changes them.
+ *
+ * <p>Threading: safe from any thread from which the images can be read.
+ */
+public final class NodeSettings {
+  private final SettingValues start;
+  private final Supplier<ClusterImage> images;
+  private volatile Resolved resolved;
+
+  /** The values for one image. */
+  private record Resolved(ClusterImage image, Values values) {}
+
+  /**
+   * @param layers the given broker settings of each source, strongest first
+   */
+  private record Values(
+      Map<SettingSource, Map<String, String>> layers,
+      SettingValues broker,
+      SettingValues topics,
+      SettingValues groups) {}
+
+  /**
+   * @param start the broker settings that the node was started with
+   * @param images returns the newest image; not called before a value is asked for
+   */
+  public NodeSettings(SettingValues start, Supplier<ClusterImage> images) {
+    this.start = start;
+    this.images = images;
+    this.resolved = new Resolved(ClusterImage.empty(), build(layers(ClusterImage.empty())));
+  }
+
+  /** The value of a broker setting. */
+  public <T> T get(Setting<T> setting) {
+    return ofBroker().get(setting);
+  }
+
+  /** All broker settings; the same object for as long as none of them changes. */
+  public SettingValues ofBroker() {
+    return values().broker();
+  }
+
+  /** The settings of a topic that has none of its own. */
+  public SettingValues topicDefaults() {
+    return values().topics();
+  }
+
+  public SettingValues ofTopic(TopicImage topic) {
+    return topic.settings().orElse(topicDefaults());
+  }
+
+  public SettingValues ofGroup(GroupImage group) {
+    return group.settings().orElse(values().groups());
+  }
+
+  /** The values that a broker setting has at each source; the first is in force. */
+  public List<SettingLevel> levels(Setting<?> setting) {
+    return levels(setting.name(), setting);
+  }
+
+  /** As {@link #levels(Setting)}, for the default of a topic setting. */
+  public List<SettingLevel> levelsOfTopicDefault(Setting<?> setting) {
+    return levels(TopicDefaults.brokerWide(setting), setting);
+  }
+
+  /** As {@link #levels(Setting)}, for a setting of this topic. */
+  public List<SettingLevel> levels(TopicImage topic, Setting<?> setting) {
+    return withOwn(SettingSource.TOPIC, topic.settings(), setting, levelsOfTopicDefault(setting));
+  }
+
+  /** As {@link #levels(Setting)}, for a setting of this group. */
+  public List<SettingLevel> levels(GroupImage group, Setting<?> setting) {
+    List<SettingLevel> ofBroker = levels(OwnGroupSettings.brokerWide(setting), setting);
+    return withOwn(SettingSource.GROUP, group.settings(), setting, ofBroker);
+  }
+
+  private static List<SettingLevel> withOwn(
+      SettingSource source, SettingValues own, Setting<?> setting, List<SettingLevel> ofBroker) {
+    String text = own.given().get(setting.name());
+    return text == null
+        ? ofBroker
+        : Stream.concat(Stream.of(new SettingLevel(source, text)), ofBroker.stream()).toList();
+  }
+
+  private List<SettingLevel> levels(String brokerName, Setting<?> setting) {
+    List<SettingLevel> levels = new ArrayList<>();
+    values()
+        .layers()
+        .forEach(
+            (source, given) -> {
+              String text = given.get(brokerName);
+              if (text != null) {
+                levels.add(new SettingLevel(source, text));
+              }
+            });
+    levels.add(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()));
+    return List.copyOf(levels);
+  }
+
+  private Values values() {
+    Resolved known = resolved;
+    ClusterImage image = images.get();
+    if (known.image() == image) {
+      return known.values();
+    }
+    Map<SettingSource, Map<String, String>> layers = layers(image);
+    Values values = layers.equals(known.values().layers()) ? known.values() : build(layers);
+    resolved = new Resolved(image, values);
+    return values;
+  }
+
+  private Map<SettingSource, Map<String, String>> layers(ClusterImage image) {
+    Map<SettingSource, Map<String, String>> layers = new EnumMap<>(SettingSource.class);
+    layers.put(SettingSource.OTHER_NODE, new ClusterRetention(image).longerThan(start));
+    layers.put(SettingSource.START, start.given());
+    return layers;
+  }
+
+  private static Values build(Map<SettingSource, Map<String, String>> layers) {
+    Map<String, String> given = new HashMap<>();
+    layers.values().forEach(layer -> layer.forEach(given::putIfAbsent));
+    SettingValues broker = BrokerSettings.of(given);
+    return new Values(layers, broker, TopicDefaults.of(broker), OwnGroupSettings.defaults(broker));
+  }
+}
