@@ -27,7 +27,12 @@ public final class BindPolicy {
    */
   public static void check(
       SettingValues settings, Setting<String> host, Setting<Boolean> tlsEnable) {
-    String name = settings.get(host);
+    check(settings, host, settings.get(host), tlsEnable);
+  }
+
+  /** The same for one of the addresses that the host's name resolves to. */
+  public static void check(
+      SettingValues settings, Setting<String> host, String name, Setting<Boolean> tlsEnable) {
     if (isLoopback(host, name) || settings.get(ListenerSettings.INSECURE_ALLOW)) {
       return;
     }

@@ -100,7 +100,7 @@ public abstract class FrameListener extends ListenerVerticle {
     return bound
         .connectHandler(this::connect)
         .exceptionHandler(new FailedHandshakes(listener, services.time())::onFailed)
-        .listen(listener.address(services.settings()));
+        .listen(address(listener, services.settings()));
   }
 
   private void connect(NetSocket connection) {

@@ -3,7 +3,6 @@ package io.millrace.endpoint;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.Setting;
-import io.millrace.model.config.SettingValues;
 import io.vertx.core.net.SocketAddress;
 
 /** The listeners of a node, each with the settings for its address. */
@@ -56,11 +55,9 @@ public enum Listener {
    * The address to listen on. If the port is 0, all servers of this listener share the port that
    * the first of them binds.
    */
-  public SocketAddress address(SettingValues settings) {
-    int given = settings.get(port());
-    String address = settings.get(host());
-    return given == 0
-        ? SocketAddress.sharedRandomPort(freePortId, address)
-        : SocketAddress.inetSocketAddress(given, address);
+  public SocketAddress address(String host, int port) {
+    return port == 0
+        ? SocketAddress.sharedRandomPort(freePortId, host)
+        : SocketAddress.inetSocketAddress(port, host);
   }
 }

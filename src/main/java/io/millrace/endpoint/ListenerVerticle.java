@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import io.vertx.core.net.SocketAddress;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: made where files may be read, then its event loop.
  */
 public abstract class ListenerVerticle extends VerticleBase {
+  private @Nullable SocketAddress chosen;
   private @Nullable IntSupplier actualPort;
   private Function<ServerSSLOptions, Future<Boolean>> tlsUpdate = tls -> Future.succeededFuture();
 
@@ -45,6 +47,18 @@ public abstract class ListenerVerticle extends VerticleBase {
     BindPolicy.check(settings, listener.host(), listener.tlsEnable());
     ListenerTls.apply(settings, listener.tlsEnable(), options);
     return options;
+  }
+
+  /** Chooses one of the addresses that the settings stand for; call it before the deployment. */
+  public final void bindTo(SocketAddress address) {
+    chosen = address;
+  }
+
+  /** The address to listen on: the chosen one, else that of the settings. */
+  protected final SocketAddress address(Listener listener, SettingValues settings) {
+    return chosen != null
+        ? chosen
+        : listener.address(settings.get(listener.host()), settings.get(listener.port()));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.cluster.HostPort;
+import io.millrace.endpoint.BindPolicy;
 import io.millrace.endpoint.CertificateReload;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerVerticle;
@@ -15,8 +16,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,16 +39,12 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private final Listener listener;
   private final VertxStep loops;
   private final SettingValues settings;
-  private final Function<SettingValues, E> factory;
+  private final Supplier<E> factory;
   private final List<String> deployments = new ArrayList<>();
   private long certificateTimer = NO_TIMER;
   private int boundPort = NO_LISTENER;
 
-  EndpointStep(
-      Listener listener,
-      VertxStep loops,
-      SettingValues settings,
-      Function<SettingValues, E> factory) {
+  EndpointStep(Listener listener, VertxStep loops, SettingValues settings, Supplier<E> factory) {
     this.listener = listener;
     this.loops = loops;
     this.settings = settings;
@@ -87,11 +83,11 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     int known = port;
     List<E> addresses = new ArrayList<>();
     for (String host : hosts) {
-      SettingValues bound =
-          settings.with(Map.of(listener.host().name(), host, listener.port().name(), "" + known));
+      BindPolicy.check(settings, listener.host(), host, listener.tlsEnable());
       E last = null;
       for (int i = 0; i < loops.loops(); i++) {
-        last = factory.apply(bound);
+        last = factory.get();
+        last.bindTo(listener.address(host, known));
         deploy(last);
       }
       if (last != null) {

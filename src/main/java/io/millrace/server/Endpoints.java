@@ -40,6 +40,7 @@ import java.util.function.Supplier;
  * <p>Threading: an endpoint is made on its own event loop; what is shared is for any thread.
  */
 final class Endpoints {
+  private final SettingValues settings;
   private final NodeState state;
   private final VertxStep loops;
   private final MetadataLogStep identity;
@@ -67,6 +68,7 @@ final class Endpoints {
       EventLoopClients clients,
       LatestSchemas schemas,
       Readers readers) {
+    this.settings = settings;
     this.state = state;
     this.loops = loops;
     this.identity = identity;
@@ -96,32 +98,32 @@ final class Endpoints {
                 () -> lease.lapsedMs() / 1_000.0);
   }
 
-  TcpEndpoint tcp(SettingValues bound) {
-    return new TcpEndpoint(listenerServices(bound), () -> sessionServices(bound));
+  TcpEndpoint tcp() {
+    return new TcpEndpoint(listenerServices(), this::sessionServices);
   }
 
-  HttpEndpoint http(Listener kind, SettingValues bound) {
-    ListenerServices listener = listenerServices(bound);
+  HttpEndpoint http(Listener kind) {
+    ListenerServices listener = listenerServices();
     return new HttpEndpoint(
         new HttpServices(
             kind,
             listener,
-            () -> sessionServices(bound),
+            this::sessionServices,
             state,
             (sessions, bodies) ->
                 kind == Listener.HTTP
                     ? List.of(
                         new StreamRoutes(loops.vertx(), listener, sessions),
-                        new SchemaRoutes("/registry", schemaServices(bound), bodies))
-                    : List.of(new SchemaRoutes("", schemaServices(bound), bodies)),
+                        new SchemaRoutes("/registry", schemaServices(), bodies))
+                    : List.of(new SchemaRoutes("", schemaServices(), bodies)),
             loops.metrics()::scrape,
             searches));
   }
 
-  KafkaEndpoint kafka(SettingValues bound) {
+  KafkaEndpoint kafka() {
     return new KafkaEndpoint(
         new KafkaServices(
-            listenerServices(bound),
+            listenerServices(),
             () -> clients.current().localPartitions(),
             () -> clients.current().metadata(),
             () -> clients.current().localGroups(),
@@ -132,9 +134,9 @@ final class Endpoints {
             this::nodeId));
   }
 
-  private ListenerServices listenerServices(SettingValues bound) {
+  private ListenerServices listenerServices() {
     return new ListenerServices(
-        bound,
+        settings,
         connections,
         memory,
         access.logins(),
@@ -144,10 +146,10 @@ final class Endpoints {
   }
 
   /** The dependencies of the sessions on the present event loop. */
-  private SessionServices sessionServices(SettingValues bound) {
+  private SessionServices sessionServices() {
     EventLoopClients.Clients own = clients.current();
     return new SessionServices(
-        bound,
+        settings,
         own.partitions(),
         own.metadata(),
         own.groups(),
@@ -167,11 +169,11 @@ final class Endpoints {
   }
 
   /** The dependencies of the schema registry's routes on the present event loop. */
-  private SchemaServices schemaServices(SettingValues bound) {
+  private SchemaServices schemaServices() {
     EventLoopClients.Clients own = clients.current();
     return new SchemaServices(
         loops.vertx(),
-        bound,
+        settings,
         schemas,
         schemaParser,
         schemaLookups,

@@ -122,15 +122,14 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             settings, state, loops, metadataLog, metadata, access, clients, schemas, readers);
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
-        new EndpointStep<>(
-            Listener.HTTP, loops, settings, bound -> endpoints.http(Listener.HTTP, bound));
+        new EndpointStep<>(Listener.HTTP, loops, settings, () -> endpoints.http(Listener.HTTP));
     this.kafka = new EndpointStep<>(Listener.KAFKA, loops, settings, endpoints::kafka);
     this.schemaRegistry =
         new EndpointStep<>(
             Listener.SCHEMA_REGISTRY,
             loops,
             settings,
-            bound -> endpoints.http(Listener.SCHEMA_REGISTRY, bound));
+            () -> endpoints.http(Listener.SCHEMA_REGISTRY));
     this.sequence =
         new StartSequence(
             List.of(

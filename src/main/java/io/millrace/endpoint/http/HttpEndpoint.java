@@ -127,7 +127,7 @@ public final class HttpEndpoint extends ListenerVerticle {
                 router.handle(request);
               }
             })
-        .listen(services.kind().address(settings));
+        .listen(address(services.kind(), settings));
   }
 
   private void makeRoutes(SessionServices shared, SessionLoop loop, RequestBodies bodies) {
