@@ -1,6 +1,8 @@
 package io.millrace.bus;
 
 import io.millrace.model.image.ClusterImage;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The newest metadata image that all shards of this node have applied.
@@ -8,7 +10,13 @@ import io.millrace.model.image.ClusterImage;
  * <p>Threading: set by the MetadataVerticle, read by any thread.
  */
 public final class LatestImage {
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile ClusterImage image = ClusterImage.empty();
+
+  /** Adds a listener, which is called by whoever sets an image. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
 
   public ClusterImage get() {
     return image;
@@ -21,5 +29,6 @@ public final class LatestImage {
           "image " + newer.version() + " is older than the present image " + image.version());
     }
     image = newer;
+    listeners.forEach(Runnable::run);
   }
 }

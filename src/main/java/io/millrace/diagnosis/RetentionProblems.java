@@ -8,6 +8,7 @@ import io.millrace.model.image.ClusterRetention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The rule that finds nodes that would delete earlier than the others, by settings or by clock. */
@@ -17,7 +18,9 @@ public final class RetentionProblems implements ProblemSource {
     ClusterRetention retention = new ClusterRetention(image);
     List<Problem> problems = new ArrayList<>();
     retention.clocksAhead().forEach(node -> problems.add(clockAhead(node)));
-    Map<String, String> longest = retention.longest();
+    Map<String, String> longest = new TreeMap<>(retention.longest());
+    // Where the cluster has a value, those that nodes were started with do not count.
+    longest.keySet().removeAll(image.storedSettings().ofCluster().keySet());
     retention
         .declared()
         .forEach(

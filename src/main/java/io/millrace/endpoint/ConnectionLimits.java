@@ -9,6 +9,7 @@ import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Limits on the open connections of this node, in total and per client address; shared by all
@@ -21,56 +22,36 @@ import java.util.Map;
  * <p>Threading: thread-safe.
  */
 public final class ConnectionLimits {
-  private final int maxTotal;
-  private final String totalLimit;
-  private final int maxUnknown;
-  private final int maxPerAddress;
+  private final Supplier<SettingValues> settings;
+  private final OpenFiles files;
+  private SettingValues applied;
   private final Map<String, Integer> overrides = new HashMap<>();
   private final Map<String, Integer> openByAddress = new HashMap<>();
   private int open;
   private int unknown;
 
   /**
+   * @param settings returns the broker's; a lower limit closes no connection
    * @throws StreamException INVALID_CONFIG if an override is not {@code address:number}
    */
-  public ConnectionLimits(SettingValues settings) {
+  public ConnectionLimits(Supplier<SettingValues> settings) {
     this(settings, OpenFiles.ofProcess());
   }
 
   /**
    * @param files how many the process may have open, which bounds its connections, too
    */
-  ConnectionLimits(SettingValues settings, OpenFiles files) {
-    int wanted = settings.get(ListenerSettings.MAX_CONNECTIONS);
-    this.maxTotal = Math.min(wanted, files.forConnections());
-    this.totalLimit =
-        maxTotal == wanted ? "max.connections" : "half of the open files, see ulimit -n";
-    this.maxUnknown =
-        settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE
-            ? (maxTotal + 1) / 2
-            : maxTotal;
-    this.maxPerAddress = settings.get(ListenerSettings.MAX_CONNECTIONS_PER_IP);
-    settings.get(ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES).forEach(this::override);
+  ConnectionLimits(Supplier<SettingValues> settings, OpenFiles files) {
+    this.settings = settings;
+    this.files = files;
+    this.applied = settings.get();
+    readOverrides();
   }
 
-  private void override(String text) {
-    int colon = text.lastIndexOf(':');
-    try {
-      String address = normalized(text.substring(0, Math.max(colon, 0)));
-      int limit = Integer.parseInt(text.substring(colon + 1));
-      if (address.isEmpty() || limit < 1) {
-        throw new NumberFormatException(text);
-      }
-      overrides.put(address, limit);
-    } catch (NumberFormatException e) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES
-              + " has '"
-              + text
-              + "', expected address:number, for example 127.0.0.1:20000",
-          e);
-    }
+  private void readOverrides() {
+    overrides.clear();
+    ListenerSettings.connectionOverrides(applied)
+        .forEach((address, limit) -> overrides.put(normalized(address), limit));
   }
 
   /**
@@ -81,8 +62,21 @@ public final class ConnectionLimits {
    * @throws StreamException LIMIT_EXCEEDED if there are too many
    */
   public synchronized Slot open(String address) {
+    SettingValues now = settings.get();
+    if (!now.given().equals(applied.given())) {
+      applied = now;
+      readOverrides();
+    }
+    int wanted = now.get(ListenerSettings.MAX_CONNECTIONS);
+    int maxTotal = Math.min(wanted, files.forConnections());
+    String totalLimit =
+        maxTotal == wanted ? "max.connections" : "half of the open files, see ulimit -n";
+    int maxUnknown =
+        now.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE
+            ? (maxTotal + 1) / 2
+            : maxTotal;
     String peer = normalized(address);
-    int limit = overrides.getOrDefault(peer, maxPerAddress);
+    int limit = overrides.getOrDefault(peer, now.get(ListenerSettings.MAX_CONNECTIONS_PER_IP));
     int mine = openByAddress.getOrDefault(peer, 0);
     if (open >= maxTotal) {
       throw refused("this server has " + open + " connections open", maxTotal, totalLimit);

@@ -100,7 +100,7 @@ public final class BrokerSupervisor {
       if (behind.isEmpty() || one.untilNanos() - nowNanos <= 0) {
         if (!behind.isEmpty()) {
           LOG.warn(
-              "brokers do not follow the metadata; users and ACLs are outdated there: nodeIds={}",
+              "brokers do not follow the metadata; users, ACLs and settings are outdated there: nodeIds={}",
               behind);
         }
         waiting.remove(one);

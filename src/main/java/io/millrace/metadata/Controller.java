@@ -16,6 +16,7 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -32,6 +33,7 @@ public final class Controller {
   private final NodeSettings settings;
   private final TopicRules topics;
   private final GroupSettingRules groups;
+  private final BrokerSettingRules brokerSettings;
   private final AccessRules access;
   private final BrokerDecisions brokers;
   private final StateMemory memory;
@@ -60,6 +62,7 @@ public final class Controller {
     this.settings = new NodeSettings(start, () -> latest.cluster());
     this.topics = new TopicRules(settings, random);
     this.groups = new GroupSettingRules(settings);
+    this.brokerSettings = new BrokerSettingRules(settings);
     this.access = new AccessRules(settings, random);
     this.brokers = new BrokerDecisions(this, settings, access);
   }
@@ -210,6 +213,19 @@ public final class Controller {
    */
   public Decision<GroupImage> alterGroup(String groupId, Map<String, String> changes) {
     return decide(withinBudget(groups.alter(latest, groupId, changes)));
+  }
+
+  /**
+   * Changes broker settings; an empty text removes a value.
+   *
+   * @param node empty for the cluster
+   * @return how many values change; refused with INVALID_CONFIG, BROKER_NOT_FOUND,
+   *     UNSUPPORTED_VERSION or POLICY_VIOLATION
+   */
+  public Decision<Integer> alterBrokerSettings(
+      Optional<NodeId> node, Map<String, String> changes, boolean validateOnly) {
+    return decide(
+        withinBudget(brokerSettings.alter(latest.cluster(), node, changes)), validateOnly);
   }
 
   /**

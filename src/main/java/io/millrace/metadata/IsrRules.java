@@ -117,7 +117,7 @@ final class IsrRules {
       PartitionImage partition,
       BrokerImage sender,
       IsrChange change) {
-    PartitionDraft draft = new PartitionDraft(topic, partition);
+    PartitionDraft draft = new PartitionDraft(image, topic, partition);
     LeaderElection election = new LeaderElection(image.brokers());
     draft.setInSync(change.nodes());
     change.lacking().forEach(draft::markIncomplete);
@@ -125,7 +125,7 @@ final class IsrRules {
     if (resigns(sender, change)) {
       election.ensureLeader(draft);
     }
-    Reassignment.completeIfDone(topic, draft, election);
+    Reassignment.completeIfDone(draft, election);
     return new PartitionDecision.Changed(draft.finished());
   }
 }

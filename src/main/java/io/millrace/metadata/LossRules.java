@@ -82,7 +82,7 @@ final class LossRules {
         return notNeeded(id, partition.leader().get());
       }
     }
-    PartitionDraft draft = recovery.draftForElection(topic, partition);
+    PartitionDraft draft = recovery.draftForElection(image, topic, partition);
     draft.endLeadership();
     ReplicaComparison comparison = new ReplicaComparison(draft, election, positions);
     comparison.elect();

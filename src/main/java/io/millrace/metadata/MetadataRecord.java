@@ -54,6 +54,8 @@ public sealed interface MetadataRecord {
 
     R on(GroupSettingsChanged record);
 
+    R on(BrokerSettingsChanged record);
+
     R on(UserStored record);
 
     R on(UserDeleted record);
@@ -225,6 +227,23 @@ public sealed interface MetadataRecord {
   record GroupSettingsChanged(String groupId, Map<String, String> changes)
       implements MetadataRecord {
     public GroupSettingsChanged {
+      changes = Map.copyOf(changes);
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /**
+   * Broker settings changed; an empty text removes a value.
+   *
+   * @param node empty for the cluster
+   */
+  record BrokerSettingsChanged(Optional<NodeId> node, Map<String, String> changes)
+      implements MetadataRecord {
+    public BrokerSettingsChanged {
       changes = Map.copyOf(changes);
     }
 

@@ -7,6 +7,7 @@ import io.millrace.metadata.MetadataRecord.AclsDeleted;
 import io.millrace.metadata.MetadataRecord.BrokerChanged;
 import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
+import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.ControllerElected;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
@@ -232,6 +233,16 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
     GroupImage group = cluster.group(record.groupId());
     cluster =
         cluster.withGroup(new GroupImage(group.groupId(), group.settings().with(record.changes())));
+    return true;
+  }
+
+  @Override
+  public Boolean on(BrokerSettingsChanged record) {
+    record
+        .node()
+        .ifPresent(node -> check(cluster.broker(node).isPresent(), "there is no broker " + node));
+    cluster =
+        cluster.withStoredSettings(cluster.storedSettings().with(record.node(), record.changes()));
     return true;
   }
 

@@ -10,6 +10,7 @@ import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaEntity;
 import java.util.Collection;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
@@ -17,7 +18,7 @@ import java.util.function.ToLongFunction;
  * partition. It follows from image to image at the cost of their difference.
  *
  * @param topicBytes of topics and partitions, with their open logs and their meters
- * @param settingBytes of users, ACLs, quotas and the settings of groups
+ * @param settingBytes of users, ACLs, quotas and the settings of groups and brokers
  */
 record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   static final MetadataSize EMPTY = new MetadataSize(ClusterImage.empty(), 0, 0);
@@ -46,7 +47,8 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
     boolean hasSameSettings =
         next.access() == image.access()
             && next.quotas() == image.quotas()
-            && next.groups() == image.groups();
+            && next.groups() == image.groups()
+            && next.storedSettings() == image.storedSettings();
     return new MetadataSize(next, topics, hasSameSettings ? settingBytes : settingsOf(next));
   }
 
@@ -64,10 +66,17 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   private static long settingsOf(ClusterImage image) {
     return sum(image.access().users(), MetadataSize::sizeOf)
         + sum(image.access().acls(), MetadataSize::sizeOf)
+        + sizeOf(image.storedSettings().ofCluster())
+        + sum(image.storedSettings().ofNodes().values(), MetadataSize::sizeOf)
         + sum(image.quotas().values().keySet(), MetadataSize::sizeOf)
         + sum(
             image.groups(),
             group -> ENTRY_BYTES + bytesOf(group.groupId()) + sizeOf(group.settings()));
+  }
+
+  private static long sizeOf(Map<String, String> stored) {
+    return sum(
+        stored.entrySet(), each -> ENTRY_BYTES + bytesOf(each.getKey()) + bytesOf(each.getValue()));
   }
 
   private static long sizeOf(User user) {

@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import io.millrace.metadata.MetadataRecord.AclsAdded;
 import io.millrace.metadata.MetadataRecord.BrokerForgotten;
 import io.millrace.metadata.MetadataRecord.BrokerRegistered;
+import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
@@ -19,9 +20,11 @@ import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.StoredSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The complete state of the metadata log up to one index: the cluster image, which the whole node
@@ -90,6 +93,14 @@ public record MetadataState(
         .forEach(
             group ->
                 records.add(new GroupSettingsChanged(group.groupId(), group.settings().given())));
+    StoredSettings stored = cluster.storedSettings();
+    if (!stored.ofCluster().isEmpty()) {
+      records.add(new BrokerSettingsChanged(Optional.empty(), stored.ofCluster()));
+    }
+    stored
+        .ofNodes()
+        .forEach(
+            (node, values) -> records.add(new BrokerSettingsChanged(Optional.of(node), values)));
     cluster.access().users().forEach(user -> records.add(new UserStored(user)));
     if (!cluster.access().acls().isEmpty()) {
       records.add(new AclsAdded(List.copyOf(cluster.access().acls())));

@@ -35,7 +35,7 @@ final class MoveRules {
         PartitionChanges.of(
             image,
             PartitionImage::isMoving,
-            (topic, draft) -> Reassignment.completeIfDone(topic, draft, election));
+            (topic, draft) -> Reassignment.completeIfDone(draft, election));
     return completed.count() > 0
         ? new Grant<>(completed.records(), done -> completed.count())
         : begin(image, ReplicationFactorRules.grow(image), limit, evenly);
@@ -70,8 +70,8 @@ final class MoveRules {
     LeaderElection election = new LeaderElection(image.brokers());
     PartitionChanges changes = new PartitionChanges();
     for (Balancer.Move move : Balancer.plan(image, limit, evenly)) {
-      PartitionDraft draft = new PartitionDraft(move.topic(), move.partition());
-      Reassignment.begin(move.topic(), draft, move.target(), election);
+      PartitionDraft draft = new PartitionDraft(image, move.topic(), move.partition());
+      Reassignment.begin(draft, move.target(), election);
       changes.add(move.topic(), move.partition(), draft.finished());
     }
     List<MetadataRecord> records = new ArrayList<>(first);

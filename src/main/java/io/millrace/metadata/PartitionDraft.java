@@ -1,8 +1,11 @@
 package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.StoredSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +22,7 @@ import java.util.Set;
  * <p>Threading: one thread.
  */
 final class PartitionDraft {
+  private final StoredSettings stored;
   private final TopicImage topic;
   private final PartitionImage before;
   private Optional<NodeId> leader;
@@ -38,9 +42,11 @@ final class PartitionDraft {
   /**
    * Creates a draft of a partition's present state.
    *
+   * @param image has the cluster's new defaults for topics
    * @param topic the topic with its new settings
    */
-  PartitionDraft(TopicImage topic, PartitionImage before) {
+  PartitionDraft(ClusterImage image, TopicImage topic, PartitionImage before) {
+    this.stored = image.storedSettings();
     this.topic = topic;
     this.before = before;
     this.leader = before.leader();
@@ -57,6 +63,11 @@ final class PartitionDraft {
   /** The state before this decision. */
   PartitionImage before() {
     return before;
+  }
+
+  /** The settings of the topic on which all nodes agree. */
+  SettingValues settings() {
+    return stored.agreedOn(topic);
   }
 
   int partition() {
@@ -214,7 +225,7 @@ final class PartitionDraft {
    */
   private List<NodeId> newEligible() {
     int settled = replicas.size() - adding.size();
-    boolean mayCommit = inSync.size() >= TopicSettings.minInSyncReplicas(topic.settings(), settled);
+    boolean mayCommit = inSync.size() >= TopicSettings.minInSyncReplicas(settings(), settled);
     if (mayCommit || newHistory) {
       return List.of();
     }

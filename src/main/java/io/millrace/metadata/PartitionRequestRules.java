@@ -39,14 +39,14 @@ final class PartitionRequestRules {
         List.copyOf(targets.keySet()),
         (topic, partition) -> {
           Optional<List<NodeId>> target = targets.get(topic.partitionId(partition.partition()));
-          PartitionDraft draft = new PartitionDraft(topic, partition);
+          PartitionDraft draft = new PartitionDraft(image, topic, partition);
           if (target == null || target.isEmpty()) {
             if (!partition.isMoving()) {
               return new PartitionDecision.Refused(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
             }
-            Reassignment.cancel(topic, draft, election);
+            Reassignment.cancel(draft, election);
           } else if (isAssignment(image, target.get())) {
-            Reassignment.begin(topic, draft, target.get(), election);
+            Reassignment.begin(draft, target.get(), election);
           } else {
             return new PartitionDecision.Refused(
                 ErrorCode.INVALID_REPLICA_ASSIGNMENT,
@@ -90,20 +90,21 @@ final class PartitionRequestRules {
         (topic, partition) ->
             unclean
                 ? electUncleanly(
+                    image,
                     topic,
                     partition,
                     election,
                     recovery.known(image, topic.partitionId(partition.partition())),
                     recovery)
-                : electPreferred(topic, partition, election));
+                : electPreferred(image, topic, partition, election));
   }
 
   private static PartitionDecision electPreferred(
-      TopicImage topic, PartitionImage partition, LeaderElection election) {
+      ClusterImage image, TopicImage topic, PartitionImage partition, LeaderElection election) {
     if (partition.isLedBy(partition.replicas().get(0))) {
       return new PartitionDecision.Refused(ErrorCode.ELECTION_NOT_NEEDED);
     }
-    PartitionDraft draft = new PartitionDraft(topic, partition);
+    PartitionDraft draft = new PartitionDraft(image, topic, partition);
     election.electPreferred(draft);
     PartitionImage now = draft.finished();
     return now.equals(partition)
@@ -115,6 +116,7 @@ final class PartitionRequestRules {
   }
 
   private static PartitionDecision electUncleanly(
+      ClusterImage image,
       TopicImage topic,
       PartitionImage partition,
       LeaderElection election,
@@ -130,7 +132,7 @@ final class PartitionRequestRules {
               + partition.inSyncReplicas()
               + " again");
     }
-    PartitionDraft draft = recovery.draftForElection(topic, partition);
+    PartitionDraft draft = recovery.draftForElection(image, topic, partition);
     ReplicaComparison comparison = new ReplicaComparison(draft, election, positions);
     comparison.elect();
     if (draft.leader().isEmpty()) {

@@ -2,7 +2,6 @@ package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.config.TopicSettings;
-import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,8 +19,7 @@ final class Reassignment {
   private Reassignment() {}
 
   /** Starts a move to these replicas, in place of a move in progress. */
-  static void begin(
-      TopicImage topic, PartitionDraft draft, List<NodeId> target, LeaderElection election) {
+  static void begin(PartitionDraft draft, List<NodeId> target, LeaderElection election) {
     Set<NodeId> settled = new LinkedHashSet<>(draft.replicas());
     settled.removeAll(draft.adding());
     // Replicas that were being added and are in sync already hold acknowledged records.
@@ -34,21 +32,21 @@ final class Reassignment {
     List<NodeId> removing = new ArrayList<>(all);
     removing.removeAll(target);
     draft.setReplicas(List.copyOf(all), adding, removing);
-    completeIfDone(topic, draft, election);
+    completeIfDone(draft, election);
   }
 
   /** Cancels a move: the partition returns to its former replicas. */
-  static void cancel(TopicImage topic, PartitionDraft draft, LeaderElection election) {
+  static void cancel(PartitionDraft draft, LeaderElection election) {
     List<NodeId> back = new ArrayList<>(draft.replicas());
     back.removeAll(draft.adding());
-    begin(topic, draft, back, election);
+    begin(draft, back, election);
   }
 
   /**
    * Completes the move once every added replica is in sync and enough in-sync replicas stay.
    * Without a leader it does not complete, because the former in-sync replicas are still needed.
    */
-  static void completeIfDone(TopicImage topic, PartitionDraft draft, LeaderElection election) {
+  static void completeIfDone(PartitionDraft draft, LeaderElection election) {
     boolean isMoving = !draft.adding().isEmpty() || !draft.removing().isEmpty();
     if (!isMoving || draft.leader().isEmpty() || !draft.inSync().containsAll(draft.adding())) {
       return;
@@ -58,8 +56,7 @@ final class Reassignment {
     List<NodeId> inSync = new ArrayList<>(draft.inSync());
     inSync.retainAll(stay);
     boolean someoneCanLead = inSync.stream().anyMatch(election::isActive);
-    if (!someoneCanLead
-        || (inSync.size() < stay.size() && inSync.size() < inSyncNeeded(topic, draft))) {
+    if (!someoneCanLead || (inSync.size() < stay.size() && inSync.size() < inSyncNeeded(draft))) {
       return;
     }
     draft.setInSync(inSync);
@@ -69,14 +66,14 @@ final class Reassignment {
 
   /**
    * The in-sync replicas that must stay unless the whole target is in sync: the {@code
-   * min.insync.replicas} of before the move. Where the topic sets none, the brokers may have a
-   * higher default, so a move must not leave fewer than there were either.
+   * min.insync.replicas} of before the move. Where neither topic nor cluster sets one, the brokers
+   * may have a higher default, so a move must not leave fewer than there were either.
    */
-  private static int inSyncNeeded(TopicImage topic, PartitionDraft draft) {
+  private static int inSyncNeeded(PartitionDraft draft) {
     int minimum =
         TopicSettings.minInSyncReplicas(
-            topic.settings(), draft.replicas().size() - draft.adding().size());
-    return topic.settings().get(TopicSettings.MIN_INSYNC_REPLICAS) > 0
+            draft.settings(), draft.replicas().size() - draft.adding().size());
+    return draft.settings().get(TopicSettings.MIN_INSYNC_REPLICAS) > 0
         ? minimum
         : Math.max(minimum, draft.inSync().size() - draft.adding().size());
   }

@@ -214,7 +214,7 @@ final class RecoveryRules {
       TopicImage topic = image.topic(id.topicId()).orElseThrow();
       PartitionImage partition = topic.partitions().get(id.partition());
       if (partition.leader().isEmpty() && awaited(image, id).isEmpty()) {
-        PartitionDraft draft = draftForElection(topic, partition);
+        PartitionDraft draft = draftForElection(image, topic, partition);
         ReplicaComparison comparison = new ReplicaComparison(draft, election, known(image, id));
         comparison.elect();
         if (draft.leader().isEmpty() && mayLeadUncleanly(topic)) {
@@ -226,17 +226,10 @@ final class RecoveryRules {
     return changes;
   }
 
-  /**
-   * The draft that a comparison begins with. Replicas are eligible by the topic's own {@code
-   * min.insync.replicas}; where the brokers' default is lower, the leader committed without them.
-   */
-  PartitionDraft draftForElection(TopicImage topic, PartitionImage partition) {
-    PartitionDraft draft = new PartitionDraft(topic, partition);
-    int replicas = partition.settledReplicas();
-    if (TopicSettings.minInSyncReplicas(settings.ofTopic(topic), replicas)
-        < TopicSettings.minInSyncReplicas(topic.settings(), replicas)) {
-      partition.eligibleLeaderReplicas().forEach(draft::markLacking);
-    }
+  /** The draft that a comparison begins with. */
+  PartitionDraft draftForElection(ClusterImage image, TopicImage topic, PartitionImage partition) {
+    PartitionDraft draft = new PartitionDraft(image, topic, partition);
+    new EligibilityRules(settings).dropDoubtful(image, topic, draft);
     return draft;
   }
 

@@ -61,8 +61,8 @@ final class ReplicationFactorRules {
           target.remove(leastNeeded(image, load, partition, target));
         }
         load.add(target);
-        PartitionDraft draft = new PartitionDraft(topic, partition);
-        Reassignment.begin(topic, draft, target, election);
+        PartitionDraft draft = new PartitionDraft(image, topic, partition);
+        Reassignment.begin(draft, target, election);
         changes.add(topic, partition, draft.finished());
       }
     }

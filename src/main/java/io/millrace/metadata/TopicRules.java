@@ -18,7 +18,6 @@ import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
-import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,25 +131,11 @@ final class TopicRules {
     }
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new TopicSettingsChanged(topic.id(), changes));
-    records.addAll(clearEligibleReplicas(topic, next).records());
-    return new Grant<>(records, topicOf(topic.id()));
-  }
-
-  /**
-   * Clears the eligible leader replicas if min.insync.replicas is lowered: records may then be
-   * committed that they lack.
-   */
-  private static PartitionChanges clearEligibleReplicas(TopicImage topic, SettingValues next) {
-    TopicImage altered =
-        new TopicImage(
-            topic.id(), topic.name(), topic.partitions(), next, topic.replicationGrows());
-    PartitionChanges changes = new PartitionChanges();
-    for (PartitionImage partition : topic.partitions()) {
-      if (!partition.eligibleLeaderReplicas().isEmpty()) {
-        changes.add(topic, partition, new PartitionDraft(altered, partition).finished());
-      }
+    if (changes.containsKey(TopicSettings.MIN_INSYNC_REPLICAS.name())) {
+      records.addAll(
+          new EligibilityRules(settings).onTopicChanged(state.cluster(), topic, next).records());
     }
-    return changes;
+    return new Grant<>(records, topicOf(topic.id()));
   }
 
   RuleResult<TopicImage> addPartitions(ClusterImage image, TopicName name, int totalPartitions) {

@@ -25,7 +25,9 @@ public enum Feature {
   /** The schema coordinator takes {@code validateNewSchemas}. */
   SCHEMA_VALIDATION_SETTING(7),
   /** Deleted topic ids, replication factors, forgotten brokers, losses, and their commands. */
-  SAFE_OPERATIONS(7);
+  SAFE_OPERATIONS(7),
+  /** Broker settings change while the cluster runs. */
+  BROKER_SETTINGS(7);
 
   private final int version;
 

@@ -38,7 +38,7 @@ public final class StateMemory {
   public enum Kind {
     /** Topics and partitions, as if this node had a replica of each. */
     TOPICS,
-    /** Users, ACLs, quotas and the settings of groups. */
+    /** Users, ACLs, quotas and the settings of groups and brokers. */
     SETTINGS,
     SCHEMAS,
     /** The groups of this node's coordinators, with their members and offsets. */

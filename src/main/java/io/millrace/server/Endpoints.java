@@ -25,6 +25,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
@@ -77,7 +78,9 @@ final class Endpoints {
     this.clients = clients;
     this.schemas = schemas;
     this.readers = readers;
-    this.connections = new ConnectionLimits(settings);
+    this.connections =
+        new ConnectionLimits(
+            NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
     this.memory = ConnectionMemory.of(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));

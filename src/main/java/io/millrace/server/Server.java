@@ -24,6 +24,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaValidation;
@@ -77,6 +78,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final EventLog events = new EventLog(TimeSource.SYSTEM);
   private final RebalanceLog rebalances = new RebalanceLog(TimeSource.SYSTEM);
   private final Readers readers = new Readers();
+  private final LogLevels logLevels = new LogLevels(LoggerFactory.getILoggerFactory());
   private final StartSequence sequence;
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
@@ -207,6 +209,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   private void startParts() {
+    NodeSettings inForce = NodeSettings.of(settings, metadataLog::self, this::image);
+    metadata.latest().onChange(() -> logLevels.follow(inForce.logLevels()));
     try {
       sequence.start();
     } catch (StreamException e) {
@@ -326,6 +330,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       state.toStopping();
       boolean clean = sequence.stop();
       LOG.info("stopped{}", clean ? "" : ", not cleanly");
+      logLevels.follow(Map.of());
       exitCode.complete(clean ? code : 1);
     }
   }

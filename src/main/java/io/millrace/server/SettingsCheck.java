@@ -67,7 +67,7 @@ final class SettingsCheck {
     read(() -> AllowedNames.origins(settings, ListenerSettings.HTTP_ALLOWED_ORIGINS), problems);
     settings
         .get(ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES)
-        .forEach(override -> connectionOverride(override, problems));
+        .forEach(override -> read(() -> ListenerSettings.connectionOverride(override), problems));
     return problems;
   }
 
@@ -243,15 +243,6 @@ final class SettingsCheck {
       problems.add(
           "%s is %s, expected at most %s (%s)"
               .formatted(smaller, settings.get(smaller), larger, settings.get(larger)));
-    }
-  }
-
-  private static void connectionOverride(String override, List<String> problems) {
-    int colon = override.lastIndexOf(':');
-    if (colon <= 0 || !override.substring(colon + 1).matches("[1-9][0-9]{0,8}")) {
-      problems.add(
-          "%s has '%s', expected address:number, such as 10.0.0.7:1000"
-              .formatted(ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES, override));
     }
   }
 }

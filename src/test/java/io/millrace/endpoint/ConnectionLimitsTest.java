@@ -15,14 +15,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionLimitsTest {
   private static ConnectionLimits limits(String total, String perAddress, String overrides) {
     return new ConnectionLimits(
-        BrokerSettings.of(
-            Map.of(
-                "max.connections",
-                total,
-                "max.connections.per.ip",
-                perAddress,
-                "max.connections.per.ip.overrides",
-                overrides)));
+        () ->
+            BrokerSettings.of(
+                Map.of(
+                    "max.connections",
+                    total,
+                    "max.connections.per.ip",
+                    perAddress,
+                    "max.connections.per.ip.overrides",
+                    overrides)));
   }
 
   @Test
@@ -59,7 +60,7 @@ class ConnectionLimitsTest {
     // given
     ConnectionLimits limits =
         new ConnectionLimits(
-            BrokerSettings.of(Map.of("max.connections", "3", "security.mode", "enforce")));
+            () -> BrokerSettings.of(Map.of("max.connections", "3", "security.mode", "enforce")));
     ConnectionLimits.Slot first = limits.open("10.0.0.1");
     limits.open("10.0.0.2").close();
     limits.open("10.0.0.2");
@@ -77,7 +78,8 @@ class ConnectionLimitsTest {
   void shouldLeaveOpenFilesToTheLogs() {
     // given
     ConnectionLimits limits =
-        new ConnectionLimits(BrokerSettings.of(Map.of("max.connections", "100")), new OpenFiles(4));
+        new ConnectionLimits(
+            () -> BrokerSettings.of(Map.of("max.connections", "100")), new OpenFiles(4));
     limits.open("10.0.0.1");
     limits.open("10.0.0.2");
 

@@ -57,7 +57,7 @@ public abstract class EndpointFixture implements AutoCloseable {
 
   protected EndpointFixture(Metrics metrics, Map<String, String> given) {
     settings = BrokerSettings.of(given);
-    limits = new ConnectionLimits(settings);
+    limits = new ConnectionLimits(() -> settings);
     ConnectionMemory connections = ConnectionMemory.of(settings);
     memory = connections.incoming();
     outgoing = connections.outgoing();

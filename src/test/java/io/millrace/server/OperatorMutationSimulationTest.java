@@ -253,7 +253,7 @@ class OperatorMutationSimulationTest {
             "a move completes with too few replicas in sync",
             DRAIN,
             4,
-            piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(topic, draft)", "false")));
+            piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(draft)", "false")));
   }
 
   private static Stream<Mistake> inClaims() {

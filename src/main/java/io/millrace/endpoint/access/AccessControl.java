@@ -19,6 +19,7 @@ import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.quota.NodeQuotas;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +36,7 @@ public final class AccessControl {
   private static final int MAX_CLIENTS = 10_000;
 
   private final SecurityMode mode;
-  private final int defaultPartitions;
+  private final NodeSettings nodeSettings;
   private final MetadataClient metadata;
   private final NodeQuotas quotas;
   private final Map<DecisionKey, Decisions> decisions = new HashMap<>();
@@ -49,7 +50,7 @@ public final class AccessControl {
       SettingValues settings, MetadataClient metadata, NodeQuotas quotas, AccessJournal journal) {
     this.mode = settings.get(SecuritySettings.SECURITY_MODE);
     this.authorizers = new CurrentAuthorizer(settings);
-    this.defaultPartitions = settings.get(ServerSettings.NUM_PARTITIONS);
+    this.nodeSettings = new NodeSettings(settings, this::image);
     this.metadata = metadata;
     this.quotas = quotas;
     this.journal = journal;
@@ -84,7 +85,7 @@ public final class AccessControl {
 
   /** The number of partitions of a new topic for which the client names none. */
   int defaultPartitions() {
-    return defaultPartitions;
+    return nodeSettings.get(ServerSettings.NUM_PARTITIONS);
   }
 
   AccessJournal journal() {

@@ -10,6 +10,7 @@ import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordConverter;
 import io.millrace.model.TopicPartition;
@@ -60,7 +61,9 @@ public final class KafkaLoop {
     this.services = services;
     this.advertised = advertised;
     this.metadata = services.metadata().get();
-    this.settings = new NodeSettings(services.listener().settings(), metadata::image);
+    this.settings =
+        NodeSettings.of(
+            services.listener().settings(), () -> new NodeId(nodeId()), metadata::image);
     this.limits = KafkaLimits.of(settings.ofBroker());
     this.decoder = new RequestDecoder(settings().get(KafkaSettings.KAFKA_REQUEST_MAX_FIELDS));
     this.partitions = services.partitions().get();

@@ -27,19 +27,18 @@ public final class TopicCreation {
   private static final long WARNING_INTERVAL_MS = 60_000;
 
   private final KafkaLoop loop;
-  private final boolean enabled;
   private final Map<TopicName, Future<TopicImage>> underWay = new HashMap<>();
   private long nextWarningNanos;
 
   public TopicCreation(KafkaLoop loop) {
     this.loop = loop;
-    this.enabled = loop.settings().get(ServerSettings.AUTO_CREATE_TOPICS_ENABLE);
     this.nextWarningNanos = loop.nowNanos();
   }
 
   /** Whether a topic with this name may be created automatically. */
   public boolean allows(TopicName name) {
-    return enabled && !InternalTopics.isInternal(name);
+    return loop.settings().get(ServerSettings.AUTO_CREATE_TOPICS_ENABLE)
+        && !InternalTopics.isInternal(name);
   }
 
   /**

@@ -114,10 +114,7 @@ final class EndpointProducer {
       batchesOfOneRequest -= alone ? 1 : 0;
       PlainBatch batch =
           PlainBatch.of(
-              queue,
-              PlainBatch.maxBytes(loop.image(), partition),
-              loop.time().wallClockMs(),
-              alone);
+              queue, PlainBatch.maxBytes(loop, partition), loop.time().wallClockMs(), alone);
       batch.stamp(producerId, nextSequence);
       sending = batch;
       send(batch);

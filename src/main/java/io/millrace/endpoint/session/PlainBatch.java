@@ -6,7 +6,6 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.TopicSettings;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.BatchHeader;
@@ -47,10 +46,10 @@ final class PlainBatch {
   }
 
   /** The largest batch that the server builds for a partition. */
-  static int maxBytes(ClusterImage image, PartitionId partition) {
-    return image
+  static int maxBytes(SessionLoop loop, PartitionId partition) {
+    return loop.image()
         .topic(partition.topicId())
-        .map(topic -> topic.settings().get(TopicSettings.MAX_MESSAGE_BYTES))
+        .map(topic -> loop.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES))
         .map(max -> Math.min(max, MAX_BYTES))
         .orElse(MAX_BYTES);
   }

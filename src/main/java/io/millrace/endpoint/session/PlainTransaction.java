@@ -89,7 +89,7 @@ public final class PlainTransaction {
     List<Part> parts = topics.values().stream().flatMap(List::stream).toList();
     if (offsets.isEmpty() && commitId.isEmpty() && parts.size() == 1) {
       Part only = parts.get(0);
-      if (only.records.keepTogether(PlainBatch.maxBytes(loop.image(), only.id))) {
+      if (only.records.keepTogether(PlainBatch.maxBytes(loop, only.id))) {
         loop.producers().of(only.id).add(only.records);
         return singleBatch.future();
       }
@@ -103,7 +103,7 @@ public final class PlainTransaction {
 
   private PartitionBatches batches(Part part) {
     ArrayDeque<PlainPart> queue = new ArrayDeque<>(List.of(part.records));
-    int maxBytes = PlainBatch.maxBytes(loop.image(), part.id);
+    int maxBytes = PlainBatch.maxBytes(loop, part.id);
     List<Batch> batches = new ArrayList<>();
     while (!queue.isEmpty()) {
       PlainBatch batch = PlainBatch.of(queue, maxBytes, loop.time().wallClockMs(), false);

@@ -9,6 +9,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
@@ -66,7 +67,11 @@ public final class SessionLoop implements AutoCloseable {
   public SessionLoop(SessionServices services, MessageDispatcher messages) {
     this.services = services;
     this.messages = messages;
-    this.settings = new NodeSettings(services.settings(), services.metadata()::image);
+    this.settings =
+        NodeSettings.of(
+            services.settings(),
+            () -> new NodeId(services.nodeId().getAsInt()),
+            services.metadata()::image);
     this.limits = SessionLimits.of(services.settings());
     this.access =
         new AccessControl(

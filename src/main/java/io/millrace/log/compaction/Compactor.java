@@ -140,6 +140,12 @@ public final class Compactor {
     return Optional.of(current.id);
   }
 
+  /** Changes the rate of the node's compactions; the next step does not wait for the old one. */
+  public void setRate(long bytesPerSecond, long nowNanos) {
+    node.setRate(bytesPerSecond);
+    notBeforeNanos = nowNanos;
+  }
+
   /** Checks the logs again after limits have moved, if there was nothing to compact. */
   public void limitsMoved(long nowNanos) {
     if (idle) {

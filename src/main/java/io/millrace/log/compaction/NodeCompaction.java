@@ -17,7 +17,7 @@ public final class NodeCompaction {
   private final int threads;
   private final long mapBytes;
   private final long backoffMs;
-  private final long bytesPerSecond;
+  private volatile long bytesPerSecond;
   private final LongSupplier secrets;
   private final Metrics.Counter bytes;
   private final Metrics.Counter removedRecords;
@@ -84,6 +84,10 @@ public final class NodeCompaction {
 
   long bytesPerSecond() {
     return bytesPerSecond;
+  }
+
+  void setRate(long newBytesPerSecond) {
+    bytesPerSecond = newBytesPerSecond;
   }
 
   void moved(long count) {

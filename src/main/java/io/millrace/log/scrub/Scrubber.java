@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scrubber {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  private final long bytesPerSecond;
+  private long bytesPerSecond;
   private final int pieceBytes;
   private final Map<PartitionId, PartitionLog> logs = new HashMap<>();
   private final ArrayDeque<PartitionId> turns = new ArrayDeque<>();
@@ -42,6 +42,12 @@ public final class Scrubber {
     this.bytesPerSecond = bytesPerSecond;
     this.pieceBytes = pieceBytes;
     this.notBeforeNanos = nowNanos;
+  }
+
+  /** Changes the rate; the next piece does not wait for the old one. */
+  public void setRate(long newBytesPerSecond, long nowNanos) {
+    bytesPerSecond = newBytesPerSecond;
+    notBeforeNanos = nowNanos;
   }
 
   /** A piece of a log that is being checked. */
@@ -153,7 +159,7 @@ public final class Scrubber {
   }
 
   private void charge(int sizeBytes, long nowNanos) {
-    double seconds = (double) sizeBytes / bytesPerSecond;
+    double seconds = (double) sizeBytes / Math.max(1, bytesPerSecond);
     notBeforeNanos = nowNanos + (long) (seconds * NANOS_PER_SECOND);
   }
 

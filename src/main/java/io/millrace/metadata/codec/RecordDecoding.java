@@ -7,6 +7,7 @@ import io.millrace.metadata.record.AclsDeleted;
 import io.millrace.metadata.record.BrokerChanged;
 import io.millrace.metadata.record.BrokerForgotten;
 import io.millrace.metadata.record.BrokerRegistered;
+import io.millrace.metadata.record.BrokerSettingsChanged;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
 import io.millrace.metadata.record.DeletedTopicsListed;
@@ -87,6 +88,7 @@ final class RecordDecoding {
               new Kind<>(TopicReplicationChanged::new, RecordDecoding::topicReplicationChanged),
               new Kind<>(TopicSettingsChanged::new, RecordDecoding::topicSettingsChanged),
               new Kind<>(GroupSettingsChanged::new, RecordDecoding::groupSettingsChanged),
+              new Kind<>(BrokerSettingsChanged::new, RecordDecoding::brokerSettingsChanged),
               new Kind<>(UserStored::new, RecordDecoding::userStored),
               new Kind<>(UserDeleted::new, RecordDecoding::userDeleted),
               new Kind<>(AclsAdded::new, RecordDecoding::aclsAdded),
@@ -162,6 +164,12 @@ final class RecordDecoding {
     return new MetadataRecord.RetentionDeclared(
         new NodeId(record.getNodeId()),
         new NodeRetention(record.getSettings(), record.getClockAhead()));
+  }
+
+  private static MetadataRecord brokerSettingsChanged(BrokerSettingsChanged record) {
+    return new MetadataRecord.BrokerSettingsChanged(
+        Optional.of(record.getNodeId()).filter(id -> id != -1).map(NodeId::new),
+        record.getChanges());
   }
 
   private static MetadataRecord brokerChanged(BrokerChanged record) {

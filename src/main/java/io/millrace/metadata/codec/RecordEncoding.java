@@ -7,6 +7,7 @@ import io.millrace.metadata.record.AclsDeleted;
 import io.millrace.metadata.record.BrokerChanged;
 import io.millrace.metadata.record.BrokerForgotten;
 import io.millrace.metadata.record.BrokerRegistered;
+import io.millrace.metadata.record.BrokerSettingsChanged;
 import io.millrace.metadata.record.ClusterFounded;
 import io.millrace.metadata.record.ControllerElected;
 import io.millrace.metadata.record.DeletedTopicsListed;
@@ -114,6 +115,11 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   public SpecificRecordBase on(MetadataRecord.RetentionDeclared record) {
     return new RetentionDeclared(
         record.nodeId().value(), record.retention().settings(), record.retention().clockAhead());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.BrokerSettingsChanged record) {
+    return new BrokerSettingsChanged(record.node().map(NodeId::value).orElse(-1), record.changes());
   }
 
   @Override

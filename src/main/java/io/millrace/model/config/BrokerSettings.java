@@ -38,7 +38,19 @@ public final class BrokerSettings {
 
   /** The setting of this name. */
   public static Optional<Setting<?>> named(String name) {
-    return ALL.stream().filter(setting -> setting.name().equals(name)).findFirst();
+    return DEFAULTS.named(name);
+  }
+
+  /** Whether a setting of this name holds a secret, whose value is never shown. */
+  public static boolean isSecret(String name) {
+    return name.contains("password") || name.contains("secret");
+  }
+
+  /** A value as clients may see it: without the user, password and query of a URL. */
+  public static String withoutCredentials(String text) {
+    return text.contains("://")
+        ? text.replaceAll("://[^/]*@", "://***@").replaceAll("\\?.+", "?***")
+        : text;
   }
 
   /** At most five setting names similar to a wrong one, best match first. */

@@ -19,11 +19,13 @@ public final class ControllerSettings {
           .doc("Interval of a broker's heartbeats to the controller.");
   public static final Setting<Integer> DEFAULT_REPLICATION_FACTOR =
       Setting.integerOrAuto("default.replication.factor", Short.MAX_VALUE)
+          .live(SettingScope.CLUSTER)
           .doc(
               "Default replication factor of new topics; auto: 3, or one replica per broker while"
                   + " there are fewer, and more as brokers join.");
   public static final Setting<Boolean> AUTO_LEADER_REBALANCE_ENABLE =
       Setting.bool("auto.leader.rebalance.enable", true)
+          .live(SettingScope.CLUSTER)
           .doc("Whether the preferred replica becomes leader again once it is in sync.");
   public static final Setting<Integer> AUTO_LEADER_REBALANCE_DELAY_MS =
       Setting.integer("auto.leader.rebalance.delay.ms", 10_000, 0, 3_600_000)
@@ -32,6 +34,7 @@ public final class ControllerSettings {
                   + " again, as a broker is slow after its start.");
   public static final Setting<Boolean> CLUSTER_BALANCE_ENABLE =
       Setting.bool("cluster.balance.enable", true)
+          .live(SettingScope.CLUSTER)
           .doc(
               "Whether partitions are moved automatically to brokers that have fewer, such as new"
                   + " ones.");
@@ -42,17 +45,23 @@ public final class ControllerSettings {
                   + " restore.");
   public static final Setting<Integer> CLUSTER_BALANCE_MOVES_MAX =
       Setting.integer("cluster.balance.moves.max", 20, 1, 100_000)
+          .live(SettingScope.CLUSTER)
           .doc("Maximum number of partitions that the controller moves at the same time.");
   public static final Setting<Boolean> CONTROLLED_SHUTDOWN_ENABLE =
       Setting.bool("controlled.shutdown.enable", true)
           .doc("Whether a broker hands over its leaderships before it stops.");
 
   public static final Setting<Integer> USERS_MAX =
-      Setting.integer("users.max", 10_000, 1, 100_000).doc("Maximum number of users.");
+      Setting.integer("users.max", 10_000, 1, 100_000)
+          .live(SettingScope.CLUSTER)
+          .doc("Maximum number of users.");
   public static final Setting<Integer> ACLS_MAX =
-      Setting.integer("acls.max", 10_000, 0, 100_000).doc("Maximum number of ACLs.");
+      Setting.integer("acls.max", 10_000, 0, 100_000)
+          .live(SettingScope.CLUSTER)
+          .doc("Maximum number of ACLs.");
   public static final Setting<Integer> QUOTAS_MAX =
       Setting.integer("quotas.max", 10_000, 0, 100_000)
+          .live(SettingScope.CLUSTER)
           .doc("Maximum number of users, client ids, pairs of them and IP addresses with quotas.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(ControllerSettings.class);

@@ -62,6 +62,7 @@ public final class GroupSettings {
           .doc("How long an empty Streams group waits for more clients before it assigns tasks.");
   public static final Setting<Integer> GROUP_SETTINGS_MAX_GROUPS =
       Setting.integer("group.settings.max.groups", 1_000, 0, 100_000)
+          .live(SettingScope.CLUSTER)
           .doc("Maximum number of groups with settings of their own.");
   public static final Setting<Integer> OFFSET_METADATA_MAX_BYTES =
       Setting.integer("offset.metadata.max.bytes", 4_096, 0, Integer.MAX_VALUE)

@@ -1,6 +1,10 @@
 package io.millrace.model.config;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The settings of the listeners: addresses, TLS, connection limits and limits of one connection.
@@ -61,12 +65,15 @@ public final class ListenerSettings {
                   + " https://example.org.");
   public static final Setting<Integer> MAX_CONNECTIONS =
       Setting.integer("max.connections", 20_000, 1, Integer.MAX_VALUE)
+          .live(SettingScope.NODE)
           .doc("Maximum number of open connections.");
   public static final Setting<Integer> MAX_CONNECTIONS_PER_IP =
       Setting.integer("max.connections.per.ip", 256, 1, Integer.MAX_VALUE)
+          .live(SettingScope.NODE)
           .doc("Maximum number of open connections from one address.");
   public static final Setting<List<String>> MAX_CONNECTIONS_PER_IP_OVERRIDES =
       Setting.list("max.connections.per.ip.overrides", List.of("127.0.0.1:20000", "::1:20000"))
+          .live(SettingScope.NODE)
           .doc(
               "Exceptions from max.connections.per.ip, as address:number (the last colon counts).");
   public static final Setting<Integer> HANDSHAKE_TIMEOUT_MS =
@@ -118,6 +125,32 @@ public final class ListenerSettings {
   static final List<Setting<?>> ALL = Setting.constantsOf(ListenerSettings.class);
 
   private ListenerSettings() {}
+
+  /**
+   * The limits of {@link #MAX_CONNECTIONS_PER_IP_OVERRIDES} by address.
+   *
+   * @throws StreamException INVALID_CONFIG if one is not {@code address:number}
+   */
+  public static Map<String, Integer> connectionOverrides(SettingValues settings) {
+    Map<String, Integer> limits = new LinkedHashMap<>();
+    settings.get(MAX_CONNECTIONS_PER_IP_OVERRIDES).stream()
+        .map(ListenerSettings::connectionOverride)
+        .forEach(each -> limits.put(each.getKey(), each.getValue()));
+    return limits;
+  }
+
+  /** The address and the limit of one of {@link #connectionOverrides}. */
+  public static Map.Entry<String, Integer> connectionOverride(String override) {
+    int colon = override.lastIndexOf(':');
+    String number = override.substring(colon + 1);
+    if (colon <= 0 || !number.matches("[1-9][0-9]{0,8}")) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s has '%s', expected address:number, such as 10.0.0.7:1000"
+              .formatted(MAX_CONNECTIONS_PER_IP_OVERRIDES, override));
+    }
+    return Map.entry(override.substring(0, colon), Integer.parseInt(number));
+  }
 
   /** Whether clients can or must authenticate with a certificate. */
   public enum TlsClientAuth {

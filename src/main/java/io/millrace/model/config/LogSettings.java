@@ -37,9 +37,11 @@ public final class LogSettings {
           .doc("Maximum size of one step of reading and checking records from disk.");
   public static final Setting<Long> LOG_SCRUB_BYTES_PER_SECOND =
       Setting.longInteger("log.scrub.bytes.per.second", 4_194_304, 0, Long.MAX_VALUE)
+          .live(SettingScope.NODE)
           .doc("Speed at which old segments are read and checked in the background; 0 to disable.");
   public static final Setting<Long> LOG_RETENTION_CHECK_INTERVAL_MS =
       Setting.longInteger("log.retention.check.interval.ms", 300_000, 1, Long.MAX_VALUE)
+          .live(SettingScope.NODE)
           .doc("Interval at which segments are checked for retention.");
   public static final Setting<Long> LOG_CHECKPOINT_INTERVAL_MS =
       Setting.longInteger("log.checkpoint.interval.ms", 5_000, 1, Long.MAX_VALUE)
@@ -90,6 +92,7 @@ public final class LogSettings {
   public static final Setting<Long> LOG_CLEANER_IO_MAX_BYTES_PER_SECOND =
       Setting.longInteger(
               "log.cleaner.io.max.bytes.per.second", Long.MAX_VALUE, 1_024, Long.MAX_VALUE)
+          .live(SettingScope.NODE)
           .doc("Maximum speed at which each compaction thread reads and writes.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(LogSettings.class);

@@ -42,6 +42,7 @@ public final class ReplicationSettings {
           .doc("Maximum number of partitions in one fetch.");
   public static final Setting<Long> REPLICATION_THROTTLE_BYTES_PER_SEC =
       Setting.longInteger("replication.throttle.bytes.per.sec", 52_428_800, 1_024, Long.MAX_VALUE)
+          .live(SettingScope.NODE)
           .doc("Speed at which this node copies partitions that are being added to it.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(ReplicationSettings.class);

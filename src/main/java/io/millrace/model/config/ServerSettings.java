@@ -79,17 +79,23 @@ public final class ServerSettings {
           .doc("How long requests in flight may still take after SIGTERM.");
   public static final Setting<Integer> NUM_PARTITIONS =
       Setting.integer("num.partitions", 1, 1, 100_000)
+          .live(SettingScope.CLUSTER)
           .doc("Default number of partitions of a new topic.");
   public static final Setting<Boolean> AUTO_CREATE_TOPICS_ENABLE =
       Setting.bool("auto.create.topics.enable", true)
+          .live(SettingScope.CLUSTER)
           .doc("Whether a topic that a Kafka client asks for is created if it does not exist.");
   public static final Setting<Boolean> DELETE_TOPIC_ENABLE =
-      Setting.bool("delete.topic.enable", true).doc("Whether topics can be deleted.");
+      Setting.bool("delete.topic.enable", true)
+          .live(SettingScope.CLUSTER)
+          .doc("Whether topics can be deleted.");
   public static final Setting<Integer> MAX_PARTITIONS_PER_TOPIC =
       Setting.integer("max.partitions.per.topic", 10_000, 1, 100_000)
+          .live(SettingScope.CLUSTER)
           .doc("Maximum number of partitions of a topic.");
   public static final Setting<Integer> MAX_PARTITIONS =
       Setting.integer("max.partitions", 100_000, 1, 1_000_000)
+          .live(SettingScope.CLUSTER)
           .doc("Maximum number of partitions of all topics; creating more is refused.");
   public static final Setting<Integer> METADATA_PENDING_MAX =
       Setting.integer("metadata.pending.max", 1_000, 1, 1_000_000)

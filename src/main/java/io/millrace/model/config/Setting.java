@@ -36,9 +36,16 @@ public final class Setting<T> {
   private final Values<T> values;
   private final String area;
   private final String documentation;
+  private final SettingScope scope;
 
   private Setting(
-      String name, T defaultValue, Values<T> values, String area, String documentation) {
+      String name,
+      T defaultValue,
+      Values<T> values,
+      String area,
+      String documentation,
+      SettingScope scope) {
+    this.scope = scope;
     this.name = name;
     this.defaultValue = defaultValue;
     this.values = values;
@@ -48,7 +55,13 @@ public final class Setting<T> {
 
   private Setting(
       String name, T defaultValue, String type, String range, Function<String, T> parser) {
-    this(name, defaultValue, new Values<>(type, range, List.of(), parser), "", "");
+    this(
+        name,
+        defaultValue,
+        new Values<>(type, range, List.of(), parser),
+        "",
+        "",
+        SettingScope.RESTART);
   }
 
   /**
@@ -244,27 +257,47 @@ public final class Setting<T> {
           return value;
         };
     Values<T> fewer = new Values<>(values.type(), newRange, List.of(), checked);
-    return new Setting<>(name, defaultValue, fewer, area, documentation);
+    return new Setting<>(name, defaultValue, fewer, area, documentation, scope);
+  }
+
+  /** The same choice, accepted in capitals too. */
+  Setting<T> inAnyCase() {
+    Function<String, T> parser = text -> values.parser().apply(text.toLowerCase(Locale.ROOT));
+    Values<T> lenient = new Values<>(values.type(), values.range(), values.choices(), parser);
+    return new Setting<>(name, defaultValue, lenient, area, documentation, scope);
   }
 
   private Setting<T> among(List<String> choices) {
     Values<T> listed = new Values<>(values.type(), values.range(), choices, values.parser());
-    return new Setting<>(name, defaultValue, listed, area, documentation);
+    return new Setting<>(name, defaultValue, listed, area, documentation, scope);
   }
 
   /** The same setting with this documentation. */
   public Setting<T> doc(String text) {
-    return new Setting<>(name, defaultValue, values, area, text);
+    return new Setting<>(name, defaultValue, values, area, text, scope);
   }
 
   /** The same setting in this area, under which settings with the same purpose are shown. */
   Setting<T> in(String purpose) {
-    return new Setting<>(name, defaultValue, values, purpose, documentation);
+    return new Setting<>(name, defaultValue, values, purpose, documentation, scope);
   }
 
   /** The same setting under another name, for the defaults at another level. */
   Setting<T> renamed(String otherName) {
-    return new Setting<>(otherName, defaultValue, values, area, documentation);
+    return new Setting<>(otherName, defaultValue, values, area, documentation, scope);
+  }
+
+  /**
+   * The same broker setting, changeable while the broker runs. Its readers must ask {@code
+   * NodeSettings} for the value each time.
+   */
+  Setting<T> live(SettingScope newScope) {
+    return new Setting<>(name, defaultValue, values, area, documentation, newScope);
+  }
+
+  /** The way in which it is changed, if it is a broker setting. */
+  public SettingScope scope() {
+    return scope;
   }
 
   public String name() {

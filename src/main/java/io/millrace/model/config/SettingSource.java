@@ -6,6 +6,10 @@ public enum SettingSource {
   TOPIC,
   /** Set for one group. */
   GROUP,
+  /** Set for this node while it ran, and kept in the metadata log. */
+  NODE,
+  /** Set for the cluster while it ran, and kept in the metadata log. */
+  CLUSTER,
   /** Given to another node at its start, and it keeps more; see {@link RetentionSettings}. */
   OTHER_NODE,
   /** Given to this node at its start: in its file, its environment or a flag. */

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -136,6 +137,10 @@ public final class SettingValues {
           }
         });
     return effective;
+  }
+
+  Optional<Setting<?>> named(String name) {
+    return Optional.ofNullable(known.get(name));
   }
 
   /** All the known settings by name, in order. */

@@ -16,7 +16,8 @@ public final class TopicDefaults {
 
   static final List<Setting<?>> ALL =
       TopicSettings.CHANGEABLE.stream()
-          .<Setting<?>>map(setting -> setting.renamed(brokerWide(setting)))
+          .<Setting<?>>map(
+              setting -> setting.renamed(brokerWide(setting)).live(SettingScope.CLUSTER))
           .toList();
 
   private TopicDefaults() {}

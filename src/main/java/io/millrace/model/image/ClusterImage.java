@@ -43,6 +43,7 @@ public final class ClusterImage {
   private final Map<String, GroupImage> groups;
   private final AccessImage access;
   private final QuotaImage quotas;
+  private final StoredSettings storedSettings;
 
   /** The parts of an image that is being made; at first those of the empty one. */
   private static final class Builder {
@@ -58,6 +59,7 @@ public final class ClusterImage {
     Map<String, GroupImage> groups = Map.of();
     AccessImage access = AccessImage.EMPTY;
     QuotaImage quotas = QuotaImage.EMPTY;
+    StoredSettings storedSettings = StoredSettings.NONE;
   }
 
   private ClusterImage(Builder parts) {
@@ -73,6 +75,7 @@ public final class ClusterImage {
     groups = parts.groups;
     access = parts.access;
     quotas = parts.quotas;
+    storedSettings = parts.storedSettings;
   }
 
   private ClusterImage with(Consumer<Builder> change) {
@@ -89,6 +92,7 @@ public final class ClusterImage {
     parts.groups = groups;
     parts.access = access;
     parts.quotas = quotas;
+    parts.storedSettings = storedSettings;
     change.accept(parts);
     return new ClusterImage(parts);
   }
@@ -153,6 +157,17 @@ public final class ClusterImage {
 
   public Optional<BrokerImage> broker(NodeId id) {
     return Optional.ofNullable(brokers.get(id));
+  }
+
+  /**
+   * @throws StreamException BROKER_NOT_FOUND if there is no such broker
+   */
+  public void requireBroker(NodeId id) {
+    if (!brokers.containsKey(id)) {
+      throw new StreamException(
+          ErrorCode.BROKER_NOT_FOUND,
+          "there is no broker " + id + "; 'cluster nodes' lists all brokers");
+    }
   }
 
   /** The retention that the brokers of a cluster have declared, ordered by id. */
@@ -239,6 +254,11 @@ public final class ClusterImage {
     return quotas;
   }
 
+  /** The broker settings that were set while the cluster ran. */
+  public StoredSettings storedSettings() {
+    return storedSettings;
+  }
+
   /** The number of partitions of all topics. */
   public int partitionCount() {
     return topics.partitionCount();
@@ -295,7 +315,8 @@ public final class ClusterImage {
                 List.of(),
                 last.supportedVersion(),
                 ProcessIncarnation.UNKNOWN))
-        .with(parts -> parts.retention = Collections.unmodifiableMap(others));
+        .with(parts -> parts.retention = Collections.unmodifiableMap(others))
+        .withStoredSettings(storedSettings.without(id));
   }
 
   private ClusterImage withNode(
@@ -358,5 +379,9 @@ public final class ClusterImage {
 
   public ClusterImage withQuotas(QuotaImage newQuotas) {
     return with(parts -> parts.quotas = newQuotas);
+  }
+
+  public ClusterImage withStoredSettings(StoredSettings stored) {
+    return with(parts -> parts.storedSettings = stored);
   }
 }

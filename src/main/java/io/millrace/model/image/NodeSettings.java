@@ -1,9 +1,14 @@
 package io.millrace.model.image;
 
+import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.LiveSettings;
+import io.millrace.model.config.LoggerSettings;
+import io.millrace.model.config.LoggerSettings.LogLevel;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingLevel;
+import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicDefaults;
@@ -12,6 +17,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -24,6 +31,7 @@ import java.util.stream.Stream;
  */
 public final class NodeSettings {
   private final SettingValues start;
+  private final Supplier<Optional<NodeId>> self;
   private final Supplier<ClusterImage> images;
   private volatile Resolved resolved;
 
@@ -37,16 +45,35 @@ public final class NodeSettings {
       Map<SettingSource, Map<String, String>> layers,
       SettingValues broker,
       SettingValues topics,
-      SettingValues groups) {}
+      SettingValues groups,
+      Map<String, LogLevel> loggers) {}
 
   /**
    * @param start the broker settings that the node was started with
+   * @param self returns the node's id; called only once an image has settings of single nodes
    * @param images returns the newest image; not called before a value is asked for
    */
+  public static NodeSettings of(
+      SettingValues start, Supplier<NodeId> self, Supplier<ClusterImage> images) {
+    return new NodeSettings(start, () -> Optional.of(self.get()), images);
+  }
+
+  /** For those who read no setting that can be set for one node, such as the controller. */
   public NodeSettings(SettingValues start, Supplier<ClusterImage> images) {
+    this(start, Optional::empty, images);
+  }
+
+  private NodeSettings(
+      SettingValues start, Supplier<Optional<NodeId>> self, Supplier<ClusterImage> images) {
     this.start = start;
+    this.self = self;
     this.images = images;
     this.resolved = new Resolved(ClusterImage.empty(), build(layers(ClusterImage.empty())));
+  }
+
+  /** The settings that this node would have with another image. */
+  public NodeSettings at(ClusterImage image) {
+    return new NodeSettings(start, self, () -> image);
   }
 
   /** The value of a broker setting. */
@@ -70,6 +97,11 @@ public final class NodeSettings {
 
   public SettingValues ofGroup(GroupImage group) {
     return group.settings().orElse(values().groups());
+  }
+
+  /** The levels that are set, by the names of their loggers. */
+  public Map<String, LogLevel> logLevels() {
+    return values().loggers();
   }
 
   /** The values that a broker setting has at each source; the first is in force. */
@@ -130,15 +162,45 @@ public final class NodeSettings {
 
   private Map<SettingSource, Map<String, String>> layers(ClusterImage image) {
     Map<SettingSource, Map<String, String>> layers = new EnumMap<>(SettingSource.class);
+    StoredSettings stored = image.storedSettings();
+    if (!stored.ofNodes().isEmpty()) {
+      self.get()
+          .ifPresent(node -> layers.put(SettingSource.NODE, live(stored.of(Optional.of(node)))));
+    }
+    if (!stored.ofCluster().isEmpty()) {
+      layers.put(SettingSource.CLUSTER, live(stored.ofCluster()));
+    }
     layers.put(SettingSource.OTHER_NODE, new ClusterRetention(image).longerThan(start));
     layers.put(SettingSource.START, start.given());
     return layers;
   }
 
+  /** The stored values that this node follows. */
+  private Map<String, String> live(Map<String, String> stored) {
+    Set<SettingScope> scopes = Set.of(SettingScope.CLUSTER, SettingScope.NODE);
+    Map<String, String> live = new HashMap<>(stored);
+    live.keySet()
+        .removeIf(
+            name ->
+                LiveSettings.named(name).map(Setting::scope).filter(scopes::contains).isEmpty());
+    return live;
+  }
+
   private static Values build(Map<SettingSource, Map<String, String>> layers) {
     Map<String, String> given = new HashMap<>();
     layers.values().forEach(layer -> layer.forEach(given::putIfAbsent));
+    Map<String, LogLevel> loggers = new HashMap<>();
+    given.forEach(
+        (name, text) ->
+            LoggerSettings.loggerOf(name)
+                .ifPresent(logger -> loggers.put(logger, LoggerSettings.of(logger).parse(text))));
+    loggers.keySet().forEach(logger -> given.remove(LoggerSettings.nameOf(logger)));
     SettingValues broker = BrokerSettings.of(given);
-    return new Values(layers, broker, TopicDefaults.of(broker), OwnGroupSettings.defaults(broker));
+    return new Values(
+        layers,
+        broker,
+        TopicDefaults.of(broker),
+        OwnGroupSettings.defaults(broker),
+        Map.copyOf(loggers));
   }
 }

@@ -9,7 +9,7 @@ package io.millrace.verticle.shard;
 final class ByteRateLimit {
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private final double bytesPerSecond;
+  private double bytesPerSecond;
   private double left;
   private long filledNanos;
 
@@ -19,11 +19,21 @@ final class ByteRateLimit {
     this.filledNanos = nowNanos;
   }
 
+  /** Changes the rate; a debt is paid at the new one. */
+  void setRate(long newBytesPerSecond, long nowNanos) {
+    fill(nowNanos);
+    bytesPerSecond = (double) Math.max(1, newBytesPerSecond);
+  }
+
   boolean hasSome(long nowNanos) {
+    fill(nowNanos);
+    return left > 0;
+  }
+
+  private void fill(long nowNanos) {
     double earned = (nowNanos - filledNanos) / NANOS_PER_SECOND * bytesPerSecond;
     left = Math.min(bytesPerSecond, left + earned);
     filledNanos = nowNanos;
-    return left > 0;
   }
 
   void take(long bytes) {

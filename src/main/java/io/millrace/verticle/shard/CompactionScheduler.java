@@ -97,6 +97,10 @@ final class CompactionScheduler {
     clearAway(compactor.remove(closing.partition().id()));
   }
 
+  void setRate(long bytesPerSecond) {
+    compactor.setRate(bytesPerSecond, time.monotonicNanos());
+  }
+
   /** Called after a checkpoint, which may have raised the durable offsets. */
   void onCheckpoint() {
     compactor.limitsMoved(time.monotonicNanos());

@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.PartitionImage;
 
 /**
@@ -22,5 +23,11 @@ record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher)
   public void onClosing(HostedPartition closing) {
     fetcher.onClosing(closing);
     upkeep.onClosing(closing);
+  }
+
+  @Override
+  public void onSettings(SettingValues broker) {
+    upkeep.onSettings(broker);
+    fetcher.onSettings(broker);
   }
 }

@@ -34,6 +34,7 @@ final class ReplicaFetcher {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final NodeId self;
+  private final int shards;
   private final TimeSource time;
   private final ReplicaPeers peers;
   private final FollowerReplyHandler steps;
@@ -63,6 +64,7 @@ final class ReplicaFetcher {
       LongSupplier brokerEpoch,
       LongSupplier imageVersion) {
     this.self = self;
+    this.shards = shards;
     this.time = time;
     this.peers = peers;
     this.steps = steps;
@@ -73,10 +75,15 @@ final class ReplicaFetcher {
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;
     this.backoffMaxNanos =
         settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MAX_MS) * NANOS_PER_MS;
-    this.addingBudget =
-        new ByteRateLimit(
-            settings.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC) / shards,
-            time.monotonicNanos());
+    this.addingBudget = new ByteRateLimit(throttle(settings), time.monotonicNanos());
+  }
+
+  private long throttle(SettingValues broker) {
+    return broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC) / shards;
+  }
+
+  void onSettings(SettingValues broker) {
+    addingBudget.setRate(throttle(broker), time.monotonicNanos());
   }
 
   /** Called when a partition has applied an image: it may have another leader now, or none. */

@@ -41,8 +41,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private final CompactionScheduler compaction;
   private final RepairEnds repairs;
   private final long checkpointNanos;
-  private final long retentionNanos;
-  private final long scrubStepNanos;
+  private SettingValues broker;
   private final Map<PartitionId, HostedPartition> hosted = new HashMap<>();
   private final Map<PartitionId, PartitionLogs.Progress> checkpointed = new HashMap<>();
   private final ArrayDeque<Runnable> afterCheckpoint = new ArrayDeque<>();
@@ -62,17 +61,36 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     this.flushes = flushes;
     this.repairs = new RepairEnds(environment.self(), logs);
     this.checkpointNanos = nanos(settings.get(LogSettings.LOG_CHECKPOINT_INTERVAL_MS));
-    this.retentionNanos = nanos(settings.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS));
+    this.broker = settings;
     this.lastCheckpointNanos = time.monotonicNanos();
     this.lastRetentionNanos = lastCheckpointNanos;
     this.nextScrubNanos = lastCheckpointNanos;
     long bytesPerSecond = settings.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     int stepBytes = settings.get(LogSettings.LOG_READ_STEP_BYTES);
-    // The duration of one step at that rate; the scrubber has no work before it is over.
-    this.scrubStepNanos = stepBytes * NANOS_PER_SECOND / Math.max(1, bytesPerSecond);
     this.scrubber = new Scrubber(bytesPerSecond, stepBytes, lastCheckpointNanos);
     this.compaction =
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
+  }
+
+  @Override
+  public void onSettings(SettingValues next) {
+    long scrubRate = next.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
+    if (scrubRate != broker.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND)) {
+      nextScrubNanos = time.monotonicNanos();
+      scrubber.setRate(scrubRate, nextScrubNanos);
+    }
+    long cleanerRate = next.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND);
+    if (cleanerRate != broker.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND)) {
+      compaction.setRate(cleanerRate);
+    }
+    broker = next;
+  }
+
+  /** The duration of one step at the scrubber's rate; it has no work before that is over. */
+  private long scrubStepNanos() {
+    return broker.get(LogSettings.LOG_READ_STEP_BYTES)
+        * NANOS_PER_SECOND
+        / Math.max(1, broker.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND));
   }
 
   /** Converts a setting to nanoseconds; it may be {@link Long#MAX_VALUE}. */
@@ -121,7 +139,8 @@ final class ShardMaintenance implements ShardPartitions.Listener {
       lastCheckpointNanos = now;
       checkpoint();
     }
-    if (now - lastRetentionNanos >= retentionNanos) {
+    if (now - lastRetentionNanos
+        >= nanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS))) {
       lastRetentionNanos = now;
       hosted.values().forEach(this::retain);
     } else {
@@ -279,7 +298,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
 
   private void scrubbed(Scrubber.Piece piece) {
     scrubbing = false;
-    nextScrubNanos = time.monotonicNanos() + scrubStepNanos;
+    nextScrubNanos = time.monotonicNanos() + scrubStepNanos();
     checkHealth(piece.partition());
   }
 

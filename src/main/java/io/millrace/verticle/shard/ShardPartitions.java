@@ -55,6 +55,7 @@ final class ShardPartitions {
   private final PartitionEnvironment partitionEnvironment;
   private ClusterImage image = ClusterImage.empty();
   private final NodeSettings nodeSettings;
+  private SettingValues broker;
   private SettingValues defaults = TopicSettings.of(Map.of());
   private SettingValues imposed = defaults;
 
@@ -65,7 +66,9 @@ final class ShardPartitions {
       TransactionVerifier transactions) {
     this.environment = environment;
     this.tasks = tasks;
-    this.nodeSettings = new NodeSettings(environment.settings(), this::latestImage);
+    this.nodeSettings =
+        NodeSettings.of(environment.settings(), environment::self, this::latestImage);
+    this.broker = environment.settings();
     this.listener = listener;
     this.partitionEnvironment =
         new PartitionEnvironment(
@@ -100,6 +103,9 @@ final class ShardPartitions {
 
     /** Called when the partition has applied an image, which may have changed its role. */
     void onFollowed(HostedPartition followed, PartitionImage image);
+
+    /** Called when an image has changed the settings of the broker. */
+    default void onSettings(SettingValues broker) {}
 
     /** Called before the partition's waiting requests are answered. */
     void onClosing(HostedPartition closing);
@@ -179,6 +185,7 @@ final class ShardPartitions {
     Following following = waiting.remove();
     current = following;
     if (following.next.version() > image.version()) {
+      followSettings();
       ImageChanges changes = following.next.changesSince(image);
       changes.deleted().forEach(topic -> closeAll(topic, following));
       toFollow(following.next, changes).forEach(topic -> openOrFollow(topic, following));
@@ -187,6 +194,14 @@ final class ShardPartitions {
     }
     reopenOffline(following);
     following.stepDone();
+  }
+
+  private void followSettings() {
+    SettingValues before = broker;
+    broker = nodeSettings.ofBroker();
+    if (!broker.given().equals(before.given())) {
+      listener.onSettings(broker);
+    }
   }
 
   /** The topics that an image changes: all, if it changes the defaults. */

@@ -83,6 +83,8 @@ class MetadataRecordCodecTest {
         new MetadataRecord.BrokerChanged(NODE, 12, false, true),
         new MetadataRecord.VotersChanged(List.of(NODE, new NodeId(1)), List.of(new NodeId(4))),
         new MetadataRecord.MetadataVersionRaised(2),
+        new MetadataRecord.BrokerSettingsChanged(Optional.empty(), Map.of("num.partitions", "3")),
+        new MetadataRecord.BrokerSettingsChanged(Optional.of(NODE), Map.of("max.connections", "")),
         new MetadataRecord.RetentionDeclared(
             NODE, new NodeRetention(Map.of("offsets.retention.minutes", "5"), true)));
   }

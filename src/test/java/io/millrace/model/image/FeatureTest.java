@@ -20,7 +20,8 @@ class FeatureTest {
     "STREAMS_GROUPS, 6",
     "GROUP_SETTINGS, 6",
     "SCHEMA_REGISTRY, 6",
-    "SAFE_OPERATIONS, 7"
+    "SAFE_OPERATIONS, 7",
+    "BROKER_SETTINGS, 7"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
     // given

@@ -55,6 +55,8 @@ record DescribedSetting(
       return switch (source) {
         case TOPIC -> ConfigSource.TOPIC_CONFIG;
         case GROUP -> ConfigSource.GROUP_CONFIG;
+        case NODE -> ConfigSource.DYNAMIC_BROKER_CONFIG;
+        case CLUSTER -> ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
         case OTHER_NODE, START -> ConfigSource.STATIC_BROKER_CONFIG;
         case DEFAULT -> ConfigSource.DEFAULT_CONFIG;
       };
