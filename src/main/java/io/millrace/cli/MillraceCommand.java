@@ -101,6 +101,7 @@ public final class MillraceCommand {
     commands.put("user", UserCommand::new);
     commands.put("acl", AclCommand::new);
     commands.put("quota", QuotaCommand::new);
+    commands.put("config", ConfigCommand::new);
     commands.put("schema", SchemaCommand::new);
     commands.put("produce", ProduceCommand::new);
     commands.put("consume", ConsumeCommand::new);

@@ -283,6 +283,11 @@ public final class Admin {
     return new ClusterAdmin(requests);
   }
 
+  /** The requests that describe and change broker settings. */
+  public SettingsAdmin settings() {
+    return new SettingsAdmin(requests);
+  }
+
   /** The cluster and its nodes, as the node that answers knows them. */
   public Future<ClusterDetails> describeCluster() {
     return requests.ask(DescribeCluster::new, true, ClusterDescribed.class, ClusterDetails::of);

@@ -61,6 +61,15 @@ final class LogLevels {
     return levels;
   }
 
+  /** The level that the root logger has when none is set for it. */
+  synchronized LogLevel rootAtStart() {
+    return original
+        .getOrDefault(
+            LoggerSettings.ROOT, context.map(all -> all.getLogger(LoggerSettings.ROOT).getLevel()))
+        .map(LogLevels::of)
+        .orElse(LogLevel.INFO);
+  }
+
   private static LogLevel of(Level level) {
     return level.toInt() < Level.TRACE_INT ? LogLevel.TRACE : LogLevel.valueOf(level.toString());
   }

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.report.StartReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.MissingReplicas;
@@ -21,6 +22,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
@@ -34,6 +36,7 @@ import io.millrace.verticle.diagnosis.DiagnosisEnvironment;
 import io.millrace.verticle.diagnosis.NodeDiagnosis;
 import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
+import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -61,6 +64,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
   private final SettingValues settings;
+  private final Map<String, String> origins;
   private final NodeState state = new NodeState();
   private final StateMemory memory;
   private final DataDirectoryStep data;
@@ -85,7 +89,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final long createdNanos = System.nanoTime();
   private long readyMs;
 
-  private Server(SettingValues settings) {
+  private Server(SettingValues settings, Map<String, String> origins) {
+    this.origins = origins;
     this.settings = settings;
     this.memory = new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES));
     BusLimits limits = BusLimits.of(settings);
@@ -114,8 +119,6 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             limits,
             memory,
             this::metadataFailed);
-    Supplier<NodeEnvironment> node = () -> environment(settings, shards, limits);
-    GatewayStep gateway = new GatewayStep(loops, metadataLog, shards, metadata, limits);
     this.clients = new EventLoopClients(settings, metadataLog, shards, metadata, limits);
     this.access =
         new AccessStep(settings, data, loops, metadata, clients, () -> metadataLog.self().value());
@@ -132,26 +135,29 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             loops,
             settings,
             () -> endpoints.http(Listener.SCHEMA_REGISTRY));
-    this.sequence =
-        new StartSequence(
-            List.of(
-                data,
-                loops,
-                joining,
-                metadataLog,
-                shards,
-                metadata,
-                gateway,
-                CoordinatorStep.ofGroups(loops, node, this::onRebalance, memory),
-                CoordinatorStep.ofTransactions(loops, node, memory),
-                CoordinatorStep.ofSchemas(loops, node, schemas, memory),
-                access,
-                new NodeReportStep(loops, metadataLog, () -> reports(shards)),
-                tcp,
-                http,
-                kafka,
-                schemaRegistry,
-                new LeadershipTransferStep(settings, metadata)));
+    this.sequence = new StartSequence(steps(joining, shards, limits));
+  }
+
+  private List<StartStep> steps(JoinStep joining, ShardsStep shards, BusLimits limits) {
+    Supplier<NodeEnvironment> node = () -> environment(settings, shards, limits);
+    return List.of(
+        data,
+        loops,
+        joining,
+        metadataLog,
+        shards,
+        metadata,
+        new GatewayStep(loops, metadataLog, shards, metadata, limits),
+        CoordinatorStep.ofGroups(loops, node, this::onRebalance, memory),
+        CoordinatorStep.ofTransactions(loops, node, memory),
+        CoordinatorStep.ofSchemas(loops, node, schemas, memory),
+        access,
+        new NodeReportStep(loops, metadataLog, () -> reports(shards)),
+        tcp,
+        http,
+        kafka,
+        schemaRegistry,
+        new LeadershipTransferStep(settings, metadata));
   }
 
   private NodeEnvironment environment(SettingValues settings, ShardsStep shards, BusLimits limits) {
@@ -176,7 +182,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     FatalErrors.watchThreads();
     Configuration configuration = Configuration.load(configFile, System.getenv(), flags);
     configuration.warnings().forEach(LOG::warn);
-    Server server = open(configuration.settings());
+    Server server = open(configuration.settings(), configuration.origins());
     Runtime.getRuntime().addShutdownHook(new Thread(server::onSignal, "stop"));
     return server;
   }
@@ -187,7 +193,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
    * @throws StreamException if it cannot start
    */
   public static Server open(SettingValues settings) {
-    Server server = new Server(settings);
+    return open(settings, Map.of());
+  }
+
+  private static Server open(SettingValues settings, Map<String, String> origins) {
+    Server server = new Server(settings, origins);
     server.startParts();
     return server;
   }
@@ -269,7 +279,16 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 TimeSource.SYSTEM));
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
+    reports.put(StartReport.NAME, any -> Future.succeededFuture(startReport().toJson()));
     return reports;
+  }
+
+  private StartReport startReport() {
+    return new StartReport(
+        settings.given(),
+        origins,
+        LoggerSettings.of(LoggerSettings.ROOT).format(logLevels.rootAtStart()),
+        List.copyOf(logLevels.all().keySet()));
   }
 
   private List<ProblemSource> problemSources() {

@@ -19,6 +19,7 @@ import io.millrace.model.RemovalReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.config.LiveSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
@@ -27,6 +28,7 @@ import io.millrace.model.image.NodeRemoval;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -102,6 +104,21 @@ public final class ControllerAccess implements CommandClient {
             .map(done -> control.image().topic(name).orElse(before));
   }
 
+  /**
+   * Changes broker settings; see {@link ControllerCommand.AlterBrokerSettings}.
+   *
+   * @return the number of values that change
+   */
+  public Future<Integer> alterBrokerSettings(
+      Optional<NodeId> node, Map<String, String> changes, boolean validateOnly) {
+    access.require(ALTER_CONFIGS);
+    // Before they are sent, so that only a few short values travel and reach the audit log.
+    Map<String, String> checked = LiveSettings.checked(changes, node.isPresent());
+    control.image().require(Feature.BROKER_SETTINGS, "change broker settings");
+    return execute(new ControllerCommand.AlterBrokerSettings(node, checked, validateOnly))
+        .map(done -> ((ControllerResult.Done) done).count());
+  }
+
   /** Lets partitions continue without lost records; see {@link ControllerCommand.AcceptLoss}. */
   public Future<List<LossReport>> acceptLoss(
       TopicName name, List<Integer> partitions, boolean dryRun) {
@@ -141,6 +158,8 @@ public final class ControllerAccess implements CommandClient {
       access.require(ALTER, TOPIC, alter.name().value());
     } else if (command instanceof ControllerCommand.AlterGroup alter) {
       access.require(ALTER_CONFIGS, GROUP, alter.groupId());
+    } else if (command instanceof ControllerCommand.AlterBrokerSettings) {
+      access.require(ALTER_CONFIGS);
     } else if (!(command instanceof ControllerCommand.ReassignPartitions
         && access.createsPartitions())) {
       access.require(ALTER);

@@ -126,7 +126,7 @@ final class ClusterRoutes implements HttpRoutes {
   }
 
   /** The broker named in the path. */
-  private static NodeId node(RoutingContext context) {
+  static NodeId node(RoutingContext context) {
     String number = context.pathParam("node");
     try {
       return new NodeId(Integer.parseInt(number));

@@ -154,6 +154,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new TopicRoutes(descriptions, listing, deletions, bodies));
     routes.add(new GroupRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));
+    routes.add(new SettingsRoutes(loop.admin(), bodies));
     routes.add(
         new RecordRoutes(
             new RecordReads(

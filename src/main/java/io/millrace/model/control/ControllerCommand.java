@@ -92,6 +92,20 @@ public sealed interface ControllerCommand {
     }
   }
 
+  /**
+   * Changes broker settings; an empty text removes a value. Answered by {@link
+   * ControllerResult.Done}, with the number of values that change.
+   *
+   * @param node empty for the cluster
+   */
+  record AlterBrokerSettings(
+      Optional<NodeId> node, Map<String, String> changes, boolean validateOnly)
+      implements ControllerCommand {
+    public AlterBrokerSettings {
+      changes = Map.copyOf(changes);
+    }
+  }
+
   /** Changes users, ACLs or quotas; answered by {@link ControllerResult.Done}. */
   record ChangeAccess(AccessChange change) implements ControllerCommand {}
 

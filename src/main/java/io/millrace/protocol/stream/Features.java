@@ -40,6 +40,9 @@ public final class Features {
    */
   public static final String SAFE_OPERATIONS = "safeOperations";
 
+  /** The server describes and changes broker settings. */
+  public static final String SETTINGS = "settings";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

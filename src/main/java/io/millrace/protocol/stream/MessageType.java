@@ -5,6 +5,7 @@ import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
 import io.millrace.protocol.stream.message.AccessExplained;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Assigned;
 import io.millrace.protocol.stream.message.Authenticate;
@@ -31,6 +32,7 @@ import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
+import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.ExplainAccess;
@@ -76,6 +78,8 @@ import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.SettingsAltered;
+import io.millrace.protocol.stream.message.SettingsDescribed;
 import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -174,6 +178,10 @@ public enum MessageType {
   LOSS_ACCEPTED(LossAccepted::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
+  DESCRIBE_SETTINGS(DescribeSettings::new),
+  SETTINGS_DESCRIBED(SettingsDescribed::new),
+  ALTER_SETTINGS(AlterSettings::new),
+  SETTINGS_ALTERED(SettingsAltered::new),
   DESCRIBE_ACCESS(DescribeAccess::new),
   ACCESS_DESCRIBED(AccessDescribed::new),
   STORE_USER(StoreUser::new),

@@ -17,6 +17,8 @@ import io.millrace.protocol.stream.message.ProblemDescription;
 import io.millrace.protocol.stream.message.ProblemEvidence;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.QuotaEntry;
+import io.millrace.protocol.stream.message.SettingDescription;
+import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.TopicDescription;
@@ -55,6 +57,8 @@ final class NestedRecords {
               ProblemEvidence::new,
               ProducedRange::new,
               QuotaEntry::new,
+              SettingDescription::new,
+              SettingOnNodes::new,
               StartOffset::new,
               StreamPartition::new,
               TopicDescription::new,

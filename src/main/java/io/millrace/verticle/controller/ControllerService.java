@@ -93,6 +93,13 @@ final class ControllerService {
     } else if (command instanceof ControllerCommand.ForgetBroker forget) {
       return decide(c -> c.brokers().forget(forget.nodeId()))
           .map(node -> new ControllerResult.Done(1, version()));
+    } else if (command instanceof ControllerCommand.AlterBrokerSettings alter) {
+      return decide(c -> c.alterBrokerSettings(alter.node(), alter.changes(), alter.validateOnly()))
+          .compose(
+              count ->
+                  alter.validateOnly()
+                      ? Future.succeededFuture(new ControllerResult.Done(count, 0))
+                      : onceApplied(count));
     } else if (command instanceof ControllerCommand.Rebalance) {
       return decide(c -> c.brokers().rebalance())
           .map(count -> new ControllerResult.Done(count, version()));
@@ -132,7 +139,7 @@ final class ControllerService {
 
   /**
    * Answers when all brokers have applied the change, so that a new user can log in anywhere and a
-   * revoked one nowhere.
+   * revoked one nowhere, and a new setting holds on every node.
    */
   private Future<ControllerResult> onceApplied(int count) {
     long version = version();

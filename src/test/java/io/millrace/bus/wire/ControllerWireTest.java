@@ -136,6 +136,8 @@ class ControllerWireTest {
         new ControllerCommand.DrainBroker(NODE, true),
         new ControllerCommand.Rebalance(),
         new ControllerCommand.ForgetBroker(NODE),
+        new ControllerCommand.AlterBrokerSettings(Optional.of(NODE), Map.of("a", "1"), true),
+        new ControllerCommand.AlterBrokerSettings(Optional.empty(), Map.of("a", ""), false),
         new ControllerCommand.AlterReplicationFactor(TOPIC, 2),
         new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
         new ControllerCommand.BrokerStatus(

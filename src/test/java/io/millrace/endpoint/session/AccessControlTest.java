@@ -31,6 +31,7 @@ class AccessControlTest {
   static final List<String> REQUESTS =
       List.of(
           "'type':'alterReplicationFactor','topic':'?','replicationFactor':1",
+          "'type':'alterSettings','settings':{'num.partitions':'2'}",
           "'type':'alterTopic','topic':'?','settings':{'retention.ms':'1'}",
           "'type':'changeAcls','acls':[],'delete':false",
           "'type':'changeQuotas','quotas':[]",
@@ -47,6 +48,7 @@ class AccessControlTest {
           "'type':'describeGroup','group':'g'",
           "'type':'describeProblems','about':'topic ?'",
           "'type':'describeQuotas'",
+          "'type':'describeSettings'",
           "'type':'describeTopicLoads','topics':['?']",
           "'type':'drainNode','nodeId':1,'draining':true",
           "'type':'explainAccess','user':'ann','host':'*','operation':'READ',"

@@ -69,7 +69,7 @@ final class ClusterHandlers {
     return new ClusterAdmin(session.loop().admin(), access);
   }
 
-  private static NodeId node(int id) {
+  static NodeId node(int id) {
     if (id < 0) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "nodeId is " + id + ", expected 0 or larger");

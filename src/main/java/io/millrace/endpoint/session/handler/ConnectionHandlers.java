@@ -81,6 +81,7 @@ final class ConnectionHandlers {
                 Features.ACCESS,
                 Features.PROBLEMS,
                 Features.SAFE_OPERATIONS,
+                Features.SETTINGS,
                 Features.AUTH)));
   }
 }

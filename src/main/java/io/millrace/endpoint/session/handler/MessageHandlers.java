@@ -24,6 +24,7 @@ import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.MessageType;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.AlterTopic;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.ChangeAcls;
@@ -43,6 +44,7 @@ import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
+import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.ExplainAccess;
@@ -157,6 +159,8 @@ public final class MessageHandlers implements MessageDispatcher {
     add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
     add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
+    add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
+    add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);
   }
 
   private void addAccess() {

@@ -1,0 +1,249 @@
+package io.millrace.cli;
+
+import io.millrace.client.SettingsAdmin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingScope;
+import io.millrace.model.config.SettingsReport;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code config} command, with a method for each of its subcommands. */
+@Command(
+    name = "config",
+    description = "Show the brokers' settings, and change them while they run.",
+    synopsisSubcommandLabel = "COMMAND",
+    sortOptions = false)
+final class ConfigCommand implements Runnable {
+  private static final String DRY_RUN = "Only check the change.";
+
+  @Spec private CommandSpec spec;
+
+  /** The node that a command is about. */
+  private static final class NodeOption {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Option(
+        names = "--node",
+        paramLabel = "ID",
+        description = "One node (default: the whole cluster).")
+    private @Nullable Integer node;
+
+    int id() {
+      if (node != null && node < 0) {
+        throw new ParameterException(
+            command.commandLine(), "--node is " + node + ", expected 0 or more");
+      }
+      return node == null ? SettingsAdmin.CLUSTER : node;
+    }
+
+    @Override
+    public String toString() {
+      return node == null ? "the cluster" : "node " + node;
+    }
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(), "config needs a command: list, get, set or unset");
+  }
+
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description =
+          "List the settings that can change while brokers run, and where each value comes from.",
+      sortOptions = false)
+  int list(
+      @Mixin ClientOptions client,
+      @Mixin NodeOption node,
+      @Option(names = "--all", description = "Also those that need a restart.") boolean all,
+      @Mixin OutputOption output)
+      throws InterruptedException {
+    SettingsReport found = describe(client, node, List.of());
+    SettingsReport report =
+        new SettingsReport(
+            found.settings().stream()
+                .filter(each -> all || each.scope() != SettingScope.RESTART)
+                .toList(),
+            found.missing());
+    if (output.isJson()) {
+      print(new JsonObject(report.toJson()).encode());
+    } else {
+      printTable(report);
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "get",
+      description = "Show a setting: its values, and what it is for.",
+      sortOptions = false)
+  int get(
+      @Mixin ClientOptions client,
+      @Mixin NodeOption node,
+      @Mixin OutputOption output,
+      @Parameters(paramLabel = "NAME", description = "Its name here or in Kafka.") String name)
+      throws InterruptedException {
+    SettingsReport report = describe(client, node, List.of(name));
+    if (output.isJson()) {
+      print(new JsonObject(report.toJson()).encode());
+      return ExitCode.OK;
+    }
+    printTable(report);
+    for (SettingsReport.Entry setting : report.settings()) {
+      print("");
+      print(setting.documentation());
+      print("Accepts: " + setting.accepts());
+      if (!setting.defaultValue().isEmpty()) {
+        print("Default: " + setting.defaultValue());
+      }
+      if (!setting.clusterValue().isEmpty()) {
+        print("Set for the cluster: " + Escapes.show(setting.clusterValue()));
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private static SettingsReport describe(ClientOptions client, NodeOption node, List<String> names)
+      throws InterruptedException {
+    int id = node.id();
+    try (AdminSession session = new AdminSession(client)) {
+      return AdminSession.await(session.admin().settings().describe(id, names));
+    }
+  }
+
+  @Command(
+      name = "set",
+      description = "Set values, all or none. They are kept, and win over the nodes' files.",
+      sortOptions = false)
+  int set(
+      @Mixin ClientOptions client,
+      @Mixin NodeOption node,
+      @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun,
+      @Parameters(
+              arity = "1..*",
+              paramLabel = "NAME=VALUE",
+              description = "Such as topic.defaults.retention.ms=86400000 or logger.root=debug.")
+          Map<String, String> values)
+      throws InterruptedException {
+    values.forEach(
+        (name, value) -> {
+          if (value.isEmpty()) {
+            throw new ParameterException(
+                spec.commandLine(), name + " has no value; to remove one, use 'config unset'");
+          }
+        });
+    return alter(client, node, values, dryRun, "set", "already set");
+  }
+
+  @Command(
+      name = "unset",
+      description =
+          "Remove values that were set; the cluster's, the file's or the default applies again.",
+      sortOptions = false)
+  int unset(
+      @Mixin ClientOptions client,
+      @Mixin NodeOption node,
+      @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun,
+      @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")
+          List<String> names)
+      throws InterruptedException {
+    Map<String, String> changes = new HashMap<>();
+    names.forEach(name -> changes.put(name, ""));
+    return alter(client, node, changes, dryRun, "unset", "not set");
+  }
+
+  /** Shows the values afterwards, since those of single nodes still win over the cluster's. */
+  private int alter(
+      ClientOptions client,
+      NodeOption node,
+      Map<String, String> changes,
+      boolean dryRun,
+      String done,
+      String unchanged)
+      throws InterruptedException {
+    int id = node.id();
+    try (AdminSession session = new AdminSession(client)) {
+      SettingsAdmin settings = session.admin().settings();
+      int changed = AdminSession.await(settings.alter(id, changes, dryRun));
+      print((changed == 0 ? unchanged : dryRun ? "would be " + done : done) + " for " + node);
+      if (!dryRun) {
+        AdminSession.await(
+                settings
+                    .describe(id, changes.keySet())
+                    .map(Optional::of)
+                    .recover(ConfigCommand::unlessDenied))
+            .ifPresent(this::printTable);
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  /** An ACL may deny descriptions to somebody who may make changes. */
+  private static Future<Optional<SettingsReport>> unlessDenied(Throwable failure) {
+    return StreamException.of(failure).code() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+        ? Future.succeededFuture(Optional.empty())
+        : Future.failedFuture(failure);
+  }
+
+  private void printTable(SettingsReport report) {
+    Table table = new Table("NAME", "VALUE", "SOURCE", "NODES", "CHANGES-FOR");
+    for (SettingsReport.Entry setting : report.settings()) {
+      String scope = scope(setting.scope());
+      for (SettingsReport.Value value : setting.values()) {
+        String nodes = value.nodes().stream().map(String::valueOf).collect(Collectors.joining(","));
+        table.row(setting.name(), value.text(), source(value), nodes, scope);
+      }
+      if (setting.values().isEmpty()) {
+        table.row(
+            setting.name(), "-", report.missing().isEmpty() ? "inherited" : "unknown", "-", scope);
+      }
+    }
+    table.lines().forEach(this::print);
+    report
+        .missing()
+        .forEach(
+            node ->
+                print(
+                    "node "
+                        + node
+                        + " did not answer; only values that are set for it alone are shown"));
+  }
+
+  private static String scope(SettingScope scope) {
+    return switch (scope) {
+      case RESTART -> "needs a restart";
+      case CLUSTER -> "cluster";
+      case NODE -> "cluster or node";
+    };
+  }
+
+  private static String source(SettingsReport.Value value) {
+    return switch (value.source()) {
+      case START -> value.origin().isEmpty() ? "start" : value.origin();
+      case OTHER_NODE -> "another node keeps more";
+      default -> value.source().name().toLowerCase(Locale.ROOT);
+    };
+  }
+
+  private void print(String line) {
+    spec.commandLine().getOut().println(line);
+  }
+}

@@ -1,0 +1,73 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.SettingsAdmin;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.NodeId;
+import io.millrace.model.config.SettingsReport;
+import io.millrace.protocol.stream.message.AlterSettings;
+import io.millrace.protocol.stream.message.DescribeSettings;
+import io.millrace.protocol.stream.message.SettingDescription;
+import io.millrace.protocol.stream.message.SettingOnNodes;
+import io.millrace.protocol.stream.message.SettingsAltered;
+import io.millrace.protocol.stream.message.SettingsDescribed;
+import io.netty.buffer.ByteBuf;
+import java.util.Optional;
+
+/** The handlers of requests that describe and change broker settings. */
+final class SettingsHandlers {
+  private static final int CLUSTER = -1;
+
+  private SettingsHandlers() {}
+
+  static void describe(
+      StreamSession session, DescribeSettings message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).describe(node(message.getNodeId()), message.getNames()),
+        report ->
+            new SettingsDescribed(
+                message.getRequestId(),
+                report.settings().stream().map(SettingsHandlers::description).toList(),
+                report.missing()));
+  }
+
+  static void alter(
+      StreamSession session, AlterSettings message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .alter(node(message.getNodeId()), message.getSettings(), message.getValidateOnly()),
+        changed -> new SettingsAltered(message.getRequestId(), changed));
+  }
+
+  private static SettingsAdmin admin(StreamSession session, ClientAccess access) {
+    return new SettingsAdmin(session.loop().admin(), access);
+  }
+
+  private static Optional<NodeId> node(int id) {
+    return id == CLUSTER ? Optional.empty() : Optional.of(ClusterHandlers.node(id));
+  }
+
+  private static SettingDescription description(SettingsReport.Entry entry) {
+    return new SettingDescription(
+        entry.name(),
+        entry.scope().name(),
+        entry.accepts(),
+        entry.documentation(),
+        entry.defaultValue(),
+        entry.clusterValue(),
+        entry.values().stream()
+            .map(
+                value ->
+                    new SettingOnNodes(
+                        value.nodes(), value.text(), value.source().name(), value.origin()))
+            .toList());
+  }
+}
