@@ -39,6 +39,18 @@ config_tool() {
   has 'segment.bytes=1048576.*DYNAMIC_TOPIC_CONFIG' "$scratch/configs"
 }
 
+broker_config_tool() {
+  local node
+  configs --alter --entity-type brokers --entity-default --add-config log.retention.ms=86400000
+  configs --describe --entity-type brokers --all >"$scratch/configs"
+  has 'log.retention.ms=86400000.*DYNAMIC_DEFAULT_BROKER_CONFIG' "$scratch/configs"
+  configs --alter --entity-type brokers --entity-default --delete-config log.retention.ms
+  node=$(grep -oE 'broker.id=[0-9]+' "$scratch/configs" | head -n 1 | cut -d= -f2)
+  configs --alter --entity-type broker-loggers --entity-name "$node" --add-config root=WARN
+  configs --describe --entity-type broker-loggers --entity-name "$node" >"$scratch/configs"
+  has 'root=WARN' "$scratch/configs"
+}
+
 console_tools() {
   local topic=console-$tag
   topics --create --topic "$topic" --partitions 1
@@ -176,6 +188,7 @@ dump_tool() {
 
 check "topics: create, list, describe, alter, delete" topic_tool
 check "configs: alter, describe, delete" config_tool
+check "configs of brokers and their loggers" broker_config_tool
 check "console producer and consumer" console_tools
 check "consumer-groups: list, describe, reset, delete" group_tool
 check "consumer-groups: a group of the consumer protocol" group_of_the_consumer_protocol

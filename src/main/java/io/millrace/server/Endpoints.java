@@ -50,6 +50,7 @@ final class Endpoints {
   private final EventLoopClients clients;
   private final LatestSchemas schemas;
   private final Readers readers;
+  private final LogLevels logLevels;
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
   private final FetchSessionSlots fetchSessions;
@@ -68,7 +69,8 @@ final class Endpoints {
       AccessStep access,
       EventLoopClients clients,
       LatestSchemas schemas,
-      Readers readers) {
+      Readers readers,
+      LogLevels logLevels) {
     this.settings = settings;
     this.state = state;
     this.loops = loops;
@@ -78,6 +80,7 @@ final class Endpoints {
     this.clients = clients;
     this.schemas = schemas;
     this.readers = readers;
+    this.logLevels = logLevels;
     this.connections =
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
@@ -134,6 +137,7 @@ final class Endpoints {
             fetchSessions,
             readers,
             KafkaGroupRecords::new,
+            logLevels::all,
             this::nodeId));
   }
 

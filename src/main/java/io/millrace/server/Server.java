@@ -124,7 +124,16 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         new AccessStep(settings, data, loops, metadata, clients, () -> metadataLog.self().value());
     this.endpoints =
         new Endpoints(
-            settings, state, loops, metadataLog, metadata, access, clients, schemas, readers);
+            settings,
+            state,
+            loops,
+            metadataLog,
+            metadata,
+            access,
+            clients,
+            schemas,
+            readers,
+            logLevels);
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
         new EndpointStep<>(Listener.HTTP, loops, settings, () -> endpoints.http(Listener.HTTP));

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ public final class ConfigChanges {
   private static final String DEFAULT = "";
 
   private final SettingValues now;
+  private final UnaryOperator<String> namesHere;
   private final Set<String> named = new HashSet<>();
   private final Map<String, String> changes = new HashMap<>();
 
@@ -32,7 +35,15 @@ public final class ConfigChanges {
    * @param now the present values, with all settings that exist
    */
   public ConfigChanges(SettingValues now) {
+    this(now, name -> name);
+  }
+
+  /**
+   * @param namesHere converts a name in the request to that of a setting
+   */
+  public ConfigChanges(SettingValues now, UnaryOperator<String> namesHere) {
     this.now = now;
+    this.namesHere = namesHere;
   }
 
   /**
@@ -56,7 +67,13 @@ public final class ConfigChanges {
     if (value == null) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, name + " has no value; expected one");
     }
-    changes.put(name, spelledHere(now, name, value));
+    String here = namesHere.apply(name);
+    String text = spelledHere(now, here, value);
+    String other = changes.put(here, text);
+    if (other != null && !other.equals(DEFAULT) && !other.equals(text)) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, here + " is given under two names, with different values");
+    }
   }
 
   private void nameOnce(String name) {
@@ -114,13 +131,14 @@ public final class ConfigChanges {
   /** An unset setting has its default already, whether its name is known or not. */
   private void delete(String name) {
     nameOnce(name);
-    if (now.given().containsKey(name)) {
-      changes.put(name, DEFAULT);
+    String here = namesHere.apply(name);
+    if (now.given().containsKey(here)) {
+      changes.put(here, DEFAULT);
     }
   }
 
   private String combined(OpType type, String name, @Nullable String value) {
-    Setting<?> setting = find(now, name);
+    Setting<?> setting = find(now, namesHere.apply(name));
     if (setting == null || !setting.type().equals("list") || value == null) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
@@ -128,7 +146,7 @@ public final class ConfigChanges {
               + " cannot be appended to or subtracted from: it is not a list, or the value is"
               + " empty");
     }
-    String current = now.given().getOrDefault(name, setting.defaultText());
+    String current = now.given().getOrDefault(setting.name(), setting.defaultText());
     List<String> words =
         new ArrayList<>(
             setting.hasNone() && current.equals(Setting.NONE) ? List.of() : words(current));
@@ -146,6 +164,16 @@ public final class ConfigChanges {
         .map(String::trim)
         .filter(word -> !word.isEmpty())
         .toList();
+  }
+
+  /** Takes a change out; returns its value, if there was one. */
+  public Optional<String> remove(String name) {
+    return Optional.ofNullable(changes.remove(name));
+  }
+
+  /** The changes as they were asked for, for those who check them themselves. */
+  public Map<String, String> unchecked() {
+    return Map.copyOf(changes);
   }
 
   public boolean isEmpty() {

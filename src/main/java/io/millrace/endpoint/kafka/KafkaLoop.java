@@ -17,6 +17,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.KafkaSettings;
+import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
@@ -24,6 +25,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.kafka.RequestDecoder;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -112,6 +114,11 @@ public final class KafkaLoop {
   /** The converter of the records of {@code __consumer_offsets} to Kafka's format. */
   public RecordConverter offsetsFormat() {
     return services.offsetsFormat().apply(image());
+  }
+
+  /** The loggers of this node with their levels, ordered by name. */
+  public Map<String, LoggerSettings.LogLevel> loggers() {
+    return services.loggers().get();
   }
 
   KafkaLimits limits() {

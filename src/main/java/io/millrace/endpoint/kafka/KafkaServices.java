@@ -7,7 +7,9 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.model.RecordConverter;
+import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.image.ClusterImage;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -19,6 +21,7 @@ import java.util.function.Supplier;
  * @param fetchSessions limits the fetch sessions of the node
  * @param readers is told where to ask who reads
  * @param offsetsFormat converts the records of {@code __consumer_offsets} to Kafka's format
+ * @param loggers returns the loggers of this node with their levels
  * @param nodeId this node's number
  */
 public record KafkaServices(
@@ -30,4 +33,5 @@ public record KafkaServices(
     FetchSessionSlots fetchSessions,
     Readers readers,
     Function<ClusterImage, RecordConverter> offsetsFormat,
+    Supplier<Map<String, LoggerSettings.LogLevel>> loggers,
     IntSupplier nodeId) {}

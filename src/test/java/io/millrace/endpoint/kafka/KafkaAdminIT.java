@@ -38,7 +38,6 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
-import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -259,7 +258,7 @@ class KafkaAdminIT {
         configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(nodeId())));
 
     // then
-    assertThat(config.get("num.partitions").isReadOnly()).isTrue();
+    assertThat(config.get("log.shards").isReadOnly()).isTrue();
     assertThat(config.get("data.dir").value()).isEqualTo(data.toString());
     assertThat(config.entries()).hasSizeGreaterThan(50);
     assertThat(configs(new ConfigResource(ConfigResource.Type.BROKER, "")).entries()).isEmpty();
@@ -308,15 +307,15 @@ class KafkaAdminIT {
   }
 
   @Test
-  void shouldRefuseToChangeTheBrokersSettings() {
+  void shouldRefuseToChangeASettingThatNeedsARestart() {
     ConfigResource self =
         new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(nodeId()));
     assertFails(
-        InvalidRequestException.class,
-        "configuration file, the environment or by flags",
+        InvalidConfigurationException.class,
+        "log.shards needs a restart",
         admin
             .incrementalAlterConfigs(
-                Map.of(self, List.of(operation(OpType.SET, "num.partitions", "3"))))
+                Map.of(self, List.of(operation(OpType.SET, "log.shards", "3"))))
             .all());
   }
 

@@ -13,14 +13,18 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.ApiMessageType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Settings as Kafka's tools read, copy and declare them. */
 final class KafkaConfigsIT {
@@ -192,7 +197,115 @@ final class KafkaConfigsIT {
     assertThat(self.get("log.cleanup.policy").value()).isEqualTo("delete");
     assertThat(self.get("log.dirs").value()).isEqualTo(data.toString());
     assertThat(self.get("offsets.topic.replication.factor").value()).isEqualTo("1");
-    assertThat(self.entries()).allMatch(ConfigEntry::isReadOnly);
+    assertThat(self.get("log.retention.hours").isReadOnly()).isTrue();
+    assertThat(self.get("log.retention.ms").isReadOnly()).isFalse();
+  }
+
+  @Test
+  void shouldChangeADefaultOfTheClusterUnderKafkasName() {
+    // given
+    create(Map.of());
+    ConfigResource all = new ConfigResource(ConfigResource.Type.BROKER, "");
+    AlterConfigOp set = operation(OpType.SET, "log.retention.ms", "3600000");
+    KafkaBroker.await(
+        admin
+            .incrementalAlterConfigs(
+                Map.of(all, List.of(set)), new AlterConfigsOptions().validateOnly(true))
+            .all());
+    assertThat(describe(all).entries()).isEmpty();
+
+    // when
+    alter(all, set);
+
+    // then
+    assertThat(describe(all).entries())
+        .extracting(ConfigEntry::name)
+        .containsExactly("log.retention.ms");
+    assertThat(synonyms(resource(), "retention.ms"))
+        .containsExactly(
+            "DYNAMIC_DEFAULT_BROKER_CONFIG log.retention.ms=3600000",
+            "STATIC_BROKER_CONFIG log.retention.ms=7200000",
+            "DEFAULT_CONFIG log.retention.ms=604800000");
+    assertThatThrownBy(() -> alter(node(), set)).hasMessageContaining("the same on all nodes");
+    alter(all, operation(OpType.DELETE, "log.retention.ms", null));
+    assertThat(describe(resource()).get("retention.ms").value()).isEqualTo("7200000");
+  }
+
+  private static List<String> synonyms(ConfigResource resource, String name) {
+    DescribeConfigsOptions options = new DescribeConfigsOptions().includeSynonyms(true);
+    return KafkaBroker.await(admin.describeConfigs(List.of(resource), options).all())
+        .get(resource)
+        .get(name)
+        .synonyms()
+        .stream()
+        .map(each -> each.source() + " " + each.name() + "=" + each.value())
+        .toList();
+  }
+
+  @Test
+  void shouldTakeTheThrottleOfAReassignment() throws Exception {
+    // given
+    create(Map.of());
+    AlterConfigOp leader = operation(OpType.SET, "leader.replication.throttled.rate", "5000");
+    String follower = "follower.replication.throttled.rate";
+    String here = "replication.throttle.bytes.per.sec";
+
+    // when
+    alter(resource(), operation(OpType.SET, "leader.replication.throttled.replicas", "0:1,0:2"));
+    alter(node(), leader, operation(OpType.SET, follower, "5000"));
+
+    // then
+    assertThat(synonyms(node(), follower))
+        .startsWith("DYNAMIC_BROKER_CONFIG " + follower + "=5000");
+    assertThat(describe(node()).get(here).value()).isEqualTo("5000");
+    assertThatThrownBy(() -> alter(node(), leader)).hasMessageContaining("no effect by itself");
+    assertThatThrownBy(
+            () ->
+                alter(
+                    node(),
+                    operation(OpType.SET, follower, "6000"),
+                    operation(OpType.SET, here, "7000")))
+        .hasMessageContaining("under two names");
+    replaceAll(node(), "max.connections", "900");
+    assertThat(describe(node()).get(here).isDefault()).isTrue();
+    assertThat(describe(node()).get("max.connections").value()).isEqualTo("900");
+  }
+
+  /** By AlterConfigs, which Kafka's client no longer sends. */
+  private static void replaceAll(ConfigResource resource, String name, String value)
+      throws Exception {
+    AlterConfigsRequestData.AlterConfigsResource replaced =
+        new AlterConfigsRequestData.AlterConfigsResource()
+            .setResourceType(resource.type().id())
+            .setResourceName(resource.name());
+    replaced
+        .configs()
+        .add(new AlterConfigsRequestData.AlterableConfig().setName(name).setValue(value));
+    AlterConfigsRequestData request = new AlterConfigsRequestData();
+    request.resources().add(replaced);
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
+      client.send(ApiMessageType.ALTER_CONFIGS, 2, 1, request);
+      client.receive(ApiMessageType.ALTER_CONFIGS, 2, 1);
+    }
+  }
+
+  @Test
+  void shouldChangeTheLevelOfALogger() {
+    // given
+    ConfigResource loggers = new ConfigResource(ConfigResource.Type.BROKER_LOGGER, node().name());
+    String name = "io.millrace.verticle.shard";
+    String before = describe(loggers).get(name).value();
+
+    // when
+    alter(loggers, operation(OpType.SET, name, "TRACE"));
+
+    // then
+    assertThat(LoggerFactory.getLogger(name + ".Shard").isTraceEnabled()).isTrue();
+    assertThat(describe(loggers).get(name + ".Shard").value()).isEqualTo("TRACE");
+    assertThatThrownBy(() -> alter(loggers, operation(OpType.SET, name + "s", "INFO")))
+        .hasMessageContaining("there is no logger");
+    alter(loggers, operation(OpType.DELETE, name, null));
+    assertThat(describe(loggers).get(name).value()).isEqualTo(before);
   }
 
   /** Tools that move partitions clean up after themselves, whether they set anything or not. */

@@ -39,6 +39,7 @@ final class KafkaFixture extends EndpointFixture {
             fetchSessions,
             new Readers(),
             KafkaGroupRecords::new,
+            Map::of,
             () -> 0);
     endpoint = new KafkaEndpoint(services);
     deploy(endpoint);

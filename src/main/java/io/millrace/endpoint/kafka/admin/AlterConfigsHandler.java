@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.message.ApiMessageType;
 
-/** Replaces all settings of topics or groups by those in the request. */
+/** Replaces all settings of topics, groups or brokers by those in the request. */
 final class AlterConfigsHandler extends ApiHandler<AlterConfigsRequestData> {
   private final ConfigResources resources;
 

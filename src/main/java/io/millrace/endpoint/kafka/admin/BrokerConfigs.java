@@ -6,12 +6,17 @@ import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.KafkaNames;
+import io.millrace.model.config.LoggerSettings;
+import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.image.NodeSettings;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +27,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /**
  * The settings of this broker as Kafka clients see them: its own ones, and the values that tools
- * expect of a Kafka broker under Kafka's names. None can be changed at run time.
+ * expect of a Kafka broker under Kafka's names.
  */
 final class BrokerConfigs {
   private static final int MOST_DEFAULT_REPLICAS = 3;
@@ -42,16 +47,43 @@ final class BrokerConfigs {
     Map<String, DescribedSetting> all = new TreeMap<>();
     int replicas = defaultReplicas();
     topics.ofBroker(replicas).forEach(setting -> all.put(setting.name(), setting));
-    BrokerSettings.all().forEach(setting -> all.put(setting.name(), own(setting, replicas)));
+    BrokerSettings.all()
+        .forEach(setting -> all.put(setting.name(), own(setting.name(), setting, replicas)));
+    String rate = KafkaNames.FOLLOWER_RATE;
+    all.put(rate, own(rate, ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC, replicas));
     named().forEach(setting -> all.put(setting.name(), setting));
     return all.values();
   }
 
-  private DescribedSetting own(Setting<?> setting, int replicas) {
-    String name = setting.name();
+  /** The values that are set for the cluster, each once, under Kafka's name if it has one. */
+  List<DescribedSetting> ofCluster() {
+    return all().stream()
+        .filter(setting -> setting.name().equals(KafkaNames.inKafka(setting.name())))
+        .flatMap(setting -> setting.only(ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG).stream())
+        .toList();
+  }
+
+  /** The loggers with their levels. */
+  List<DescribedSetting> loggers() {
+    List<DescribedSetting> all = new ArrayList<>();
+    loop.loggers()
+        .forEach(
+            (name, level) ->
+                all.add(
+                    DescribedSetting.of(
+                        name,
+                        LoggerSettings.of(name),
+                        false,
+                        List.of(
+                            new Level(
+                                name, level.name(), ConfigSource.DYNAMIC_BROKER_LOGGER_CONFIG)))));
+    return all;
+  }
+
+  private DescribedSetting own(String name, Setting<?> setting, int replicas) {
     List<Level> levels =
         Level.of(settings.levels(setting), name, name, text -> inForce(setting, text, replicas));
-    return DescribedSetting.of(name, setting, true, levels);
+    return DescribedSetting.of(name, setting, setting.scope() == SettingScope.RESTART, levels);
   }
 
   /** The value in use where the setting leaves it to the server. */
@@ -59,7 +91,7 @@ final class BrokerConfigs {
     if (setting == ServerSettings.NODE_ID) {
       return Integer.toString(loop.nodeId());
     } else if (!text.equals(setting.defaultText())) {
-      return text;
+      return BrokerSettings.withoutCredentials(text);
     } else if (setting == ControllerSettings.DEFAULT_REPLICATION_FACTOR) {
       return Integer.toString(replicas);
     } else if (setting == TransactionSettings.TRANSACTION_STATE_LOG_REPLICATION_FACTOR) {

@@ -6,7 +6,11 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.kafka.ConfigChanges;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.KafkaNames;
+import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
@@ -15,12 +19,17 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The resources with settings, as requests name them: topics, groups and brokers. */
+/**
+ * The resources with settings, as requests name them: topics, groups, brokers and their loggers.
+ */
 final class ConfigResources {
   private static final SettingValues NOTHING = SettingValues.of(List.of(), Map.of());
 
@@ -36,6 +45,15 @@ final class ConfigResources {
                   .doc("How often clients push metrics."),
               Setting.list("match", List.of()).doc("Which clients push metrics.")),
           Map.of());
+
+  /**
+   * Kafka's tools name the replicas that a move throttles. Here that is every replica that is being
+   * added, so the lists are accepted and not kept.
+   */
+  private static final List<String> THROTTLED_REPLICAS =
+      List.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
+
+  private static final String LEADER_RATE = "leader.replication.throttled.rate";
 
   private final KafkaLoop loop;
 
@@ -55,9 +73,8 @@ final class ConfigResources {
   }
 
   /**
-   * Changes a resource's settings, or with {@code validateOnly} only checks the changes. Only
-   * topics and groups have settings that can be changed. Other resources have no values set, so
-   * resetting one succeeds.
+   * Changes a resource's settings, or with {@code validateOnly} only checks the changes. Client
+   * metrics have no values set, so resetting one succeeds.
    */
   Future<?> alter(
       ClientAccess access,
@@ -74,8 +91,13 @@ final class ConfigResources {
         return alterGroup(access, access.group(ALTER_CONFIGS, name), validateOnly, changing);
       }
       access.require(ALTER_CONFIGS);
-      if (type == ConfigResource.Type.BROKER && !name.isEmpty()) {
-        checkBroker(name);
+      if (type == ConfigResource.Type.BROKER) {
+        Optional<NodeId> node = name.isEmpty() ? Optional.empty() : Optional.of(self(name));
+        return alterBroker(access, node, brokerChanges(node, changing), validateOnly);
+      }
+      if (type == ConfigResource.Type.BROKER_LOGGER) {
+        Optional<NodeId> node = Optional.of(self(name));
+        return alterBroker(access, node, loggerChanges(node, changing), validateOnly);
       }
       boolean isMetrics = type == ConfigResource.Type.CLIENT_METRICS;
       ConfigChanges changes = new ConfigChanges(isMetrics ? CLIENT_METRICS : NOTHING);
@@ -88,12 +110,68 @@ final class ConfigResources {
             ErrorCode.INVALID_REQUEST,
             "settings of resource type "
                 + type
-                + " cannot be changed at run time; only those of topics and groups can. Set server"
-                + " settings in the configuration file, the environment or by flags, then restart");
+                + " cannot be changed; only those of topics, groups, brokers and their loggers can");
       }
       return Future.succeededFuture();
     } catch (StreamException e) {
       return Future.failedFuture(e);
+    }
+  }
+
+  private NodeId self(String name) {
+    checkBroker(name);
+    return new NodeId(loop.nodeId());
+  }
+
+  private Map<String, String> brokerChanges(
+      Optional<NodeId> node, Consumer<ConfigChanges> changing) {
+    Map<String, String> stored = new HashMap<>(loop.image().storedSettings().of(node));
+    stored.keySet().removeIf(name -> BrokerSettings.named(name).isEmpty());
+    ConfigChanges collected = new ConfigChanges(BrokerSettings.of(stored), KafkaNames::here);
+    changing.accept(collected);
+    boolean hasLeaderRate = collected.remove(LEADER_RATE).isPresent();
+    Map<String, String> changes = collected.unchecked();
+    if (hasLeaderRate
+        && changes.getOrDefault(KafkaNames.here(KafkaNames.FOLLOWER_RATE), "").isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s has no effect by itself: the node that copies a replica throttles it; set %s there"
+              .formatted(LEADER_RATE, KafkaNames.FOLLOWER_RATE));
+    }
+    return changes;
+  }
+
+  private Map<String, String> loggerChanges(
+      Optional<NodeId> node, Consumer<ConfigChanges> changing) {
+    Map<String, String> stored = new HashMap<>(loop.image().storedSettings().of(node));
+    List<Setting<?>> loggers =
+        stored.keySet().stream()
+            .flatMap(name -> LoggerSettings.loggerOf(name).stream())
+            .<Setting<?>>map(LoggerSettings::of)
+            .toList();
+    stored.keySet().retainAll(loggers.stream().map(Setting::name).toList());
+    ConfigChanges collected =
+        new ConfigChanges(SettingValues.of(loggers, stored), LoggerSettings::nameOf);
+    changing.accept(collected);
+    return collected.unchecked();
+  }
+
+  private Future<?> alterBroker(
+      ClientAccess access,
+      Optional<NodeId> node,
+      Map<String, String> changes,
+      boolean validateOnly) {
+    if (changes.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    LoggerSettings.checkKnown(changes, loop.loggers().keySet());
+    try {
+      return access.controller().alterBrokerSettings(node, changes, validateOnly);
+    } catch (StreamException e) {
+      // Kafka's tools take that code to mean that the request is unknown, and hide the reason.
+      throw e.code() == ErrorCode.UNSUPPORTED_VERSION
+          ? new StreamException(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()), e)
+          : e;
     }
   }
 
@@ -123,9 +201,18 @@ final class ConfigResources {
       Consumer<ConfigChanges> changing) {
     ConfigChanges collected = new ConfigChanges(topic.settings());
     changing.accept(collected);
+    THROTTLED_REPLICAS.forEach(
+        name -> collected.remove(name).ifPresent(list -> checkReplicas(name, list)));
     Map<String, String> changes = collected.checked();
     return changes.isEmpty() || validateOnly
         ? Future.succeededFuture()
         : access.controller().alterTopic(topic.name(), changes);
+  }
+
+  private static void checkReplicas(String name, String list) {
+    if (!Arrays.stream(list.split(",")).allMatch(each -> each.trim().matches("\\*|\\d+:\\d+|"))) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG, name + " is neither * nor a list of partition:broker");
+    }
   }
 }

@@ -25,7 +25,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 
 /**
- * Describes the settings of topics, groups and this broker, including defaults. Loggers and client
+ * Describes the settings of topics, groups, this broker and its loggers, including defaults. Client
  * metrics have no settings.
  */
 final class DescribeConfigsHandler extends ApiHandler<DescribeConfigsRequestData> {
@@ -85,7 +85,12 @@ final class DescribeConfigsHandler extends ApiHandler<DescribeConfigsRequestData
       case TOPIC -> topics.of(access.requireTopic(DESCRIBE_CONFIGS, name));
       case BROKER -> ofBroker(access, name);
       case GROUP -> groups.of(access.group(DESCRIBE_CONFIGS, name));
-      case BROKER_LOGGER, CLIENT_METRICS -> {
+      case BROKER_LOGGER -> {
+        access.require(DESCRIBE_CONFIGS);
+        resources.checkBroker(name);
+        yield broker.loggers();
+      }
+      case CLIENT_METRICS -> {
         access.require(DESCRIBE_CONFIGS);
         yield List.of();
       }
@@ -98,9 +103,9 @@ final class DescribeConfigsHandler extends ApiHandler<DescribeConfigsRequestData
 
   private Collection<DescribedSetting> ofBroker(ClientAccess access, String name) {
     access.require(DESCRIBE_CONFIGS);
-    // An empty name means the dynamic defaults of all brokers, of which there are none.
+    // An empty name means the dynamic defaults of all brokers.
     if (name.isEmpty()) {
-      return List.of();
+      return broker.ofCluster();
     }
     resources.checkBroker(name);
     return broker.all();

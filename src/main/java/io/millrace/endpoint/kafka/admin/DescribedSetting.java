@@ -1,11 +1,12 @@
 package io.millrace.endpoint.kafka.admin;
 
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingLevel;
 import io.millrace.model.config.SettingSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
  */
 record DescribedSetting(
     String name, ConfigType type, boolean readOnly, String documentation, List<Level> levels) {
-  private static final Set<String> SENSITIVE_WORDS = Set.of("password", "secret");
 
   /** A value with the name and the source of the setting that it is from. */
   record Level(String name, String value, ConfigSource source) {
@@ -85,12 +85,20 @@ record DescribedSetting(
     };
   }
 
+  /** The setting with the value of this source alone; empty if that has none. */
+  Optional<DescribedSetting> only(ConfigSource source) {
+    return levels.stream()
+        .filter(level -> level.source() == source)
+        .findFirst()
+        .map(level -> new DescribedSetting(name, type, readOnly, documentation, List.of(level)));
+  }
+
   private Level inForce() {
     return levels.get(0);
   }
 
   private boolean isSensitive() {
-    return SENSITIVE_WORDS.stream().anyMatch(name::contains);
+    return BrokerSettings.isSecret(name);
   }
 
   /**

@@ -19,7 +19,9 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 
-/** Changes individual settings of topics or groups and keeps the others (KIP-339). */
+/**
+ * Changes individual settings of topics, groups, brokers or loggers and keeps the others (KIP-339).
+ */
 final class IncrementalAlterConfigsHandler extends ApiHandler<IncrementalAlterConfigsRequestData> {
   private final ConfigResources resources;
 

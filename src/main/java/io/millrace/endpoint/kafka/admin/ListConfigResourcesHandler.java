@@ -19,8 +19,8 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Lists the resources that have settings (KIP-1142): topics, brokers, and groups with settings of
- * their own. Client metrics have none.
+ * Lists the resources that have settings (KIP-1142): topics, brokers, their loggers, and groups
+ * with settings of their own. Client metrics have none.
  */
 final class ListConfigResourcesHandler extends ApiHandler<ListConfigResourcesRequestData> {
   private static final Set<ConfigResource.Type> KNOWN =
@@ -55,7 +55,11 @@ final class ListConfigResourcesHandler extends ApiHandler<ListConfigResourcesReq
     // Version 0 has no resource types and always asks for client metrics.
     if (call.version() > 0) {
       response.setConfigResources(
-          Stream.of(topics(access), brokers(), groups(access))
+          Stream.of(
+                  topics(access),
+                  brokers(ConfigResource.Type.BROKER),
+                  brokers(ConfigResource.Type.BROKER_LOGGER),
+                  groups(access))
               .flatMap(resources -> resources)
               .filter(
                   resource ->
@@ -72,10 +76,10 @@ final class ListConfigResourcesHandler extends ApiHandler<ListConfigResourcesReq
         .map(topic -> resource(ConfigResource.Type.TOPIC, topic.name().value()));
   }
 
-  private Stream<ListConfigResourcesResponseData.ConfigResource> brokers() {
+  private Stream<ListConfigResourcesResponseData.ConfigResource> brokers(ConfigResource.Type type) {
     return loop.image().brokers().stream()
         .map(BrokerImage::id)
-        .map(node -> resource(ConfigResource.Type.BROKER, Integer.toString(node.value())));
+        .map(node -> resource(type, Integer.toString(node.value())));
   }
 
   private static Stream<ListConfigResourcesResponseData.ConfigResource> groups(

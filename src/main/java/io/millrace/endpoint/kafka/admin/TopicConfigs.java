@@ -62,7 +62,7 @@ final class TopicConfigs {
                 DescribedSetting.of(
                     brokerName(setting),
                     setting,
-                    true,
+                    TopicSettings.isFixed(setting),
                     told(setting, node.levelsOfTopicDefault(setting), replicas)))
         .toList();
   }
