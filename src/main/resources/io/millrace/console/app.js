@@ -6,7 +6,7 @@ import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 
 const SECTIONS = [['overview', 'Overview', '#/'], ['topics', 'Topics', '#/topics'], ['groups', 'Groups', '#/groups'], ['nodes', 'Nodes', '#/nodes'], ['why', 'Why', '#/why']];
 /** Those that a cluster has if it names the feature. */
-const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['users', 'Users', '#/users']];
+const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['users', 'Users', '#/users'], ['config', 'Settings', '#/config']];
 const LOOK_MS = 2000;
 const PREFIX_MS = 1200;
 const SETTLE_MS = 2000;
@@ -22,7 +22,7 @@ function place() {
 }
 
 /** Each page has a file, loaded when it is first shown, and the rest some seconds after the first page. */
-const PAGES = ['overview', 'topics', 'topic', 'groups', 'group', 'nodes', 'why', 'transactions', 'schemas', 'users'];
+const PAGES = ['overview', 'topics', 'topic', 'groups', 'group', 'nodes', 'why', 'transactions', 'schemas', 'users', 'config'];
 const REST_MS = 3000;
 const load = (page) => import(`./${page}.js`);
 

@@ -61,6 +61,7 @@ class ConsoleIT {
           List.of("#/transactions", "Transactions"),
           List.of("#/schemas", "No schema yet"),
           List.of("#/users", "Create a user"),
+          List.of("#/config", "topic.defaults.retention.ms"),
           List.of("#/nowhere", "There is no such page"));
 
   @TempDir private static Path data;
@@ -323,6 +324,31 @@ class ConsoleIT {
     // then
     assertThat(page.eval("document.querySelector('.value-head a').href"))
         .isEqualTo("https://traces.example.org/trace/4bf92f3577b34da6a3ce929d0e0e4736");
+  }
+
+  @Test
+  @Order(4)
+  void shouldSetAndUnsetABrokerSetting() {
+    // given
+    visit("#/config");
+    String open = "document.querySelector('[aria-label=\"Change topic.defaults.segment.ms\"]')";
+    String row = open + ".closest('tr').innerText";
+    var unused = page.await(open + ".click() ?? true");
+    unused =
+        page.await(
+            "document.activeElement.name === 'value' && (document.activeElement.select() ?? true)");
+
+    // when
+    page.type("6 h");
+    page.awaitText("6 h");
+    page.press("Enter");
+
+    // then
+    unused = page.await(row + ".includes('6 h set for the cluster')");
+    unused = page.eval(open + ".click()");
+    unused = page.await("document.querySelector('dialog .actions [type=button]').click() ?? true");
+    unused = page.await(row + ".includes('7 days default')");
+    assertThat(page.errors()).isEmpty();
   }
 
   @Test

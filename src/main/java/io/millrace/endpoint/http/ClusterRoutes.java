@@ -179,6 +179,9 @@ final class ClusterRoutes implements HttpRoutes {
     if (image.supports(Feature.ACCESS_CONTROL)) {
       features.add("schemas").add("users");
     }
+    if (image.supports(Feature.BROKER_SETTINGS)) {
+      features.add("config");
+    }
     return features;
   }
 

@@ -36,6 +36,7 @@ final class ConsoleFiles {
           "api.js",
           "app.js",
           "chart.js",
+          "config.js",
           "console.css",
           "create.js",
           "events.js",

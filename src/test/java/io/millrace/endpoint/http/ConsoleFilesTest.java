@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** What the console is made of, and how much of it there is. */
 class ConsoleFilesTest {
   private static final Path FOLDER = Path.of("src/main/resources/io/millrace/console");
-  private static final int OWN_BYTES = 140_000;
+  private static final int OWN_BYTES = 148_000;
   private static final int LIBRARY_BYTES = 75_000;
 
   /** What has to arrive, compressed, before the overview is there. */
