@@ -39,6 +39,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
@@ -55,14 +57,20 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Kafka's clients do with the replicas of a cluster: three whole brokers in this process. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KafkaClusterIT {
   private static final int NODES = 3;
   private static final int RECORDS = 60;
@@ -86,7 +94,11 @@ class KafkaClusterIT {
             "cluster.balance.enable",
             "false",
             "auto.leader.rebalance.enable",
-            "false");
+            "false",
+            "auto.leader.rebalance.delay.ms",
+            "0",
+            "cluster.balance.interval.ms",
+            "200");
     admin = cluster.admin();
   }
 
@@ -185,6 +197,127 @@ class KafkaClusterIT {
     assertThat(http("GET", "/v1/cluster/brokers/3/drain", "").getBoolean("draining")).isFalse();
     forgotten.assertFailed(1, "broker 3 is running");
     cluster.partition("factor", now -> now.replicaNodes().size() == 2);
+  }
+
+  /** Last, since it lets the cluster move the partitions of other tests. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void shouldFollowChangedSettingsOnEveryNodeAlsoAfterARestart() throws Exception {
+    // given
+    createOn("replicated", 3, 1, 2);
+    for (int node = 1; node <= NODES; node++) {
+      // One replica each, since followers also delete what their leader has deleted.
+      createOn("only-on-" + node, node);
+      assertThat(write(node, "only-on-" + node, 1)).isZero();
+    }
+    copySlowly("copied", 2);
+    copySlowly("unclean", 3);
+
+    // when
+    set("log.retention.ms", "1");
+    set("min.insync.replicas", "3");
+    cluster.stop(3);
+    followWithoutNode3();
+    cluster.start(3);
+    set("log.retention.check.interval.ms", "1");
+
+    // then
+    for (int node = 1; node <= NODES; node++) {
+      int each = node;
+      KafkaCluster.until(
+          "node " + node + " has deleted",
+          () -> !logs(each, "only-on-" + each).containsKey("0".repeat(20) + ".log"));
+    }
+    assertThat(http("GET", "/v1/cluster/settings?name=log.retention.ms", "").encode())
+        .contains("\"value\":\"1\",\"source\":\"cluster\"");
+    set("auto.leader.rebalance.enable", "true");
+    cluster.partition("replicated", now -> now.leaderId() == 3);
+    followWhenBalancing();
+  }
+
+  private static void set(String name, String value) throws Exception {
+    setAt("/v1/cluster/settings", name, value);
+  }
+
+  private static void setAt(String path, String name, String value) throws Exception {
+    String body = new JsonObject().put("settings", Map.of(name, value)).encode();
+    assertThat(http("PATCH", path, body).encode()).startsWith("{\"changed\":");
+  }
+
+  private static void createOn(String topic, Integer... replicas) {
+    KafkaBroker.await(
+        admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas))))).all());
+    cluster.partition(
+        topic,
+        now ->
+            now.replicaNodes().equals(List.of(replicas))
+                && now.isrNodes().size() == replicas.length);
+  }
+
+  private static short write(int node, String topic, int bytes) throws IOException {
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", cluster.port(node))) {
+      SimpleRecord record = new SimpleRecord(System.currentTimeMillis(), new byte[bytes]);
+      return client
+          .produce(1, topic, 0, MemoryRecords.withRecords(Compression.NONE, record))
+          .errorCode();
+    }
+  }
+
+  /** Begins to copy a new topic to node 1, which would take minutes. */
+  private static void copySlowly(String topic, int from) throws Exception {
+    setAt("/v1/cluster/brokers/1/settings", "follower.replication.throttled.rate", "1024");
+    createOn(topic, from);
+    for (int i = 0; i < 3; i++) {
+      assertThat(write(from, topic, 200_000)).isZero();
+    }
+    reassign(new TopicPartition(topic, 0), List.of(from, 1));
+    KafkaCluster.until("node 1 has a log", () -> !segments(1, topic).isEmpty());
+  }
+
+  private static TopicPartitionInfo described(String topic) {
+    return KafkaBroker.await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
+        .partitions()
+        .get(0);
+  }
+
+  private static void followWithoutNode3() throws Exception {
+    KafkaCluster.until("two in sync are too few", () -> described("replicated").isr().size() == 2);
+    KafkaCluster.until(
+        "writes are refused",
+        () ->
+            write(described("replicated").leader().id(), "replicated", 1)
+                == Errors.NOT_ENOUGH_REPLICAS.code());
+    assertThat(described("replicated").elr()).extracting(Node::id).containsExactly(3);
+    set("min.insync.replicas", "");
+    assertThat(write(described("replicated").leader().id(), "replicated", 1)).isZero();
+    assertThat(described("replicated").elr()).isEmpty();
+
+    assertThat(described("unclean").leader()).isNull();
+    set("unclean.leader.election.enable", "true");
+    KafkaCluster.until("the copy leads", () -> described("unclean").leader().id() == 1);
+    set("unclean.leader.election.enable", "");
+
+    assertThat(described("copied").isr()).hasSize(1);
+    setAt("/v1/cluster/brokers/1/settings", "follower.replication.throttled.rate", "");
+    KafkaCluster.until("the copy is in sync", () -> described("copied").isr().size() == 2);
+
+    set("default.replication.factor", "1");
+    NewTopic uneven = new NewTopic("uneven", Optional.of(12), Optional.empty());
+    assertThat(KafkaBroker.await(admin.createTopics(List.of(uneven)).replicationFactor("uneven")))
+        .isOne();
+  }
+
+  private static void followWhenBalancing() throws Exception {
+    set("cluster.balance.moves.max", "1");
+    assertThat(http("POST", "/v1/cluster/rebalance", "").getInteger("moves")).isOne();
+    set("cluster.balance.enable", "true");
+    KafkaCluster.until(
+        "more partitions move",
+        () ->
+            IntStream.range(0, 12)
+                    .filter(partition -> replicas("uneven", partition).contains(3))
+                    .count()
+                > 1);
   }
 
   private static JsonObject http(String method, String path, String body) throws Exception {
