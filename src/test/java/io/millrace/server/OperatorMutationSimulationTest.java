@@ -172,7 +172,7 @@ class OperatorMutationSimulationTest {
             17,
             piece(
                 "partition/storage/Losses",
-                "entry.isPresent() && directory.areLogStartsExact()",
+                "isStartKnown && directory.areLogStartsExact()",
                 "false")),
         mistake(
             "without checkpoints, a bad batch passes for a torn write",

@@ -49,6 +49,9 @@ final class Losses {
     Checkpoints checkpoints = directory.checkpoints();
     Optional<PartitionCheckpoint> entry = checkpoints.of(id);
     PartitionCheckpoint known = entry.orElse(PartitionCheckpoint.NONE);
+    // Complete checkpoints lack only a partition that is new, and so has deleted nothing.
+    boolean isStartKnown = entry.isPresent() || !checkpoints.wasIncomplete();
+    boolean isStartExact = isStartKnown && directory.areLogStartsExact();
     LogSurvey survey =
         LogSurvey.of(
             disk,
@@ -56,7 +59,7 @@ final class Losses {
             lastStop,
             entry.isPresent() ? known.recoveryPoint() : OpenRequest.UNKNOWN_OFFSET,
             known.logStartOffset(),
-            entry.isPresent() && directory.areLogStartsExact());
+            isStartExact);
     List<LogSurvey.Gap> gaps = survey.gaps();
     if (lastStop == LastStop.CLEAN
         && survey.endOffset() > Math.max(known.recoveryPoint(), known.logStartOffset())) {
@@ -77,7 +80,10 @@ final class Losses {
     found.put(id, new Loss(records, Optional.of(gaps.get(0).what())));
     if (lastStop != LastStop.MACHINE_DIED) {
       // Above the recovery point, a gap would pass for a torn write after the next power loss.
-      long start = entry.isPresent() ? known.logStartOffset() : Math.max(0, survey.firstOffset());
+      long start =
+          entry.isPresent() || isStartExact
+              ? known.logStartOffset()
+              : Math.max(0, survey.firstOffset());
       checkpoints.note(id, new PartitionCheckpoint(end, known.highWatermark(), start));
     }
   }

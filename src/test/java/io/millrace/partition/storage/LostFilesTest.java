@@ -14,6 +14,7 @@ import static io.millrace.partition.storage.StorageNode.image;
 import static io.millrace.partition.storage.StorageNode.segment;
 import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.millrace.log.Batches;
@@ -112,6 +113,21 @@ final class LostFilesTest {
         case KILL -> node.kill();
         case POWER_LOSS -> node.losePower();
       }
+    }
+  }
+
+  @Test
+  void shouldMissTheFirstSegmentOfAPartitionThatHasNoCheckpointYet() throws IOException {
+    // given
+    node = new StorageNode();
+    StorageNode.append(node.start(ALONE), 35, EPOCH);
+    node.kill();
+    node.delete(segment(0));
+
+    for (int start = 0; start < 2; start++) {
+      // when // then
+      assertThatThrownBy(() -> node.start(ALONE)).hasMessageContaining(segment(0) + " is missing");
+      node.stop();
     }
   }
 
