@@ -45,10 +45,11 @@ public final class RetentionProblems implements ProblemSource {
         Kind.CLOCK_AHEAD,
         List.of("node " + node),
         Problem.SINCE_SEEN,
-        "The clock of node %s is more than an hour ahead of the cluster's.".formatted(node),
+        "The clock of node %s is more than an hour ahead of the cluster's, or no other node has confirmed it since its start."
+            .formatted(node),
         "So that nothing expires early, the node deletes no records by time and does not compact, and no offsets or transactional ids expire.",
         List.of(),
-        "Compare the clocks of all nodes, and correct the wrong one.",
+        "Compare the clocks of all nodes, and correct the wrong one. If all other nodes are away, start or forget them.",
         "millrace cluster nodes",
         List.of(Resource.CLUSTER));
   }

@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * The rules for what the nodes of a cluster declare about their retention, and for their clocks. A
  * clock is compared with the controller's, or with the median of all if that is earlier, so that a
- * controller whose own clock is wrong is found too.
+ * controller whose own clock is wrong is found too. A controller that starts counts as ahead until
+ * it has heard another clock.
  *
  * <p>Threading: one thread.
  */
@@ -49,16 +50,25 @@ final class RetentionRules {
     aheadOfControllerMs.put(node, ownMs);
     List<Long> sorted = aheadOfControllerMs.values().stream().sorted().toList();
     long aheadMs = ownMs - Math.min(0, sorted.get((sorted.size() - 1) / 2));
-    boolean knowsMost = sorted.size() > image.voters().size() / 2;
+    boolean isUnchecked = sorted.size() == 1 && isControllerOfOthers(image, node);
+    boolean knowsMost = sorted.size() > image.voters().size() / 2 && !isUnchecked;
+    boolean startsUnchecked = isUnchecked && image.broker(node).orElseThrow().fenced();
 
     NodeRetention before = image.retention().get(node);
     boolean staysAhead =
         before != null && before.clockAhead() && (aheadMs > RIGHT_AGAIN_MS || !knowsMost);
     NodeRetention now =
         new NodeRetention(
-            RetentionSettings.checked(request.retention()), aheadMs > AHEAD_MS || staysAhead);
+            RetentionSettings.checked(request.retention()),
+            aheadMs > AHEAD_MS || staysAhead || startsUnchecked);
     return now.equals(before)
         ? Optional.empty()
         : Optional.of(new MetadataRecord.RetentionDeclared(node, now));
+  }
+
+  private static boolean isControllerOfOthers(ClusterImage image, NodeId node) {
+    return image.controller().equals(Optional.of(node))
+        && image.brokers().stream()
+            .anyMatch(other -> other.isStaying() && !other.id().equals(node));
   }
 }

@@ -131,6 +131,25 @@ class RetentionRulesTest {
   }
 
   @Test
+  void shouldDoubtTheClockOfAStartingControllerUntilAnotherNodeConfirmsIt() {
+    // given
+    rules.brokers(ONE, TWO);
+    rules.fence(ONE);
+
+    // when
+    heartbeat(ONE, NOW_MS, Map.of());
+    rules.unfence(ONE);
+    heartbeat(ONE, NOW_MS, Map.of());
+    List<NodeId> alone = retention().clocksAhead();
+    heartbeat(TWO, NOW_MS, Map.of());
+    heartbeat(ONE, NOW_MS, Map.of());
+
+    // then
+    assertThat(alone).containsExactly(ONE);
+    assertThat(retention().clocksAhead()).isEmpty();
+  }
+
+  @Test
   void shouldWriteOnlyWhatHasChanged() {
     // given
     rules.brokers(ONE);
