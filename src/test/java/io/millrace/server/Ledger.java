@@ -213,7 +213,7 @@ final class Ledger {
         Cause.POSSIBLE,
         () -> {
           BitSet synced =
-              new StoredRecords(node.disk().afterPowerLoss(Loss.BYTES_DROPPED, 0)).anywhere();
+              new StoredRecords(node.disk().afterPowerLoss(Loss.ALL_DROPPED, 0)).anywhere();
           torn.computeIfAbsent(node.id(), none -> new BitSet())
               .or(without(node.stored().anywhere(), synced));
           node.reboot(loss);
@@ -365,9 +365,17 @@ final class Ledger {
   /** Whether one of these nodes has all records of the partition. */
   boolean hasIntactCopy(PartitionId id, Collection<NodeId> nodes) {
     Account account = accounts.get(id);
-    return account == null
-        || nodes.stream()
-            .anyMatch(node -> account.missingFrom(copies(world.node(node), account)).isEmpty());
+    if (account == null) {
+      return true;
+    }
+    // Replicas differ in whether compaction had applied a tombstone before it was lost.
+    BitSet lostTombstones = new BitSet();
+    account.tombstones.keySet().stream()
+        .filter(number -> account.accepted.get(number) || account.unknowable.get(number))
+        .forEach(lostTombstones::set);
+    return nodes.stream()
+        .map(node -> account.missingFrom(copies(world.node(node), account)))
+        .anyMatch(missing -> without(missing, lostTombstones).isEmpty());
   }
 
   /** Gives up the records that one of these candidates lacks, and all that follow a rotted one. */
