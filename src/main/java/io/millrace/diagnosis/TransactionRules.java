@@ -6,6 +6,7 @@ import static io.millrace.diagnosis.Quantities.duration;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.ShellCommand;
+import io.millrace.model.TopicPartition;
 import io.millrace.model.access.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,23 @@ public final class TransactionRules {
   /** Whether a transaction that began then is open for too long. */
   public boolean isLate(long startMs, long nowMs) {
     return startMs >= 0 && nowMs - startMs >= delayMs;
+  }
+
+  /** The problem with a transaction that is open in a partition, and at no coordinator. */
+  public static Problem hanging(TopicPartition partition, long startOffset, long producerId) {
+    String topic = partition.topic().value();
+    return new Problem(
+        Kind.OPEN_TRANSACTION,
+        List.of("partition " + topic + " " + partition.partition(), "topic " + topic),
+        Problem.SINCE_SEEN,
+        "A transaction in partition %s of %s never ends; readers of committed records wait at offset %s."
+            .formatted(partition.partition(), topic, startOffset),
+        "No coordinator knows it, so no timeout applies. Its state was lost, as by a forced recovery.",
+        List.of(new Evidence("producer id", Long.toString(producerId))),
+        "Abort it, which hides its records in this partition from readers of committed records.",
+        "kafka-transactions.sh --bootstrap-server HOST:PORT abort --topic %s --partition %s --start-offset %s"
+            .formatted(topic, partition.partition(), startOffset),
+        List.of(Resource.topic(topic)));
   }
 
   /** The problem with a transaction; empty if it is not open for long. */

@@ -273,6 +273,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 own.partitions(),
                 own.localGroups(),
                 own.localTransactions(),
+                own.transactions(),
                 own.blockingTransactions(),
                 own.reports(),
                 new ConsumerProtocolCodec(),

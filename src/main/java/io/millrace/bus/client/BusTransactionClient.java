@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The implementation of {@link TransactionClient} on the event bus.
@@ -70,6 +71,16 @@ public final class BusTransactionClient implements TransactionClient {
 
   @Override
   public Future<List<ListedTransaction>> list(long deadlineNanos) {
+    return list(deadlineNanos, this::noneElsewhere);
+  }
+
+  @Override
+  public Future<List<ListedTransaction>> listAll(long deadlineNanos) {
+    return list(deadlineNanos, Future::failedFuture);
+  }
+
+  private Future<List<ListedTransaction>> list(
+      long deadlineNanos, Function<Throwable, Future<List<ListedTransaction>>> onFailure) {
     int partitions =
         metadata
             .image()
@@ -88,7 +99,7 @@ public final class BusTransactionClient implements TransactionClient {
       lists.add(
           BusTransactionClient.<TransactionReply.Listed>response(promise)
               .map(TransactionReply.Listed::transactions)
-              .recover(this::noneElsewhere));
+              .recover(onFailure));
     }
     return Future.all(lists)
         .map(done -> lists.stream().flatMap(one -> one.result().stream()).toList());

@@ -29,6 +29,9 @@ public interface TransactionClient {
    */
   Future<List<ListedTransaction>> list(long deadlineNanos);
 
+  /** As {@link #list}, but fails unless every coordinator answers. */
+  Future<List<ListedTransaction>> listAll(long deadlineNanos);
+
   /**
    * Finds the coordinator of a transactional id; creates {@code __transaction_state} if it does not
    * exist. The future completes when the coordinator is loaded, if it is on this node.

@@ -32,6 +32,7 @@ import java.util.function.Supplier;
  * @param partitions of all nodes
  * @param groups of this node's coordinators
  * @param transactions of this node's coordinators
+ * @param allTransactions of the coordinators of all nodes
  * @param reports of all nodes
  * @param readers from this node
  * @param pauses of this node's clients because of quotas
@@ -47,6 +48,7 @@ public record DiagnosisEnvironment(
     PartitionClient partitions,
     GroupClient groups,
     TransactionClient transactions,
+    TransactionClient allTransactions,
     BlockingTransactionFinder blocking,
     NodeReportClient reports,
     SubscriptionCodec subscriptions,

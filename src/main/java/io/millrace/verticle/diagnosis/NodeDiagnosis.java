@@ -66,6 +66,7 @@ public final class NodeDiagnosis {
   private final GroupExaminer groups;
   private final ReaderFinder readers;
   private final TransactionExaminer transactions;
+  private final HangingTransactionFinder hanging;
   private final GroupRules groupRules;
   private final TransactionRules transactionRules;
   private final ProblemLog known;
@@ -91,6 +92,9 @@ public final class NodeDiagnosis {
     this.groupRules = new GroupRules(delayMs);
     this.transactionRules = new TransactionRules(delayMs);
     this.transactions = new TransactionExaminer(node, transactionRules);
+    this.hanging =
+        new HangingTransactionFinder(
+            node.self(), node.partitions(), node.allTransactions()::listAll);
     this.known = new ProblemLog(delayMs);
     node.metadata().onImage(node.events()::onImage);
     sampleTraffic();
@@ -179,9 +183,10 @@ public final class NodeDiagnosis {
     long deadlineNanos = node.time().monotonicNanos() + EXAMINATION_NANOS;
     Future<Examined> statuses = withReaders(groups.examineAll(deadlineNanos));
     Future<List<OpenTransaction>> open = transactions.examine(deadlineNanos);
+    Future<List<Problem>> endless = hanging.find(node.metadata().image(), deadlineNanos);
     Future<List<Problem>> own = node.vertx().executeBlocking(this::problemsOfNode, false);
     Future<Findings> result =
-        Future.join(statuses, open, own)
+        Future.join(statuses, open, endless, own)
             .transform(
                 done -> {
                   examination = null;
@@ -199,6 +204,13 @@ public final class NodeDiagnosis {
                             each -> transactionRules.examine(each, nowMs).ifPresent(problems::add));
                   } else {
                     omissions.put("its transactions", GroupExaminer.reason(open.cause()));
+                  }
+                  if (endless.succeeded()) {
+                    problems.addAll(endless.result());
+                  } else {
+                    omissions.put(
+                        "the transactions in its partitions",
+                        GroupExaminer.reason(endless.cause()));
                   }
                   problems.addAll(
                       own.succeeded() ? own.result() : List.of(unknownSelf(own.cause())));

@@ -38,6 +38,11 @@ final class ScriptedTransactions implements TransactionClient {
   }
 
   @Override
+  public Future<List<ListedTransaction>> listAll(long deadlineNanos) {
+    return list(deadlineNanos);
+  }
+
+  @Override
   public Future<List<ListedTransaction>> list(long deadlineNanos) {
     return Future.succeededFuture(listed);
   }

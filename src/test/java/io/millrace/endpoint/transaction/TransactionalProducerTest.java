@@ -201,6 +201,11 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
   }
 
   @Override
+  public Future<List<ListedTransaction>> listAll(long deadlineNanos) {
+    return list(deadlineNanos);
+  }
+
+  @Override
   public Future<List<ListedTransaction>> list(long deadlineNanos) {
     throw new UnsupportedOperationException();
   }

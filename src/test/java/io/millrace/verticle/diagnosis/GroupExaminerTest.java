@@ -144,6 +144,7 @@ class GroupExaminerTest {
             null,
             null,
             null,
+            null,
             List.of(),
             null,
             time));

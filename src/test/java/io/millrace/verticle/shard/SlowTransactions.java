@@ -51,6 +51,11 @@ final class SlowTransactions implements TransactionClient {
   }
 
   @Override
+  public Future<List<ListedTransaction>> listAll(long deadlineNanos) {
+    return list(deadlineNanos);
+  }
+
+  @Override
   public Future<List<ListedTransaction>> list(long deadlineNanos) {
     throw new UnsupportedOperationException();
   }
