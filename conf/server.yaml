@@ -2,7 +2,8 @@
 # '#' before a line away and change the value. A key may also be written nested (http: {port: 8080}).
 #
 # What counts, strongest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
-# http.port), this file (--config FILE), the default.
+# http.port), this file (--config FILE), the default. A setting that is marked 'live' can also be
+# changed with 'millrace config set' while the broker runs; that value wins over all of these.
 
 # ---- The node ----
 
@@ -60,19 +61,19 @@
 # How long requests in flight may still take after SIGTERM. [int, ms, 0 to 3600000]
 #shutdown.timeout.ms: 10000
 
-# Default number of partitions of a new topic. [int, 1 to 100000]
+# Default number of partitions of a new topic. [int, 1 to 100000; live]
 #num.partitions: 1
 
-# Whether a topic that a Kafka client asks for is created if it does not exist. [boolean, true or false]
+# Whether a topic that a Kafka client asks for is created if it does not exist. [boolean, true or false; live]
 #auto.create.topics.enable: true
 
-# Whether topics can be deleted. [boolean, true or false]
+# Whether topics can be deleted. [boolean, true or false; live]
 #delete.topic.enable: true
 
-# Maximum number of partitions of a topic. [int, 1 to 100000]
+# Maximum number of partitions of a topic. [int, 1 to 100000; live]
 #max.partitions.per.topic: 10000
 
-# Maximum number of partitions of all topics; creating more is refused. [int, 1 to 1000000]
+# Maximum number of partitions of all topics; creating more is refused. [int, 1 to 1000000; live]
 #max.partitions: 100000
 
 # Maximum number of metadata changes waiting to be committed; more are answered THROTTLED. [int, 1 to 1000000]
@@ -83,6 +84,9 @@
 
 # Maximum number of topics with metrics of their own; the others share one set. [int, 0 to 1000000]
 #metrics.max.topics: 1000
+
+# Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out. [boolean, true or false]
+#stored.settings.ignore: false
 
 # How long groups may lag and replicas be out of sync before that is reported as a problem; transactions may be open ten times as long. [int, ms, 0 to 3600000]
 #problem.delay.ms: 30000
@@ -160,13 +164,13 @@
 # Accepted origins of web pages in addition to this host's own, such as https://example.org. [list, comma-separated]
 #http.allowed.origins: ""
 
-# Maximum number of open connections. [int, 1 to 2147483647]
+# Maximum number of open connections. [int, 1 to 2147483647; live]
 #max.connections: 20000
 
-# Maximum number of open connections from one address. [int, 1 to 2147483647]
+# Maximum number of open connections from one address. [int, 1 to 2147483647; live]
 #max.connections.per.ip: 256
 
-# Exceptions from max.connections.per.ip, as address:number (the last colon counts). [list, comma-separated]
+# Exceptions from max.connections.per.ip, as address:number (the last colon counts). [list, comma-separated; live]
 #max.connections.per.ip.overrides: "127.0.0.1:20000,::1:20000"
 
 # A new connection must complete its handshake within this time. [int, ms, 100 to 3600000]
@@ -333,34 +337,34 @@
 # Interval of a broker's heartbeats to the controller. [int, ms, 50 to 60000]
 #broker.heartbeat.interval.ms: 500
 
-# Default replication factor of new topics; auto: 3, or one replica per broker while there are fewer, and more as brokers join. [int, auto, or 1 to 32767]
+# Default replication factor of new topics; auto: 3, or one replica per broker while there are fewer, and more as brokers join. [int, auto, or 1 to 32767; live]
 #default.replication.factor: auto
 
-# Whether the preferred replica becomes leader again once it is in sync. [boolean, true or false]
+# Whether the preferred replica becomes leader again once it is in sync. [boolean, true or false; live]
 #auto.leader.rebalance.enable: true
 
 # How long no broker must have joined or left before preferred replicas become leaders again, as a broker is slow after its start. [int, ms, 0 to 3600000]
 #auto.leader.rebalance.delay.ms: 10000
 
-# Whether partitions are moved automatically to brokers that have fewer, such as new ones. [boolean, true or false]
+# Whether partitions are moved automatically to brokers that have fewer, such as new ones. [boolean, true or false; live]
 #cluster.balance.enable: true
 
 # Interval at which the controller looks for replicas to add or move and leaders to restore. [int, ms, 100 to 3600000]
 #cluster.balance.interval.ms: 1000
 
-# Maximum number of partitions that the controller moves at the same time. [int, 1 to 100000]
+# Maximum number of partitions that the controller moves at the same time. [int, 1 to 100000; live]
 #cluster.balance.moves.max: 20
 
 # Whether a broker hands over its leaderships before it stops. [boolean, true or false]
 #controlled.shutdown.enable: true
 
-# Maximum number of users. [int, 1 to 100000]
+# Maximum number of users. [int, 1 to 100000; live]
 #users.max: 10000
 
-# Maximum number of ACLs. [int, 0 to 100000]
+# Maximum number of ACLs. [int, 0 to 100000; live]
 #acls.max: 10000
 
-# Maximum number of users, client ids, pairs of them and IP addresses with quotas. [int, 0 to 100000]
+# Maximum number of users, client ids, pairs of them and IP addresses with quotas. [int, 0 to 100000; live]
 #quotas.max: 10000
 
 # ---- The log ----
@@ -386,10 +390,10 @@
 # Maximum size of one step of reading and checking records from disk. [int, bytes, 65536 to 67108864]
 #log.read.step.bytes: 1048576
 
-# Speed at which old segments are read and checked in the background; 0 to disable. [long, bytes/s, 0 or more]
+# Speed at which old segments are read and checked in the background; 0 to disable. [long, bytes/s, 0 or more; live]
 #log.scrub.bytes.per.second: 4194304
 
-# Interval at which segments are checked for retention. [long, ms, 1 or more]
+# Interval at which segments are checked for retention. [long, ms, 1 or more; live]
 #log.retention.check.interval.ms: 300000
 
 # Interval at which recovery points and high watermarks are stored; only records below them are compacted. [long, ms, 1 or more]
@@ -422,7 +426,7 @@
 # Interval at which compaction looks for work when there was none and no checkpoint followed. [long, ms, 1 or more]
 #log.cleaner.backoff.ms: 15000
 
-# Maximum speed at which each compaction thread reads and writes. [long, bytes/s, 1024 or more]
+# Maximum speed at which each compaction thread reads and writes. [long, bytes/s, 1024 or more; live]
 #log.cleaner.io.max.bytes.per.second: 9223372036854775807
 
 # ---- Replication ----
@@ -451,7 +455,7 @@
 # Maximum number of partitions in one fetch. [int, 1 to 100000]
 #replica.fetch.partitions.max: 1000
 
-# Speed at which this node copies partitions that are being added to it. [long, 1024 or more]
+# Speed at which this node copies partitions that are being added to it. [long, 1024 or more; live]
 #replication.throttle.bytes.per.sec: 52428800
 
 # ---- Streams ----
@@ -551,7 +555,7 @@
 # How long an empty Streams group waits for more clients before it assigns tasks. [int, ms, 0 to 2147483647]
 #group.streams.initial.rebalance.delay.ms: 3000
 
-# Maximum number of groups with settings of their own. [int, 0 to 100000]
+# Maximum number of groups with settings of their own. [int, 0 to 100000; live]
 #group.settings.max.groups: 1000
 
 # Maximum length of the metadata committed with an offset, in characters as Kafka counts them. [int, bytes, 0 to 2147483647]
@@ -637,71 +641,71 @@
 
 # ---- Defaults of topic settings ----
 
-# Maximum size of a record batch, after compression. [int, bytes, 0 to 2147483647]
+# Maximum size of a record batch, after compression. [int, bytes, 0 to 2147483647; live]
 #topic.defaults.max.message.bytes: 1048588
 
-# Whether a record keeps the producer's timestamp or gets the broker's time of the append. [choice, one of CreateTime, LogAppendTime]
+# Whether a record keeps the producer's timestamp or gets the broker's time of the append. [choice, one of CreateTime, LogAppendTime; live]
 #topic.defaults.message.timestamp.type: CreateTime
 
-# How far a producer's timestamp may be before the broker's clock. [long, ms, 0 or more]
+# How far a producer's timestamp may be before the broker's clock. [long, ms, 0 or more; live]
 #topic.defaults.message.timestamp.before.max.ms: 9223372036854775807
 
-# How far a producer's timestamp may be ahead of the broker's clock. [long, ms, 0 or more]
+# How far a producer's timestamp may be ahead of the broker's clock. [long, ms, 0 or more; live]
 #topic.defaults.message.timestamp.after.max.ms: 3600000
 
-# Segments whose newest record is older than this are deleted; -1 for never. [long, ms, -1 or more]
+# Segments whose newest record is older than this are deleted; -1 for never. [long, ms, -1 or more; live]
 #topic.defaults.retention.ms: 604800000
 
-# The oldest segments are deleted while a partition is larger than this; -1 for no limit. [long, bytes, -1 or more]
+# The oldest segments are deleted while a partition is larger than this; -1 for no limit. [long, bytes, -1 or more; live]
 #topic.defaults.retention.bytes: -1
 
-# Maximum size of a segment; a new one starts before it is exceeded. [int, bytes, 1024 to 2147483647]
+# Maximum size of a segment; a new one starts before it is exceeded. [int, bytes, 1024 to 2147483647; live]
 #topic.defaults.segment.bytes: 1073741824
 
-# A new segment starts when the first record of the present one is older than this. [long, ms, 1 or more]
+# A new segment starts when the first record of the present one is older than this. [long, ms, 1 or more; live]
 #topic.defaults.segment.ms: 604800000
 
-# Maximum random time by which a segment is rolled before segment.ms. [long, ms, 0 or more]
+# Maximum random time by which a segment is rolled before segment.ms. [long, ms, 0 or more; live]
 #topic.defaults.segment.jitter.ms: 0
 
-# Bytes of log between two entries of the offset index. [int, bytes, 0 to 2147483647]
+# Bytes of log between two entries of the offset index. [int, bytes, 0 to 2147483647; live]
 #topic.defaults.index.interval.bytes: 4096
 
-# A new segment starts when an index of the present one reaches this size. [int, bytes, 4096 to 2147483647]
+# A new segment starts when an index of the present one reaches this size. [int, bytes, 4096 to 2147483647; live]
 #topic.defaults.segment.index.bytes: 10485760
 
-# Compression of stored batches; producer keeps them as sent. [choice, one of producer, uncompressed, gzip, snappy, lz4, zstd]
+# Compression of stored batches; producer keeps them as sent. [choice, one of producer, uncompressed, gzip, snappy, lz4, zstd; live]
 #topic.defaults.compression.type: producer
 
-# Maximum time between an append and its fsync with flush.mode=async. [long, ms, 0 or more]
+# Maximum time between an append and its fsync with flush.mode=async. [long, ms, 0 or more; live]
 #topic.defaults.flush.ms: 1000
 
-# Number of records after which a partition is fsynced before flush.ms; 1 means flush.mode=ack. [long, 1 or more]
+# Number of records after which a partition is fsynced before flush.ms; 1 means flush.mode=ack. [long, 1 or more; live]
 #topic.defaults.flush.messages: 9223372036854775807
 
-# ack: a write is acknowledged after its fsync (group commit); async: fsync runs in the background. [choice, one of async, ack]
+# ack: a write is acknowledged after its fsync (group commit); async: fsync runs in the background. [choice, one of async, ack; live]
 #topic.defaults.flush.mode: async
 
-# Number of in-sync replicas that acks=all needs, at most the number of replicas; auto: 1, and 2 from three replicas on. [int, auto, or 1 to 32767]
+# Number of in-sync replicas that acks=all needs, at most the number of replicas; auto: 1, and 2 from three replicas on. [int, auto, or 1 to 32767; live]
 #topic.defaults.min.insync.replicas: auto
 
-# Whether a replica that lacks acknowledged records may become leader if no other can; the records are lost. [boolean, true or false]
+# Whether a replica that lacks acknowledged records may become leader if no other can; the records are lost. [boolean, true or false; live]
 #topic.defaults.unclean.leader.election.enable: false
 
-# Whether every record of a batch is checked before it is appended. [boolean, true or false]
+# Whether every record of a batch is checked before it is appended. [boolean, true or false; live]
 #topic.defaults.validate.records: false
 
-# How old records are removed: delete by retention.*; compact keeps the last record of each key; none keeps all. [list, one or more of delete, compact, comma-separated, or none]
+# How old records are removed: delete by retention.*; compact keeps the last record of each key; none keeps all. [list, one or more of delete, compact, comma-separated, or none; live]
 #topic.defaults.cleanup.policy: "delete"
 
-# How long compaction keeps a tombstone (a record without value) after it removed the older records of its key. [long, ms, 0 or more]
+# How long compaction keeps a tombstone (a record without value) after it removed the older records of its key. [long, ms, 0 or more; live]
 #topic.defaults.delete.retention.ms: 86400000
 
-# Segments whose newest record is younger than this are not compacted. [long, ms, 0 or more]
+# Segments whose newest record is younger than this are not compacted. [long, ms, 0 or more; live]
 #topic.defaults.min.compaction.lag.ms: 0
 
-# Records older than this are compacted even if min.cleanable.dirty.ratio is not reached. [long, ms, 1 or more]
+# Records older than this are compacted even if min.cleanable.dirty.ratio is not reached. [long, ms, 1 or more; live]
 #topic.defaults.max.compaction.lag.ms: 9223372036854775807
 
-# Compaction starts when this fraction of the closed segments has not been compacted yet. [double, 0.0 to 1.0]
+# Compaction starts when this fraction of the closed segments has not been compacted yet. [double, 0.0 to 1.0; live]
 #topic.defaults.min.cleanable.dirty.ratio: 0.5

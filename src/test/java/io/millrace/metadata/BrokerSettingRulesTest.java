@@ -88,6 +88,20 @@ class BrokerSettingRulesTest {
   }
 
   @Test
+  void shouldLetALockedOutOperatorIgnoreLimitsButNoTopicDefaults() {
+    // given
+    set(CLUSTER, "max.connections", "1");
+    set(CLUSTER, "log.retention.ms", "-1");
+
+    // when
+    NodeSettings node = on(ONE, Map.of("stored.settings.ignore", "true"));
+
+    // then
+    assertThat(node.get(ListenerSettings.MAX_CONNECTIONS)).isEqualTo(20_000);
+    assertThat(node.topicDefaults().get(TopicSettings.RETENTION_MS)).isEqualTo(-1);
+  }
+
+  @Test
   void shouldLetTheClustersRetentionWinOverTheLongestOfTheNodes() {
     // given
     set(CLUSTER, RETENTION, "1000");

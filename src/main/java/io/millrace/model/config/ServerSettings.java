@@ -109,6 +109,10 @@ public final class ServerSettings {
       Setting.integer("metrics.max.topics", 1_000, 0, 1_000_000)
           .doc("Maximum number of topics with metrics of their own; the others share one set.");
 
+  public static final Setting<Boolean> STORED_SETTINGS_IGNORE =
+      Setting.bool("stored.settings.ignore", false)
+          .doc(
+              "Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out.");
   public static final Setting<Integer> PROBLEM_DELAY_MS =
       Setting.integer("problem.delay.ms", 30_000, 0, 3_600_000)
           .doc(

@@ -6,6 +6,7 @@ import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.LoggerSettings.LogLevel;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingLevel;
 import io.millrace.model.config.SettingScope;
@@ -177,7 +178,10 @@ public final class NodeSettings {
 
   /** The stored values that this node follows. */
   private Map<String, String> live(Map<String, String> stored) {
-    Set<SettingScope> scopes = Set.of(SettingScope.CLUSTER, SettingScope.NODE);
+    Set<SettingScope> scopes =
+        start.get(ServerSettings.STORED_SETTINGS_IGNORE)
+            ? Set.of(SettingScope.CLUSTER)
+            : Set.of(SettingScope.CLUSTER, SettingScope.NODE);
     Map<String, String> live = new HashMap<>(stored);
     live.keySet()
         .removeIf(

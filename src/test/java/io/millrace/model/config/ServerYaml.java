@@ -10,7 +10,8 @@ final class ServerYaml {
       # '#' before a line away and change the value. A key may also be written nested (http: {port: 8080}).
       #
       # What counts, strongest first: --set key=value, the environment (MILLRACE_HTTP_PORT for
-      # http.port), this file (--config FILE), the default.
+      # http.port), this file (--config FILE), the default. A setting that is marked 'live' can also be
+      # changed with 'millrace config set' while the broker runs; that value wins over all of these.
       """;
 
   private ServerYaml() {}
@@ -29,7 +30,9 @@ final class ServerYaml {
       if (!unit.isEmpty()) {
         text.append(", ").append(unit);
       }
-      text.append(", ").append(setting.range()).append("]\n");
+      text.append(", ")
+          .append(setting.range())
+          .append(setting.scope() == SettingScope.RESTART ? "]\n" : "; live]\n");
       text.append('#').append(setting.name()).append(": ").append(value(setting)).append('\n');
     }
   }
