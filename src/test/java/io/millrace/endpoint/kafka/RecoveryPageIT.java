@@ -96,7 +96,6 @@ class RecoveryPageIT {
     write("orders");
     assertThat(online("consume", "orders", "--from", "earliest", "--max", "1").out())
         .startsWith("0@100");
-    online("topic", "create", "saved").succeeded();
     follow("Damaged partitions", 1);
     assertThat(read("saved")).isEqualTo(RECORDS);
     online("topic", "delete", "saved").succeeded();
