@@ -32,7 +32,7 @@ final class GroupSettingRules {
     try {
       changes = now.effective(requested);
       if (!changes.isEmpty()) {
-        OwnGroupSettings.checkReadable(state.metadataVersion());
+        OwnGroupSettings.checkReadable(changes.keySet(), state.metadataVersion());
       }
       OwnGroupSettings.check(broker.ofGroup(new GroupImage(groupId, now.with(changes))));
     } catch (StreamException e) {

@@ -79,6 +79,14 @@ final class TopicSettingRules {
               + name
               + ": a leader that lacks decisions would end committed transactions otherwise");
     }
+    if (!state.cluster().supports(Feature.SETTING_HINTS)) {
+      changes.forEach(
+          (changed, value) -> {
+            if (TopicSettings.changesHint(changed, value)) {
+              throw unreadable(changed, value);
+            }
+          });
+    }
     if (!state.cluster().supports(Feature.SCHEMA_REGISTRY)) {
       changes.forEach(
           (changed, value) -> {

@@ -27,7 +27,9 @@ public enum Feature {
   /** Deleted topic ids, replication factors, forgotten brokers, losses, and their commands. */
   SAFE_OPERATIONS(7),
   /** Broker settings change while the cluster runs. */
-  BROKER_SETTINGS(7);
+  BROKER_SETTINGS(7),
+  /** Topics and groups keep all those settings of Kafka that are only hints here. */
+  SETTING_HINTS(7);
 
   private final int version;
 

@@ -8,6 +8,8 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupSettingRulesTest {
   private final GroupSettingRules rules =
@@ -27,6 +29,15 @@ final class GroupSettingRulesTest {
               assertThat(denied.code()).isEqualTo(ErrorCode.INVALID_CONFIG);
               assertThat(denied.sentence()).contains("upgrade them first");
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"consumer.assignment.interval.ms, 0", "consumer.assignor.offload.enable, false"})
+  void shouldKeepAHintOnceAllNodesKnowIt(String name, String value) {
+    assertThat(rules.alter(version(7), "g", Map.of(name, value)))
+        .isInstanceOf(RuleResult.Grant.class);
+    assertThat(rules.alter(version(6), "g", Map.of(name, value)))
+        .isInstanceOf(RuleResult.Deny.class);
   }
 
   private static MetadataState version(int metadataVersion) {

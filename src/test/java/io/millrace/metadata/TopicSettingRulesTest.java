@@ -46,6 +46,31 @@ final class TopicSettingRulesTest {
         .hasMessageContaining("upgrade them first");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "file.delete.delay.ms, 1000, 60000",
+    "preallocate, true, false",
+    "compression.gzip.level, 9, -1",
+    "compression.lz4.level, 1, 9",
+    "compression.zstd.level, 19, 3",
+    "local.retention.ms, 1000, -2",
+    "remote.log.copy.disable, true, false"
+  })
+  void shouldKeepAHintOnceAllNodesTakeMoreThanItsDefault(
+      String name, String value, String defaultText) {
+    // given
+    Map<String, String> changes = Map.of(name, value);
+    Map<String, String> declared = Map.of(name, defaultText);
+
+    // then
+    assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);
+    assertThat(rules.changes(version(6), FLIGHTS, NOTHING_SET, declared)).isEqualTo(declared);
+    assertThatThrownBy(() -> rules.changes(version(6), FLIGHTS, NOTHING_SET, changes))
+        .hasMessageContaining("upgrade them first");
+    assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET.with(changes), Map.of(name, "")))
+        .containsEntry(name, "");
+  }
+
   @Test
   void shouldWriteValuesAsEarlierReleasesReadThem() {
     // when

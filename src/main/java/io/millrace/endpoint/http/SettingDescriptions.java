@@ -10,7 +10,7 @@ import io.vertx.core.json.JsonObject;
 
 /**
  * JSON descriptions of the settings of topics: what each is for, and the values of a topic.
- * Settings that accept only their default are left out, unless a topic has them.
+ * Settings without effect are left out, unless a topic has them.
  */
 final class SettingDescriptions {
   private final NodeSettings node;
@@ -30,7 +30,9 @@ final class SettingDescriptions {
   }
 
   private static boolean isQuiet(Setting<?> setting) {
-    return TopicSettings.isFixed(setting) || TopicSettings.isHidden(setting);
+    return TopicSettings.isFixed(setting)
+        || TopicSettings.isHint(setting)
+        || TopicSettings.isHidden(setting);
   }
 
   private static JsonObject described(SettingValues values, Setting<?> setting) {

@@ -27,15 +27,24 @@ public final class OwnGroupSettings {
       GroupSettings.GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS.renamed(
           "streams.initial.rebalance.delay.ms");
 
+  private static final Setting<Integer> CONSUMER_ASSIGNMENT_INTERVAL_MS =
+      Setting.integer("consumer.assignment.interval.ms", 1_000, 0, 15_000)
+          .doc("Minimum time between two assignments.");
+  private static final Setting<Boolean> CONSUMER_ASSIGNOR_OFFLOAD_ENABLE =
+      Setting.bool("consumer.assignor.offload.enable", true)
+          .doc("Whether partitions are assigned in the background.");
+
   /**
-   * Those without a constant are of Kafka and have no effect here, but applications and tools set
-   * them. Their limits are those that Kafka has by default.
+   * Those without a public constant are of Kafka and have no effect here, but applications and
+   * tools set them. Their limits are those that Kafka has by default.
    */
   private static final SettingValues NONE =
       SettingValues.of(
           List.of(
               CONSUMER_SESSION_TIMEOUT_MS,
               CONSUMER_HEARTBEAT_INTERVAL_MS,
+              CONSUMER_ASSIGNMENT_INTERVAL_MS,
+              CONSUMER_ASSIGNOR_OFFLOAD_ENABLE,
               Setting.longInteger("streams.acceptable.recovery.lag", 10_000, 0, Long.MAX_VALUE)
                   .doc("Records that a client may lack in the state of a task that it takes over."),
               Setting.integer("streams.assignment.interval.ms", 1_000, 0, 15_000)
@@ -87,13 +96,16 @@ public final class OwnGroupSettings {
   }
 
   /**
-   * Checks that all nodes can read group settings.
+   * Checks that all nodes can read changes of these settings.
    *
    * @param metadataVersion the highest version that all nodes of the cluster can read
    * @throws StreamException INVALID_CONFIG if some nodes run an older release
    */
-  public static void checkReadable(int metadataVersion) {
-    if (!Feature.GROUP_SETTINGS.isIn(metadataVersion)) {
+  public static void checkReadable(Set<String> names, int metadataVersion) {
+    boolean hasLaterHint =
+        names.contains(CONSUMER_ASSIGNMENT_INTERVAL_MS.name())
+            || names.contains(CONSUMER_ASSIGNOR_OFFLOAD_ENABLE.name());
+    if (!(hasLaterHint ? Feature.SETTING_HINTS : Feature.GROUP_SETTINGS).isIn(metadataVersion)) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "cannot store group settings yet: some nodes of this cluster run an older release that"

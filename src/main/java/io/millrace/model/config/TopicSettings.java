@@ -176,7 +176,7 @@ public final class TopicSettings {
           .toList();
 
   private static final List<Setting<?>> ALL =
-      Stream.of(CHANGEABLE, WITHOUT_DEFAULTS, FixedTopicSettings.ALL)
+      Stream.of(CHANGEABLE, WITHOUT_DEFAULTS, TopicHints.ALL, FixedTopicSettings.ALL)
           .<Setting<?>>flatMap(List::stream)
           .toList();
 
@@ -214,6 +214,19 @@ public final class TopicSettings {
   /** Whether the setting accepts only its default. */
   public static boolean isFixed(Setting<?> setting) {
     return FixedTopicSettings.ALL.contains(setting);
+  }
+
+  /** True if the setting is kept, but has no effect. */
+  public static boolean isHint(Setting<?> setting) {
+    return TopicHints.ALL.contains(setting);
+  }
+
+  /** True if this sets a hint to another value than its default, which earlier releases refuse. */
+  public static boolean changesHint(String name, String value) {
+    return !value.isEmpty()
+        && TopicHints.ALL.stream()
+            .anyMatch(
+                hint -> hint.name().equals(name) && !hint.parse(value).equals(hint.defaultValue()));
   }
 
   /** Whether the setting is shown only where it is set. */

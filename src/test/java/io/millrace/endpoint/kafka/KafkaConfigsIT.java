@@ -132,7 +132,7 @@ final class KafkaConfigsIT {
         resource(),
         operation(OpType.SET, "retention.ms", "1234567"),
         operation(OpType.SET, "segment.jitter.ms", "0"),
-        operation(OpType.SET, "file.delete.delay.ms", "60000"),
+        operation(OpType.SET, "file.delete.delay.ms", "1000"),
         operation(OpType.SET, "unclean.leader.election.enable", "FALSE"),
         operation(OpType.DELETE, "flush.messages", ""),
         operation(OpType.DELETE, "confluent.tier.enable", ""));
@@ -140,6 +140,8 @@ final class KafkaConfigsIT {
     // then
     Config config = describe(resource());
     assertThat(config.get("retention.ms").value()).isEqualTo("1234567");
+    assertThat(config.get("file.delete.delay.ms").value()).isEqualTo("1000");
+    assertThat(config.get("file.delete.delay.ms").isReadOnly()).isFalse();
     assertThat(config.get("file.delete.delay.ms").source())
         .as("what is declared is found again")
         .isEqualTo(ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG);

@@ -35,11 +35,8 @@ final class TopicSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "preallocate, false, true, files grow as they are written",
-    "file.delete.delay.ms, 60000, 1000, files are deleted at once",
-    "compression.zstd.level, 3, 19, codec's default",
     "remote.storage.enable, FALSE, true, tiered storage is not supported",
-    "local.retention.ms, -2, 1000, tiered storage is not supported",
+    "max.decompressed.message.bytes, 2147483639, 1000, decompression.max.bytes",
     "leader.replication.throttled.replicas, '', 0:1, replication.throttle.bytes.per.sec"
   })
   void shouldTakeTheDefaultOfWhatItDoesNotDoAndSayWhyNothingElse(

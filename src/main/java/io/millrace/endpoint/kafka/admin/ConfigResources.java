@@ -190,6 +190,7 @@ final class ConfigResources {
     }
     // Before it is sent: a controller of an earlier release cannot read the question either.
     OwnGroupSettings.checkReadable(
+        changes.keySet(),
         loop.image().brokers().stream().mapToInt(BrokerImage::supportedVersion).min().orElse(0));
     return access.controller().execute(new ControllerCommand.AlterGroup(group.groupId(), changes));
   }

@@ -18,8 +18,8 @@ import java.util.Map;
  *
  * <p>Tools that copy a topic's settings to another cluster skip read-only ones, and a Kafka server
  * refuses all of a topic's settings if it does not know one of them. So settings that only this
- * server has are reported as read-only, and so are those with a fixed value here, since earlier
- * releases of Kafka do not know all of them.
+ * server has are reported as read-only, and so are those with a fixed value here and hints that are
+ * not set, since earlier releases of Kafka do not know all of them.
  */
 final class TopicConfigs {
   private static final SettingValues DEFAULTS = TopicSettings.of(Map.of());
@@ -35,15 +35,17 @@ final class TopicConfigs {
     int replicas = topic.partitions().get(0).settledReplicas();
     List<DescribedSetting> all = new ArrayList<>();
     for (Setting<?> setting : topic.settings().settings()) {
-      if (TopicSettings.isHidden(setting)
-          && !topic.settings().given().containsKey(setting.name())) {
+      boolean isSet = topic.settings().given().containsKey(setting.name());
+      if (TopicSettings.isHidden(setting) && !isSet) {
         continue;
       }
       all.add(
           DescribedSetting.of(
               setting.name(),
               setting,
-              TopicSettings.isOnlyHere(setting) || TopicSettings.isFixed(setting),
+              TopicSettings.isOnlyHere(setting)
+                  || TopicSettings.isFixed(setting)
+                  || (TopicSettings.isHint(setting) && !isSet),
               told(setting, node.levels(topic, setting), replicas)));
     }
     return all;
@@ -62,7 +64,7 @@ final class TopicConfigs {
                 DescribedSetting.of(
                     brokerName(setting),
                     setting,
-                    TopicSettings.isFixed(setting),
+                    TopicSettings.isFixed(setting) || TopicSettings.isHint(setting),
                     told(setting, node.levelsOfTopicDefault(setting), replicas)))
         .toList();
   }

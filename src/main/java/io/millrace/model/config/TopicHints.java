@@ -1,0 +1,43 @@
+package io.millrace.model.config;
+
+import java.util.List;
+
+/**
+ * The Kafka topic settings that are checked and kept for tools that declare them, but have no
+ * effect: they tune how Kafka stores records, and change nothing that a client can read.
+ */
+final class TopicHints {
+  static final List<Setting<?>> ALL =
+      List.of(
+          Setting.integer("compression.gzip.level", -1, -1, 9)
+              .restricted("-1, or 1 to 9", level -> level != 0)
+              .doc("Compression level of gzip on the server."),
+          Setting.integer("compression.lz4.level", 9, 1, 17)
+              .doc("Compression level of lz4 on the server."),
+          Setting.integer("compression.zstd.level", 3, -131_072, 22)
+              .doc("Compression level of zstd on the server."),
+          Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE)
+              .doc("Delay before Kafka deletes the files of a deleted segment."),
+          Setting.bool("preallocate", false)
+              .doc("Whether a new segment's file is created with its full size."),
+          Setting.bool("remote.log.copy.disable", false)
+              .doc("Whether copying to tiered storage is stopped."),
+          Setting.bool("remote.log.delete.on.disable", false)
+              .doc("Whether tiered segments are deleted when tiered storage is disabled."),
+          Setting.longInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE)
+              .doc("Minimum age of a closed segment before it is copied to tiered storage."),
+          Setting.longInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE)
+              .doc(
+                  "Minimum size of the log after a closed segment before it is copied to"
+                      + " tiered storage."),
+          Setting.longInteger("local.retention.ms", -2, -2, Long.MAX_VALUE)
+              .doc(
+                  "How long tiered segments are also kept on the broker; -2 for"
+                      + " retention.ms."),
+          Setting.longInteger("local.retention.bytes", -2, -2, Long.MAX_VALUE)
+              .doc(
+                  "Maximum size of tiered segments also kept on the broker; -2 for"
+                      + " retention.bytes."));
+
+  private TopicHints() {}
+}
