@@ -76,9 +76,14 @@ public sealed interface JoinDecision {
       return new Resume(ownCluster.get());
     }
     Optional<NodeIdentity> member =
-        answers.values().stream().filter(answer -> answer.clusterId().isPresent()).findFirst();
+        answers.values().stream()
+            .filter(answer -> answer.clusterId().isPresent() && !answer.founder().isEmpty())
+            .findFirst();
     if (member.isPresent()) {
       return new Join(clusters.iterator().next(), member.get());
+    }
+    if (!clusters.isEmpty()) {
+      return new Wait("the seeds that are of a cluster are still starting");
     }
     return bootstrap ? new Found() : foundOrWait(self, seeds, answers);
   }

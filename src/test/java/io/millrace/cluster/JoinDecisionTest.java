@@ -45,6 +45,19 @@ class JoinDecisionTest {
   }
 
   @Test
+  void shouldWaitForAMemberThatCannotNameTheFounderYet() {
+    // given
+    NodeIdentity starting =
+        new NodeIdentity(
+            Optional.of("one"), Optional.empty(), "dir", Optional.empty(), Set.of(), "", List.of());
+
+    // when // then
+    assertThat(decide(A, Map.of(B, starting, C, NO_CLUSTER))).isInstanceOf(JoinDecision.Wait.class);
+    assertThat(decide(A, Map.of(B, starting, C, of("one"))))
+        .isEqualTo(new JoinDecision.Join("one", of("one")));
+  }
+
+  @Test
   void shouldWaitForTheLowestToFound() {
     // when
     JoinDecision decision = decide(B, Map.of(A, NO_CLUSTER, C, NO_CLUSTER));
