@@ -249,7 +249,10 @@ public final class StoredPartitions {
     assigned.put(id, image.version());
     PartitionImage partition = image.partition(id).orElseThrow();
     boolean isOut = !partition.mayLead(self) && !partition.isLedBy(self);
-    boolean isAdded = isOut && partition.addingReplicas().contains(self);
+    boolean isAdded =
+        isOut
+            && partition.addingReplicas().contains(self)
+            && !partition.lastKnownInSync().contains(self);
     find(id, name, image, self, !isAdded);
     Optional<String> loss = losses.describe(id, name);
     if (loss.isPresent() && !isAdded && !(isOut && partition.leader().isPresent())) {

@@ -22,16 +22,20 @@ import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.DeletedTopics;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,6 +223,38 @@ final class RemovalTest {
     assertThat(log.endOffset()).isZero();
     assertThat(log.damage()).isEmpty();
     assertThat(node.valuesBelow(ROOT.resolve("repair"))).isEqualTo(values(0, 35));
+  }
+
+  @Test
+  void shouldKeepTheLogOfAnAddedReplicaThatWasTheLastInSync() throws IOException {
+    // given
+    List<NodeId> self = List.of(SELF);
+    List<NodeId> none = List.of();
+    PartitionImage leaderless =
+        new PartitionImage(
+            0,
+            Optional.empty(),
+            EPOCH,
+            0,
+            List.of(OTHER, SELF),
+            none,
+            self,
+            none,
+            self,
+            false,
+            none);
+    TopicImage topic = ADDING.topic(ID.topicId()).orElseThrow();
+    node.stop();
+
+    // when
+    PartitionLog log =
+        node.start(
+            ADDING.withTopic(
+                new TopicImage(
+                    topic.id(), topic.name(), List.of(leaderless), topic.settings(), false)));
+
+    // then
+    assertThat(log.endOffset()).isEqualTo(35);
   }
 
   @Test
