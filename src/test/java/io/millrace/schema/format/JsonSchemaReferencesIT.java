@@ -25,8 +25,7 @@ class JsonSchemaReferencesIT {
 
       // when
       assertThatThrownBy(() -> parse(text)).hasMessageContaining("neither in the schema nor");
-      assertThatThrownBy(() -> parse("{'$schema':'" + address + "'}"))
-          .hasMessageContaining("draft");
+      assertThat(parse("{'$schema':'" + address + "'}").problemsReading(parse("{}"))).isEmpty();
       assertThatThrownBy(() -> stored.fromJson(json("{'a':1}"), MAX_BYTES))
           .hasMessageContaining("not among the references");
       assertThat(stored.problemsReading(parse("{}"))).isNotEmpty();
