@@ -127,6 +127,23 @@ final class LeaderRole {
             environment.time().monotonicNanos());
   }
 
+  /**
+   * The refusal of a recorded fetch whose answer would let a damaged follower cut committed records
+   * while it counts as in sync. Its own image may not show that yet.
+   */
+  Optional<ReplicaReply> holdBack(NodeId follower, ReplicaFetch fetch) {
+    return fetch.lastFetchedEpoch() < 0
+            && fetch.fetchOffset() < replica.highWatermark()
+            && replica.mayBeInSync(follower)
+        ? failed(
+            ErrorCode.OFFSET_NOT_AVAILABLE,
+            "node "
+                + follower
+                + " lacks committed records, and must leave the in-sync replicas first",
+            fetch)
+        : Optional.empty();
+  }
+
   /** The reply to an accepted fetch, without the batches. */
   ReplicaReply accept(ReplicaFetch fetch) {
     return answer(fetch, Optional.empty());

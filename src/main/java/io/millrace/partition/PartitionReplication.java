@@ -190,6 +190,10 @@ public final class PartitionReplication {
     if (leading.onFetch(replica, brokerEpoch, fetch)) {
       partition.onHighWatermark(leading.replica());
     }
+    Optional<ReplicaReply> held = leading.holdBack(replica, fetch);
+    if (held.isPresent()) {
+      return ReplicaRead.without(held.get());
+    }
     ReplicaReply answer = leading.accept(fetch);
     return maxBytes <= 0
         ? ReplicaRead.without(answer)

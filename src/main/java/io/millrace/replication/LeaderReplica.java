@@ -82,6 +82,11 @@ public final class LeaderReplica {
     return highWatermark >= epochStartOffset;
   }
 
+  /** Whether a follower is in sync, or is so once a pending change is committed. */
+  public boolean mayBeInSync(NodeId follower) {
+    return maximal.contains(follower);
+  }
+
   /** Whether acks=all may be accepted. */
   public boolean hasEnoughInSync() {
     return inSync.certainCount() >= minInSyncReplicas;

@@ -94,6 +94,24 @@ class PartitionReplicationTest {
   }
 
   @Test
+  void shouldNotLetADamagedFollowerBeginItsRepairWhileItIsInSync() {
+    // given
+    follow(SELF, 1);
+    partition.append(
+        TestBatches.of(3), Acks.LEADER, AppendOrigin.CLIENT, Optional.empty(), answers::add);
+    fetch(3, 1, 3, 1);
+
+    // when
+    ErrorCode inSync = fetch(3, 1, 0, -1).answer().error();
+    follow(SELF, 1, List.of(SELF));
+    ErrorCode outOfSync = fetch(3, 1, 0, -1).answer().error();
+
+    // then
+    assertThat(inSync).isEqualTo(ErrorCode.OFFSET_NOT_AVAILABLE);
+    assertThat(outOfSync).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
   void shouldSayWhereHistoriesPart() {
     // given
     follow(SELF, 1);

@@ -108,7 +108,7 @@ class ClusterMutationSimulationTest {
             "replication/LeaderReplica",
             "    if (inSync.isPending() && !refused) {\n      return Optional.empty();\n    }",
             "    onInSyncReplicas(InSyncReplicas.of(inSync.committed()));",
-            43),
+            2),
         known(
             "the partition epoch is not looked at",
             "metadata/IsrRules",
@@ -126,7 +126,7 @@ class ClusterMutationSimulationTest {
             "metadata/LeadershipConfirmation",
             "    waiting = new ArrayList<>();\n    underWay = round;",
             "    underWay = round;",
-            80));
+            655));
   }
 
   private static Stream<Known> inElections() {
@@ -187,7 +187,7 @@ class ClusterMutationSimulationTest {
             "partition/Partition",
             "return environment.lease().isValid();",
             "return true;",
-            14),
+            23),
         known(
             "the lease counts from the answer",
             "verticle/controller/BrokerLifecycle",
@@ -199,7 +199,7 @@ class ClusterMutationSimulationTest {
             "verticle/controller/BrokerLease",
             "\n        && followedVersion >= now.imageVersion()",
             "",
-            22));
+            25));
   }
 
   /**
