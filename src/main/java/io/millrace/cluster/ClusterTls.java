@@ -14,12 +14,9 @@ import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +51,11 @@ public final class ClusterTls {
     ClusterTls tls =
         new ClusterTls(
             new PemKeyPair(
-                read(settings, ClusterSettings.CLUSTER_TLS_CERTIFICATE, "CERTIFICATE"),
-                read(settings, ClusterSettings.CLUSTER_TLS_KEY, "PRIVATE KEY")),
+                    read(settings, ClusterSettings.CLUSTER_TLS_CERTIFICATE, "CERTIFICATE"),
+                    read(settings, ClusterSettings.CLUSTER_TLS_KEY, "PRIVATE KEY"))
+                .checked(
+                    ClusterSettings.CLUSTER_TLS_CERTIFICATE.name(),
+                    ClusterSettings.CLUSTER_TLS_KEY.name()),
             read(settings, ClusterSettings.CLUSTER_TLS_CA, "CERTIFICATE"));
     int nodeId = settings.get(ServerSettings.NODE_ID);
     String name = PeerName.of(tls.ownCertificate()).orElse("");
@@ -67,27 +67,12 @@ public final class ClusterTls {
                   + " be node.id, and both be given",
               ClusterSettings.CLUSTER_TLS_CERTIFICATE, name, ServerSettings.NODE_ID, nodeId));
     }
-    if (!tls.own.matches()) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          "the key in %s does not belong to the first certificate in %s"
-              .formatted(ClusterSettings.CLUSTER_TLS_KEY, ClusterSettings.CLUSTER_TLS_CERTIFICATE));
-    }
     return Optional.of(tls);
   }
 
-  private X509Certificate ownCertificate() {
-    try {
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509")
-              .generateCertificate(
-                  new ByteArrayInputStream(own.certificates().getBytes(ISO_8859_1)));
-    } catch (CertificateException e) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          ClusterSettings.CLUSTER_TLS_CERTIFICATE + " cannot be read: " + e.getMessage(),
-          e);
-    }
+  /** The certificate of this node. */
+  public X509Certificate ownCertificate() {
+    return own.certificate(ClusterSettings.CLUSTER_TLS_CERTIFICATE.name());
   }
 
   private static String read(SettingValues settings, Setting<String> file, String content) {

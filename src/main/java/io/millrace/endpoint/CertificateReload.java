@@ -1,6 +1,8 @@
 package io.millrace.endpoint;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -56,11 +58,14 @@ public final class CertificateReload<T> {
    */
   public static CertificateReload<ServerSSLOptions> of(
       SettingValues settings, Listener listener, List<? extends ListenerVerticle> addresses) {
+    String setting = ListenerSettings.TLS_CERTIFICATE_FILE.name();
+    CertificateExpiry expiry = new CertificateExpiry(setting, TimeSource.SYSTEM);
     return new CertificateReload<>(
         listener.title(),
         () -> {
           NetServerOptions options = new NetServerOptions();
           ListenerTls.apply(settings, listener.tlsEnable(), options);
+          expiry.check(ListenerTls.keyPair(settings, listener.tlsEnable()).certificate(setting));
           return options.getSslOptions();
         },
         read -> Future.all(addresses.stream().map(address -> address.updateTls(read)).toList()));

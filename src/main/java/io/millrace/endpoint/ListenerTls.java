@@ -44,18 +44,13 @@ public final class ListenerTls {
     if (!settings.get(enable)) {
       return;
     }
-    Buffer certificate =
-        pem(settings, ListenerSettings.TLS_CERTIFICATE_FILE, "CERTIFICATE", enable);
-    Buffer key = pem(settings, ListenerSettings.TLS_KEY_FILE, "PRIVATE KEY", enable);
-    if (!new PemKeyPair(certificate.toString(ISO_8859_1), key.toString(ISO_8859_1)).matches()) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          "the key in %s does not belong to the first certificate in %s"
-              .formatted(ListenerSettings.TLS_KEY_FILE, ListenerSettings.TLS_CERTIFICATE_FILE));
-    }
+    PemKeyPair own = keyPair(settings, enable);
     options
         .setSsl(true)
-        .setKeyCertOptions(new PemKeyCertOptions().setCertValue(certificate).setKeyValue(key))
+        .setKeyCertOptions(
+            new PemKeyCertOptions()
+                .setCertValue(bytes(own.certificates()))
+                .setKeyValue(bytes(own.key())))
         .setEnabledSecureTransportProtocols(protocols(settings))
         .setSslHandshakeTimeout(settings.get(ListenerSettings.HANDSHAKE_TIMEOUT_MS))
         .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
@@ -67,8 +62,26 @@ public final class ListenerTls {
           .setTrustOptions(
               new PemTrustOptions()
                   .addCertValue(
-                      pem(settings, ListenerSettings.TLS_CLIENT_CA_FILE, "CERTIFICATE", enable)));
+                      bytes(
+                          pem(
+                              settings,
+                              ListenerSettings.TLS_CLIENT_CA_FILE,
+                              "CERTIFICATE",
+                              enable))));
     }
+  }
+
+  /** Reads the listeners' certificates and key; throws as {@link #apply}. */
+  static PemKeyPair keyPair(SettingValues settings, Setting<Boolean> enable) {
+    return new PemKeyPair(
+            pem(settings, ListenerSettings.TLS_CERTIFICATE_FILE, "CERTIFICATE", enable),
+            pem(settings, ListenerSettings.TLS_KEY_FILE, "PRIVATE KEY", enable))
+        .checked(
+            ListenerSettings.TLS_CERTIFICATE_FILE.name(), ListenerSettings.TLS_KEY_FILE.name());
+  }
+
+  private static Buffer bytes(String pem) {
+    return Buffer.buffer(pem.getBytes(ISO_8859_1));
   }
 
   private static Set<String> protocols(SettingValues settings) {
@@ -85,7 +98,7 @@ public final class ListenerTls {
     return protocols;
   }
 
-  private static Buffer pem(
+  private static String pem(
       SettingValues settings, Setting<String> file, String content, Setting<Boolean> enable) {
     String path = settings.get(file);
     if (path.isEmpty()) {
@@ -93,14 +106,14 @@ public final class ListenerTls {
           ErrorCode.INVALID_CONFIG,
           file + " is not set, and " + enable + "=true needs a PEM file with a " + content);
     }
-    byte[] bytes;
+    String text;
     try {
-      bytes = Files.readAllBytes(Path.of(path));
+      text = Files.readString(Path.of(path), ISO_8859_1);
     } catch (IOException | IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG, file + " is '" + path + "', which cannot be read", e);
     }
-    if (!new String(bytes, ISO_8859_1).contains("-----BEGIN " + content + "-----")) {
+    if (!text.contains(" " + content + "-----")) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           file
@@ -110,6 +123,6 @@ public final class ListenerTls {
               + content
               + "-----'");
     }
-    return Buffer.buffer(bytes);
+    return text;
   }
 }

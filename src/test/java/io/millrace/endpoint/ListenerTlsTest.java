@@ -1,0 +1,103 @@
+package io.millrace.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.cluster.ClusterTls;
+import io.millrace.log.ManualTime;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.testing.LogLines;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ListenerTlsTest {
+  private static SettingValues settings(String certificate, String owner, String form) {
+    return BrokerSettings.of(
+        Map.of(
+            "http.tls.enable",
+            "true",
+            "tls.certificate.file",
+            TestTls.pem(certificate, "cert"),
+            "tls.key.file",
+            TestTls.pem(owner, form)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"rsa, pkcs1", "server, sec1", "server, key"})
+  void shouldTakeKeysInEachForm(String owner, String form) throws Exception {
+    // given
+    NetServerOptions options = new NetServerOptions();
+
+    // when
+    ListenerTls.apply(settings(owner, owner, form), ListenerSettings.HTTP_TLS_ENABLE, options);
+
+    // then
+    assertThat(((PemKeyCertOptions) options.getKeyCertOptions()).loadKeyStore(null).size()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "client, server, sec1, does not belong to the first certificate",
+    "server, rsa, pkcs1, does not belong to the first certificate",
+    "server, server, encrypted, the key in tls.key.file is encrypted",
+    "ed25519, ed25519, key, expected RSA or EC"
+  })
+  void shouldSayWhyAKeyCannotBeUsed(String certificate, String owner, String form, String reason) {
+    assertThatThrownBy(
+            () ->
+                ListenerTls.keyPair(
+                    settings(certificate, owner, form), ListenerSettings.HTTP_TLS_ENABLE))
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  void shouldRefuseATraditionalKeyOfAnotherCertificateBetweenNodes() {
+    // given
+    SettingValues settings =
+        BrokerSettings.of(
+            Map.of(
+                "node.id",
+                "1",
+                "cluster.tls.certificate",
+                TestTls.pem("cluster-node-1", "cert"),
+                "cluster.tls.key",
+                TestTls.pem("server", "sec1"),
+                "cluster.tls.ca",
+                TestTls.pem("cluster-ca", "cert")));
+
+    // when // then
+    assertThatThrownBy(() -> ClusterTls.of(settings))
+        .hasMessageContaining("cluster.tls.key does not belong");
+  }
+
+  @Test
+  void shouldWarnOnceWhenTheCertificateHasExpired() {
+    // given
+    X509Certificate certificate =
+        ListenerTls.keyPair(settings("server", "server", "key"), ListenerSettings.HTTP_TLS_ENABLE)
+            .certificate("");
+    ManualTime time = new ManualTime();
+    time.advanceMs(certificate.getNotAfter().getTime() - time.wallClockMs());
+    CertificateExpiry expiry = new CertificateExpiry("tls.certificate.file", time);
+    try (LogLines lines = new LogLines(CertificateExpiry.class)) {
+      // when
+      for (int i = 0; i < 3; i++) {
+        expiry.check(certificate);
+        time.advanceMs(1);
+      }
+
+      // then
+      assertThat(lines.all())
+          .singleElement()
+          .asString()
+          .contains("tls.certificate.file expired at");
+    }
+  }
+}
