@@ -83,11 +83,27 @@ public final class MillraceCommand {
           }
         });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
-    commandLine.setExecutionStrategy(new CommandLine.RunLast());
+    commandLine.setExecutionStrategy(
+        parsed -> execute(parsed, Terminal.showsOutput(), Terminal.showsErrors()));
     commandLine.setParameterExceptionHandler(MillraceCommand::usageError);
     commandLine.setExecutionExceptionHandler(
         (failure, line, parsed) -> root.executionError(failure, line));
     return commandLine;
+  }
+
+  /** Runs a command. Terminals get no control characters, except the styles of the help. */
+  static int execute(CommandLine.ParseResult parsed, boolean showsOutput, boolean showsErrors) {
+    CommandLine root = parsed.commandSpec().commandLine();
+    boolean isHelp =
+        parsed.asCommandLineList().stream()
+            .anyMatch(line -> line.isUsageHelpRequested() || line.getCommandSpec().helpCommand());
+    if (showsOutput && !isHelp) {
+      root.setOut(TerminalWriter.to(root.getOut()));
+    }
+    if (showsErrors) {
+      root.setErr(TerminalWriter.to(root.getErr()));
+    }
+    return new CommandLine.RunLast().execute(parsed);
   }
 
   private static Map<String, Supplier<Object>> commands(ServerStarter starter) {
