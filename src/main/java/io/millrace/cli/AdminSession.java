@@ -57,6 +57,9 @@ final class AdminSession implements AutoCloseable {
       if (e.code() == ErrorCode.AUTHENTICATION_FAILED) {
         throw new StreamException(
             e.code(), e.getMessage() + "; name a file with user and password by --login", e);
+      } else if (e.getCause() instanceof StreamException answer
+          && answer.code() == ErrorCode.REQUEST_TIMED_OUT) {
+        throw e; // A broker has answered.
       }
       throw new StreamException(
           e.code(),

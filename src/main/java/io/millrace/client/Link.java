@@ -77,6 +77,7 @@ final class Link {
 
   /** Begins to connect. */
   void start() {
+    MessageFrames.prepare(hello());
     earliestReopenNanos = loop.nanoTime();
     toOpening();
   }
@@ -155,15 +156,19 @@ final class Link {
     state = new Greeting(wire, setupDeadlineNanos(), login);
     lastHeardNanos = loop.nanoTime();
     pinged = false;
+    wire.send(hello());
+  }
+
+  private Hello hello() {
     String clientId = settings.get(ClientSettings.CLIENT_ID);
     List<String> features = new ArrayList<>(List.of(Features.HEARTBEAT, Features.EMPTY_RECORDS));
     if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);
     }
-    if (login != null) {
+    if (ClientLogin.isWanted(settings)) {
       features.add(Features.AUTH);
     }
-    wire.send(new Hello(PROTOCOL_VERSION, PROTOCOL_VERSION, clientId, features));
+    return new Hello(PROTOCOL_VERSION, PROTOCOL_VERSION, clientId, features);
   }
 
   private void onMessage(SpecificRecord message) {
@@ -232,10 +237,18 @@ final class Link {
   }
 
   private void refused(StreamException refusal) {
+    boolean wasTooSlow = state instanceof Greeting && refusal.code() == ErrorCode.REQUEST_TIMED_OUT;
     connection.onRefused(refusal);
     reset(ClientExceptions.reason(refusal));
     if (refusal.code() == ErrorCode.AUTHENTICATION_FAILED) {
       lastFailure = refusal; // Not a lost connection: another attempt would not help.
+    } else if (wasTooSlow) {
+      lastFailure =
+          new StreamException(
+              ErrorCode.CONNECTION_LOST,
+              "the broker runs, but this client's handshake took longer than its handshake.timeout.ms; one of the machines may be short of CPU",
+              refusal);
+      failures = 0; // The broker is there, so it is tried again.
     }
   }
 

@@ -5,6 +5,7 @@ import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
 import io.millrace.protocol.stream.WireFormat;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -21,6 +22,21 @@ final class MessageFrames {
   private static final DecodeLimits LIMITS = new DecodeLimits(4_000_000, 64);
 
   private final MessageCodec codec = new MessageCodec(LIMITS);
+
+  /**
+   * Loads the codec's classes by encoding a message. That takes half a second of CPU in a new
+   * process, which must not be spent while the broker waits for the handshake.
+   */
+  static void prepare(SpecificRecord first) {
+    MessageFrames frames = new MessageFrames();
+    ByteBuf frame = Unpooled.buffer();
+    try {
+      frames.encode(first, frame);
+      SpecificRecord unused = frames.decode(frame.nioBuffer());
+    } finally {
+      frame.release();
+    }
+  }
 
   SpecificRecord decode(ByteBuffer frame) {
     return codec.decode(WireFormat.AVRO, frame);

@@ -2,12 +2,15 @@ package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.protocol.stream.message.Error;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** How long the admin client waits for its first connection. */
@@ -145,5 +148,35 @@ final class AdminConnectedTest {
     assertThat(loop.runUntil(connected::isComplete, 20_000)).isTrue();
     assertThat(connected.cause()).hasMessageContaining("no broker was reached yet");
     assertThat(elapsedMs()).isEqualTo(10_000);
+  }
+
+  @Test
+  void shouldTryAgainIfTheBrokerHasWaitedTooLongForTheHello() {
+    // given
+    Network slow = new Network(loop, broker, 2_000, false);
+    AtomicInteger attempts = new AtomicInteger();
+    Error late =
+        new Error(null, null, ErrorCode.REQUEST_TIMED_OUT.id(), "REQUEST_TIMED_OUT", true, "late");
+    Wire.Opener impatient =
+        new Wire.Opener() {
+          @Override
+          public void open(BrokerAddress address, Wire.Events events) {
+            slow.open(address, events);
+            if (attempts.incrementAndGet() == 1) {
+              loop.schedule(2_000, () -> loop.execute(() -> events.onMessage(late)));
+            }
+          }
+
+          @Override
+          public void close() {}
+        };
+
+    // when
+    Future<Void> connected = connected(SETTINGS, impatient);
+
+    // then
+    assertThat(loop.runUntil(connected::isComplete, 20_000)).isTrue();
+    assertThat(connected.cause()).isNull();
+    assertThat(attempts).hasValue(2);
   }
 }
