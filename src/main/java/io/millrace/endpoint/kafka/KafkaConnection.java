@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka;
 
+import io.millrace.access.login.LoginExchange;
 import io.millrace.endpoint.FrameHandler;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.access.ClientAccess;
@@ -57,6 +58,7 @@ public final class KafkaConnection implements FrameHandler {
   private final String peer;
   private final ClientAddress address;
   private final KafkaLogin login;
+  private final HeaderlessLogin headerlessLogin;
   private final RequestThrottle throttle = new RequestThrottle(this);
   private final FetchActivity fetches = new FetchActivity();
   private ClientAccess access;
@@ -80,6 +82,7 @@ public final class KafkaConnection implements FrameHandler {
     this.peer = peer;
     this.address = address;
     this.login = new KafkaLogin(identity);
+    this.headerlessLogin = new HeaderlessLogin(this, socket);
     this.access = loop.access().of(identity, peer, Needs.NOTHING);
     this.heardNanos = loop.nowNanos();
   }
@@ -154,6 +157,11 @@ public final class KafkaConnection implements FrameHandler {
     heard = true;
     if (phase == Phase.ENDING || phase == Phase.CLOSED) {
       frame.release();
+      return;
+    }
+    LoginExchange headerless = login.headerlessExchange();
+    if (headerless != null) {
+      headerlessLogin.onFrame(headerless, frame);
       return;
     }
     KafkaCall call;
@@ -328,6 +336,10 @@ public final class KafkaConnection implements FrameHandler {
   public void onClosed() {
     toClosed();
     loop.remove(this);
+  }
+
+  boolean isClosed() {
+    return phase == Phase.CLOSED;
   }
 
   private void toClosed() {

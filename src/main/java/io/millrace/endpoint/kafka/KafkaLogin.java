@@ -22,6 +22,7 @@ public final class KafkaLogin {
   private Identity identity;
   private boolean loggedIn;
   private @Nullable LoginExchange exchange;
+  private boolean isHeaderless;
   private long validForMs;
   private long completedNanos;
 
@@ -36,8 +37,17 @@ public final class KafkaLogin {
     return identity.isAnonymous();
   }
 
-  public void begin(LoginExchange begun) {
+  /**
+   * @param withoutHeaders whether its messages are whole frames, as after SaslHandshake 0
+   */
+  public void begin(LoginExchange begun, boolean withoutHeaders) {
     exchange = begun;
+    isHeaderless = withoutHeaders;
+  }
+
+  /** The log-in in progress if the next frame is its message and no request; else null. */
+  @Nullable LoginExchange headerlessExchange() {
+    return isHeaderless ? exchange : null;
   }
 
   /** The log-in in progress; null if there is none. */

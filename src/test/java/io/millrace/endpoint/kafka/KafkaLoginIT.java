@@ -8,12 +8,14 @@ import io.millrace.access.login.TestIssuer;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -185,5 +187,33 @@ class KafkaLoginIT {
         2,
         new SaslAuthenticateRequestData().setAuthBytes(message));
     return (SaslAuthenticateResponseData) client.receive(ApiMessageType.SASL_AUTHENTICATE, 2, 2);
+  }
+
+  @Test
+  void shouldLogInWithoutHeadersAfterTheFirstVersionOfTheHandshake() throws Exception {
+    // given
+    try (KafkaFixture fixture = new KafkaFixture("security.mode", "enforce");
+        RawKafkaClient right = fixture.connect();
+        RawKafkaClient wrong = fixture.connect()) {
+      fixture.users.set("alice", "secret");
+      for (RawKafkaClient client : List.of(right, wrong)) {
+        client.send(
+            ApiMessageType.SASL_HANDSHAKE,
+            0,
+            1,
+            new SaslHandshakeRequestData().setMechanism("PLAIN"));
+        client.receive(ApiMessageType.SASL_HANDSHAKE, 0, 1);
+      }
+
+      // when
+      right.send("\0alice\0secret".getBytes(StandardCharsets.UTF_8));
+      wrong.send("\0alice\0guess".getBytes(StandardCharsets.UTF_8));
+
+      // then
+      assertThat(right.receiveFrame()).isEmpty();
+      right.send(ApiMessageType.METADATA, 12, 2, new MetadataRequestData());
+      assertThat(right.receive(ApiMessageType.METADATA, 12, 2)).isNotNull();
+      assertThat(wrong.isClosedByPeer()).isTrue();
+    }
   }
 }

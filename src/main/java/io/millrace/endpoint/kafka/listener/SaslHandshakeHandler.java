@@ -14,17 +14,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Begins a log-in by the mechanism that the client chooses. After version 0 the messages of the
- * log-in would have no headers; it is not served, but librdkafka uses version 1 only if 0 is
- * advertised.
+ * log-in come without headers.
  */
 final class SaslHandshakeHandler extends ApiHandler<SaslHandshakeRequestData> {
   SaslHandshakeHandler(KafkaLoop loop) {
-    super(loop, ApiMessageType.SASL_HANDSHAKE, SaslHandshakeRequestData::new, 1, 1, Needs.NOTHING);
-  }
-
-  @Override
-  protected short advertisedMinVersion() {
-    return 0;
+    super(loop, ApiMessageType.SASL_HANDSHAKE, SaslHandshakeRequestData::new, 0, 1, Needs.NOTHING);
   }
 
   @Override
@@ -38,7 +32,7 @@ final class SaslHandshakeHandler extends ApiHandler<SaslHandshakeRequestData> {
     List<String> mechanisms = Authenticator.mechanisms(connection.isConfidential());
     SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(mechanisms);
     if (mechanisms.contains(request.mechanism())) {
-      connection.login().begin(loop.logins().begin(request.mechanism()));
+      connection.login().begin(loop.logins().begin(request.mechanism()), call.version() == 0);
       call.answer(response);
     } else {
       call.answer(response.setErrorCode(Errors.UNSUPPORTED_SASL_MECHANISM.code()));
