@@ -9,6 +9,8 @@ import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.quota.NodeQuotas;
@@ -30,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The open HTTP connections of one event loop, counted against the node's limits. A connection is
- * closed if its first request, or the body of any request, does not arrive in time. One sweep per
- * second checks them all, so no request costs a timer.
+ * closed if its first request, or the body of any request, does not arrive in time. Where clients
+ * must log in, one that has not done so in the time of a handshake is closed between two requests.
+ * One sweep per second checks them all, so no request costs a timer.
  *
  * <p>Threading: one event loop; the count is read on any thread.
  */
@@ -43,6 +46,7 @@ final class HttpConnections implements AutoCloseable {
   private final TimeSource time;
   private final long handshakeTimeoutNanos;
   private final long requestTimeoutNanos;
+  private final boolean loginRequired;
   private final Map<HttpConnection, Entry> entries = new HashMap<>();
   private final RefusedConnections refusals = new RefusedConnections();
   private final Metrics.Counter refused;
@@ -62,6 +66,7 @@ final class HttpConnections implements AutoCloseable {
         TimeUnit.MILLISECONDS.toNanos(settings.get(ListenerSettings.HANDSHAKE_TIMEOUT_MS));
     this.requestTimeoutNanos =
         TimeUnit.MILLISECONDS.toNanos(settings.get(ServerSettings.REQUEST_TIMEOUT_MS));
+    this.loginRequired = settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE;
     this.refused =
         metrics.counter("connections.refused", "Connections beyond a limit.", "listener", "http");
     this.timedOut =
@@ -77,6 +82,8 @@ final class HttpConnections implements AutoCloseable {
   /** A connection and the deadline for its request. */
   private static final class Entry {
     private final ConnectionLimits.Slot slot;
+    private final long loginDeadlineNanos;
+    private boolean loggedIn;
     private long deadlineNanos;
     private boolean waitedFor = true;
     private @Nullable HttpServerResponse response;
@@ -84,6 +91,7 @@ final class HttpConnections implements AutoCloseable {
 
     Entry(ConnectionLimits.Slot slot, long deadlineNanos) {
       this.slot = slot;
+      this.loginDeadlineNanos = deadlineNanos;
       this.deadlineNanos = deadlineNanos;
     }
   }
@@ -183,11 +191,16 @@ final class HttpConnections implements AutoCloseable {
     return entry.written.isDone();
   }
 
-  /** The client of this connection has logged in. */
-  void setKnown(HttpConnection connection) {
+  /**
+   * The client of this connection has logged in, or will do so on a WebSocket.
+   *
+   * @param loggedIn false for the latter
+   */
+  void setKnown(HttpConnection connection, boolean loggedIn) {
     Entry entry = entries.get(connection);
     if (entry != null) {
       entry.slot.setKnown();
+      entry.loggedIn |= loggedIn;
     }
   }
 
@@ -207,14 +220,27 @@ final class HttpConnections implements AutoCloseable {
     long now = time.monotonicNanos();
     refusals.sweep(now);
     List<HttpConnection> late = new ArrayList<>();
+    List<HttpConnection> anonymous = new ArrayList<>();
     entries.forEach(
         (connection, entry) -> {
           if (entry.waitedFor && now - entry.deadlineNanos > 0) {
             late.add(connection);
+          } else if (loginRequired
+              && !entry.loggedIn
+              && now - entry.loginDeadlineNanos > 0
+              && isIdle(connection, entry)) {
+            anonymous.add(connection);
           }
         });
     timedOut.add(late.size());
     late.forEach(HttpConnection::close);
+    anonymous.forEach(HttpConnection::close);
+  }
+
+  /** A WebSocket, which has no HTTP encoder any more, has a deadline of its own for the log-in. */
+  private static boolean isIdle(HttpConnection connection, Entry entry) {
+    return channel(connection).pipeline().context(HttpResponseEncoder.class) != null
+        && (entry.response == null || entry.response.ended());
   }
 
   private static Channel channel(HttpConnection connection) {

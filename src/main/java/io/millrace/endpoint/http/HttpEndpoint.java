@@ -204,10 +204,9 @@ public final class HttpEndpoint extends ListenerVerticle {
   /** Clients of a WebSocket may log in after the upgrade, for which they have little time. */
   private void markKnown(RoutingContext context) {
     HttpServerRequest request = context.request();
-    if (connections != null
-        && (!ClientLogins.identity(context).isAnonymous()
-            || request.headers().contains(HttpHeaders.UPGRADE))) {
-      connections.setKnown(request.connection());
+    boolean loggedIn = !ClientLogins.identity(context).isAnonymous();
+    if (connections != null && (loggedIn || request.headers().contains(HttpHeaders.UPGRADE))) {
+      connections.setKnown(request.connection(), loggedIn);
     }
     context.next();
   }

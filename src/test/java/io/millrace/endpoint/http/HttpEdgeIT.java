@@ -245,4 +245,26 @@ class HttpEdgeIT {
         .contains("retry: 1000\n: LIMIT_EXCEEDED");
     assertThat(server.get("/v1/topics").statusCode()).isEqualTo(200);
   }
+
+  @Test
+  void shouldCloseOnlyThoseIdleConnectionsThatHaveNotLoggedIn() {
+    // given
+    restart("security.mode", "enforce", "handshake.timeout.ms", "900");
+    server.users.set("ann", "secret");
+    String health = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n";
+    try (RawHttp user = new RawHttp(server.port());
+        RawHttp pretender = new RawHttp(server.port())) {
+      user.send(health + "Authorization: Basic YW5uOnNlY3JldA==\r\n\r\n");
+      pretender.send(health + "Upgrade: websocket\r\n\r\n");
+
+      // when
+      String anonymous = raw(health + "\r\n");
+
+      // then
+      assertThat(anonymous).startsWith("HTTP/1.1 200");
+      assertThat(pretender.readToEnd()).startsWith("HTTP/1.1 200");
+      assertThat(user.send(health + "Connection: close\r\n\r\n").readToEnd())
+          .matches("(?s)HTTP/1.1 200.*HTTP/1.1 200.*");
+    }
+  }
 }
