@@ -66,20 +66,19 @@ public final class QuotaImage {
    * The limit for a client, by the most specific quota, as in Kafka: one of the user, alone or with
    * the client id, comes before the default for users, and that before quotas of client ids.
    *
-   * @param clientId empty if the client has none; then it is not limited by any
+   * @param clientId empty if the client has none, as over HTTP; the default for client ids then
+   *     applies
    */
   public Optional<RateLimit> limit(QuotaKey key, String user, String clientId) {
     return ofUser(key, user, user, clientId)
         .or(() -> ofUser(key, DEFAULT, user, clientId))
         .or(
             () ->
-                clientId.isEmpty()
-                    ? Optional.empty()
-                    : limit(
-                        key,
-                        QuotaEntity.ofClientId(clientId),
-                        QuotaEntity.ofClientId(clientId),
-                        QuotaEntity.ofClientId(DEFAULT)));
+                limit(
+                    key,
+                    QuotaEntity.ofClientId(clientId),
+                    QuotaEntity.ofClientId(clientId),
+                    QuotaEntity.ofClientId(DEFAULT)));
   }
 
   /**
@@ -87,13 +86,11 @@ public final class QuotaImage {
    */
   private Optional<RateLimit> ofUser(QuotaKey key, String name, String user, String clientId) {
     Optional<RateLimit> ofBoth =
-        clientId.isEmpty()
-            ? Optional.empty()
-            : limit(
-                key,
-                QuotaEntity.of(user, clientId),
-                QuotaEntity.of(name, clientId),
-                QuotaEntity.of(name, DEFAULT));
+        limit(
+            key,
+            QuotaEntity.of(user, clientId),
+            QuotaEntity.of(name, clientId),
+            QuotaEntity.of(name, DEFAULT));
     return ofBoth.or(() -> limit(key, QuotaEntity.ofUser(user), QuotaEntity.ofUser(name)));
   }
 

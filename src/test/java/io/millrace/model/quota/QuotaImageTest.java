@@ -117,8 +117,7 @@ class QuotaImageTest {
   }
 
   private static boolean matches(Optional<String> wanted, String name) {
-    return wanted.isEmpty()
-        || (!name.isEmpty() && (wanted.get().equals(DEFAULT) || wanted.get().equals(name)));
+    return wanted.isEmpty() || wanted.get().equals(DEFAULT) || wanted.get().equals(name);
   }
 
   private static int weight(Optional<String> name) {
