@@ -5,18 +5,21 @@ import {plural} from './format.js';
 
 const OPERATIONS = ['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE', 'ALTER_CONFIGS', 'DESCRIBE_CONFIGS', 'ALL'];
 const TYPES = ['TOPIC', 'GROUP', 'TRANSACTIONAL_ID', 'CLUSTER'];
-const ITERATIONS = 8192;
+// Iterations and salts are those that the broker makes up for unknown names, so that a log-in does not tell who exists.
+const ITERATIONS = 4096;
+const SALT_BITS = 130;
 
 const words = (name) => name.toLowerCase().replaceAll('_', ' ');
 const inWords = (a) => `${a.user === '*' ? 'everybody' : a.user} ${a.permission === 'DENY' ? 'may not' : 'may'} ${words(a.operation)} ${words(a.resourceType)} ${a.resourceName}${a.patternType === 'PREFIXED' ? '*' : ''}${a.host && a.host !== '*' ? ` from ${a.host}` : ''}`;
 
 /** What checks a password by SCRAM (RFC 5802), so that the password itself is not sent. */
-async function verifier(password, hash, bits) {
+export async function verifier(password, hash, bits) {
   const {subtle} = crypto;
   if (!subtle) throw new Error('Browsers hash passwords only on pages that come over TLS or from this machine.');
   const bytes = (text) => new TextEncoder().encode(text);
   const base64 = (buffer) => btoa(String.fromCharCode(...new Uint8Array(buffer)));
-  const salt = crypto.getRandomValues(new Uint8Array(16));
+  const random = crypto.getRandomValues(new Uint8Array(17)).reduce((number, byte) => number << 8n | BigInt(byte), 0n);
+  const salt = bytes(BigInt.asUintN(SALT_BITS, random).toString(36));
   const key = await subtle.importKey('raw', bytes(password), 'PBKDF2', false, ['deriveBits']);
   const salted = await subtle.deriveBits({name: 'PBKDF2', hash, salt, iterations: ITERATIONS}, key, bits);
   const signer = await subtle.importKey('raw', salted, {name: 'HMAC', hash}, false, ['sign']);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.endpoint.Listener;
+import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.SettingPairs;
@@ -164,6 +165,20 @@ class ConsoleIT {
       page.press("Tab");
     }
     throw new AssertionError("Tab does not lead to " + selector);
+  }
+
+  @Test
+  @Order(0)
+  void shouldHashPasswordsLikeThoseOfUnknownUsers() {
+    // when
+    Object made =
+        page.eval(
+            "import(document.querySelector('script[type=module]').src.replace(/[^/]*$/, 'users.js'))"
+                + ".then((users) => users.verifier('secret', 'SHA-256', 256))"
+                + ".then((made) => made.iterations + ' ' + atob(made.saltBase64))");
+
+    // then
+    assertThat(made).asString().matches(ScramVerifier.MIN_ITERATIONS + " [0-9a-z]{20,26}");
   }
 
   @Test
