@@ -10,7 +10,8 @@ import java.util.Properties;
 
 /**
  * The log-in in a properties file of Kafka clients: {@code security.protocol}, {@code sasl.*} and
- * trusted certificates in PEM. Its other properties mean Kafka's protocol and are ignored.
+ * trusted certificates in PEM. Its other properties mean Kafka's protocol and are ignored, except
+ * {@code tls.enabled}, which says whether the TCP port has TLS if Kafka's port differs.
  */
 final class LoginFile {
   private LoginFile() {}
@@ -36,9 +37,11 @@ final class LoginFile {
     }
     if (given.getProperty("security.protocol", "").endsWith("SSL")) {
       settings.put("tls.enabled", "true");
-      if ("PEM".equals(given.getProperty("ssl.truststore.type"))) {
-        copy(given, "ssl.truststore.location", settings, "tls.trust.pem");
-      }
+    }
+    copy(given, "tls.enabled", settings, "tls.enabled");
+    if ("true".equals(settings.get("tls.enabled"))
+        && "PEM".equals(given.getProperty("ssl.truststore.type"))) {
+      copy(given, "ssl.truststore.location", settings, "tls.trust.pem");
     }
     return settings;
   }

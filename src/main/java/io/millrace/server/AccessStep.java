@@ -10,6 +10,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.User;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The start step of access control: the log-ins and quotas of clients, which all listeners share,
- * the audit log, and the first administrator, if clients must log in and the cluster has no users.
+ * the audit log, and the first administrator, if clients must log in and the cluster has none.
  */
 final class AccessStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(AccessStep.class);
@@ -72,7 +73,11 @@ final class AccessStep implements StartStep {
           "the cluster requires clients to log in: start this node with security.mode=enforce, or"
               + " run 'millrace cluster require-login --cancel'");
     }
-    if (reset || (!isOpen && users().users().isEmpty())) {
+    boolean lacksAdmin = !isOpen && !users().hasAdmin();
+    if (lacksAdmin && !reset && users().user(User.ADMIN).isPresent()) {
+      LOG.warn(
+          "the cluster has no administrator: the user admin was created as an ordinary user; start one node once with security.admin.reset=true, which makes it one and replaces its password");
+    } else if (reset || lacksAdmin) {
       if (metadata.latest().get().supports(Feature.ACCESS_CONTROL)) {
         storeAdministrator(reset);
       } else {
@@ -160,7 +165,7 @@ final class AccessStep implements StartStep {
       if (reset || e.code() != ErrorCode.POLICY_VIOLATION) {
         throw e;
       }
-      LOG.info("another node has made the first user");
+      LOG.info("this node does not make the user admin: {}", e.getMessage());
       return;
     }
     administrator.keep();

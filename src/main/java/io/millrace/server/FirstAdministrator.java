@@ -26,13 +26,15 @@ final class FirstAdministrator {
 
   private final Path file;
   private final Path fresh;
-  private final String protocol;
+  private final boolean kafkaTls;
+  private final boolean tcpTls;
   private final SecureRandom random = new SecureRandom();
 
   FirstAdministrator(Path dataDirectory, SettingValues settings) {
     this.file = dataDirectory.resolve("admin.properties").toAbsolutePath();
     this.fresh = dataDirectory.resolve("admin.properties.new");
-    this.protocol = settings.get(ListenerSettings.KAFKA_TLS_ENABLE) ? "SASL_SSL" : "SASL_PLAINTEXT";
+    this.kafkaTls = settings.get(ListenerSettings.KAFKA_TLS_ENABLE);
+    this.tcpTls = settings.get(ListenerSettings.TCP_TLS_ENABLE);
   }
 
   Path file() {
@@ -73,7 +75,7 @@ final class FirstAdministrator {
         System.lineSeparator(),
         "# The first user of this cluster, who may do everything.",
         "# millrace reads this file with --login, Kafka's tools with --command-config.",
-        "security.protocol=" + protocol,
+        "security.protocol=" + (kafkaTls ? "SASL_SSL" : "SASL_PLAINTEXT"),
         "sasl.mechanism=SCRAM-SHA-512",
         "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required"
             + " username=\""
@@ -81,7 +83,8 @@ final class FirstAdministrator {
             + "\" password=\""
             + password
             + "\";",
-        "");
+        // security.protocol describes Kafka's port, and millrace connects to the TCP port.
+        tcpTls == kafkaTls ? "" : "tls.enabled=" + tcpTls + System.lineSeparator());
   }
 
   private String randomText() {

@@ -3,12 +3,16 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
+import io.millrace.endpoint.TestTls;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.SettingPairs;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -71,5 +75,45 @@ class LoginFileIT {
                     .join()
                     .statusCode())
         .toList();
+  }
+
+  private Server open(String... settings) {
+    return Server.open(BrokerSettings.of(SettingPairs.ofBroker(data, settings)));
+  }
+
+  private void createUserWhileOpen(String name) throws IOException {
+    String password = Files.writeString(data.resolve("password"), "secret").toString();
+    try (Server server = open()) {
+      String address = "127.0.0.1:" + server.port(Listener.TCP);
+      TerminalRun.run("user", "create", name, "--password-file", password, "-b", address);
+    }
+  }
+
+  @Test
+  void shouldMakeAnAdminBesideOtherUsersWhoseFileFitsBothPorts() throws IOException {
+    // given
+    createUserWhileOpen("ann");
+
+    // when
+    try (Server server =
+        open(
+            "security.mode",
+            "report",
+            "kafka.port",
+            "0",
+            "kafka.tls.enable",
+            "true",
+            "tls.certificate.file",
+            TestTls.pem("server", "cert"),
+            "tls.key.file",
+            TestTls.pem("server", "sec1"))) {
+      Path login = data.resolve("admin.properties");
+      String address = "127.0.0.1:" + server.port(Listener.TCP);
+
+      // then
+      assertThat(login).content().contains("security.protocol=SASL_SSL");
+      assertThat(TerminalRun.run("user", "list", "-b", address, "--login", login.toString()))
+          .containsPattern("admin +yes");
+    }
   }
 }

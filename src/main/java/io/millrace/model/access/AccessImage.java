@@ -51,6 +51,21 @@ public final class AccessImage {
     return keys.getOrDefault(purpose, List.of());
   }
 
+  /**
+   * The wall-clock time from which a key of tickets is no longer accepted: {@link Identity#NEVER}
+   * for the newest, 0 for one that the cluster has dropped.
+   */
+  public long ticketKeyEndMs(ClusterKey key) {
+    List<ClusterKey> newestFirst = keys(KeyPurpose.TICKETS);
+    int index = newestFirst.indexOf(key);
+    return index < 0 ? 0 : index == 0 ? Identity.NEVER : newestFirst.get(0).previousUntilMs();
+  }
+
+  /** Whether some user may do everything. */
+  public boolean hasAdmin() {
+    return users.values().stream().anyMatch(User::admin);
+  }
+
   /** A copy with this key as the newest of its purpose. */
   public AccessImage withKey(KeyPurpose purpose, ClusterKey key) {
     Map<KeyPurpose, List<ClusterKey>> next = new EnumMap<>(KeyPurpose.class);

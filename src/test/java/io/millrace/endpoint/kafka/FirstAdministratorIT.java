@@ -3,13 +3,18 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.LogLines;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.junit.jupiter.api.Test;
@@ -87,6 +92,30 @@ class FirstAdministratorIT {
       // then
       assertThat(stranger.isClosedByPeer()).isTrue();
       assertThat(large.isClosedByPeer()).isTrue();
+    }
+  }
+
+  @Test
+  void shouldSayHowToGetAnAdministratorIfAnOrdinaryUserHasItsName() throws Exception {
+    // given
+    KafkaBroker broker = new KafkaBroker(data);
+    try (Admin open = Admin.create(broker.client())) {
+      ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4_096);
+      KafkaBroker.await(
+          open.alterUserScramCredentials(
+                  List.of(new UserScramCredentialUpsertion("admin", scram, "secret")))
+              .all());
+    }
+    broker.close();
+
+    try (broker;
+        LogLines lines = new LogLines(Class.forName("io.millrace.server.AccessStep"))) {
+      // when
+      broker.reopen(ENFORCE);
+
+      // then
+      assertThat(lines.all()).singleElement().asString().contains("security.admin.reset=true");
+      assertThat(file()).doesNotExist();
     }
   }
 }
