@@ -4,6 +4,7 @@ import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessDecision.Rule;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.AddressRange;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.PatternType;
 import io.millrace.model.access.Permission;
@@ -16,6 +17,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -33,6 +35,7 @@ public final class Authorizer {
   private final Set<Principal> superUsers;
   private final boolean allowedWithoutAcl;
   private final Map<ResourceType, TypeIndex> types = new EnumMap<>(ResourceType.class);
+  private final Map<String, Optional<AddressRange>> ranges = new HashMap<>();
 
   /**
    * Indexes the ACLs of an image.
@@ -46,6 +49,7 @@ public final class Authorizer {
     this.allowedWithoutAcl = allowedWithoutAcl;
     for (Acl acl : image.acls()) {
       types.computeIfAbsent(acl.pattern().type(), type -> new TypeIndex()).add(acl);
+      ranges.computeIfAbsent(acl.host(), AddressRange::parse);
     }
   }
 
@@ -152,9 +156,18 @@ public final class Authorizer {
         || image.user(principal.name()).filter(User::admin).isPresent();
   }
 
-  private static boolean isAbout(Acl acl, Principal principal, String address) {
+  private boolean isAbout(Acl acl, Principal principal, String address) {
     return (acl.principal().equals(principal) || acl.principal().equals(Principal.EVERYONE))
-        && (acl.host().equals(address) || acl.host().equals(Acl.ANY_HOST));
+        && (acl.host().equals(address)
+            || acl.host().equals(Acl.ANY_HOST)
+            || isInRange(acl.host(), address));
+  }
+
+  private boolean isInRange(String host, String address) {
+    return ranges
+        .getOrDefault(host, Optional.empty())
+        .filter(range -> range.contains(address))
+        .isPresent();
   }
 
   /** Whoever may use a resource may also describe it; who is denied its use may still do so. */

@@ -51,7 +51,7 @@ final class AclCommand implements Runnable {
     @Option(
         names = "--host",
         paramLabel = "ADDRESS",
-        description = "Only for clients at this IP address.",
+        description = "Only for clients at this IP address, or in a range such as 10.0.0.0/8.",
         defaultValue = Acl.ANY_HOST)
     private String host;
 
@@ -144,6 +144,11 @@ final class AclCommand implements Runnable {
                       pattern.name()));
       int added = AdminSession.await(session.admin().addAcls(List.of(acl)));
       print(added == 0 ? "there is such an ACL already" : "added");
+      if (!acl.hasValidHost()) {
+        print(
+            "it applies to no client: '%s' is neither an IP address nor a range"
+                .formatted(acl.host()));
+      }
       if (before.allowed() && before.rule() == AccessDecision.Rule.NO_ACL) {
         print(
             "%s had no ACLs, so everybody could use it; now only those can whom its ACLs allow"

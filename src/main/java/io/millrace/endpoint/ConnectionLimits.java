@@ -1,12 +1,14 @@
 package io.millrace.endpoint;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.IpAddresses;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.SettingValues;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -115,13 +117,14 @@ public final class ConnectionLimits {
   }
 
   /**
-   * Different spellings of one address count as one: IPv6 loopback has several, and a scope id says
-   * nothing about the client.
+   * Different spellings of one address count as one: IPv6 addresses have several, and a scope id
+   * says nothing about the client.
    */
   private static String normalized(String address) {
-    int scope = address.indexOf('%');
-    String bare = scope < 0 ? address : address.substring(0, scope);
-    return bare.equals("0:0:0:0:0:0:0:1") ? "::1" : bare;
+    String bare = IpAddresses.withoutZone(address);
+    return bare.contains(":")
+        ? IpAddresses.parse(bare).map(InetAddress::getHostAddress).orElse(bare)
+        : bare;
   }
 
   /** One registered connection. */

@@ -111,10 +111,22 @@ final class AccessRules {
       return new Deny<>(ErrorCode.POLICY_VIOLATION, "user '" + wanted.name() + "' exists already");
     }
     List<ScramVerifier> verifiers = new ArrayList<>(wanted.verifiers());
-    verifiers.addAll(
-        kept(before.get(), verifier -> wanted.verifier(verifier.mechanism()).isEmpty()));
+    if (!replacesPassword(before.get(), wanted)) {
+      verifiers.addAll(
+          kept(before.get(), verifier -> wanted.verifier(verifier.mechanism()).isEmpty()));
+    }
     User next = new User(wanted.name(), wanted.admin() || before.get().admin(), verifiers);
     return granted(next.equals(before.get()) ? 0 : 1, new UserStored(next));
+  }
+
+  /**
+   * Whether a verifier is replaced, and not only added. Those of other mechanisms then go, or the
+   * old password would still log in.
+   */
+  private static boolean replacesPassword(User before, User wanted) {
+    return wanted.verifiers().stream()
+        .anyMatch(
+            next -> before.verifier(next.mechanism()).filter(old -> !old.equals(next)).isPresent());
   }
 
   private static RuleResult<Integer> deleteVerifiers(

@@ -29,7 +29,9 @@ public enum Feature {
   /** Broker settings change while the cluster runs. */
   BROKER_SETTINGS(7),
   /** Topics and groups keep all those settings of Kafka that are only hints here. */
-  SETTING_HINTS(7);
+  SETTING_HINTS(7),
+  /** The host of an ACL may be a range of addresses, or an address in any spelling. */
+  ADDRESS_RANGES(7);
 
   private final int version;
 

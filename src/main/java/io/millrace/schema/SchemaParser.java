@@ -222,11 +222,7 @@ public final class SchemaParser {
       SchemaVersion target =
           image
               .referenced(context, reference)
-              .orElseThrow(
-                  () ->
-                      new InvalidSchemaException(
-                          "the schema refers to version %s of subject '%s', which does not exist"
-                              .formatted(reference.version(), reference.subject())));
+              .orElseThrow(() -> new InvalidSchemaException(reference.whyMissing()));
       collect(image, SubjectName.of(target.subject()).context(), target.content(), into, depth + 1);
       into.putIfAbsent(
           reference.name(), new SchemaSource.Reference(reference.name(), target.content().text()));

@@ -57,7 +57,14 @@ class AuthorizerPropertyTest {
     return Combinators.combine(
             patterns,
             Arbitraries.of(new Principal("ann"), new Principal("bob"), Principal.EVERYONE),
-            Arbitraries.of("10.0.0.1", "10.0.0.2", Acl.ANY_HOST),
+            Arbitraries.of(
+                "10.0.0.1",
+                "10.0.0.2",
+                "10.0.0.2/31",
+                "10.9.9.9/8",
+                "2001:db8::/32",
+                Acl.ANY_HOST,
+                Acl.ANY_HOST),
             Arbitraries.of(Operation.class),
             Arbitraries.of(Permission.ALLOW, Permission.ALLOW, Permission.DENY))
         .as(Acl::new)
@@ -69,7 +76,7 @@ class AuthorizerPropertyTest {
   Arbitrary<List<Question>> questions() {
     return Combinators.combine(
             Arbitraries.of(new Principal("ann"), new Principal("bob"), SUPER_USER),
-            Arbitraries.of("10.0.0.1", "10.0.0.2"),
+            Arbitraries.of("10.0.0.1", "10.0.0.2", "2001:db8:0:0:0:0:0:1"),
             Arbitraries.of(Operation.class).filter(operation -> operation != Operation.ALL),
             types(),
             names())

@@ -154,4 +154,31 @@ class AccessCommandsIT {
     assertThat(run("quota", "set", "--address", "10.0.0.7", "producer_byte_rate=5"))
         .contains("IP addresses have connection_creation_rate");
   }
+
+  @Test
+  void shouldStoreOnlyRulesAndUsersThatCanTakeEffect() throws Exception {
+    // given
+    String password = Files.writeString(data.resolve("password"), "secret").toString();
+    run("acl", "add", "ann", "read", "pay");
+
+    // when
+    run("acl", "add", "User:ann", "read", "pay", "--deny", "--host", "10.0.0.0/8");
+    run("quota", "set", "--user", "User:ann", "producer_byte_rate=1");
+
+    // then
+    assertThat(run("acl", "explain", "User:ann", "read", "pay", "--host", "10.1.2.3"))
+        .isEqualTo("denied: ACL 'ann read pay --host 10.0.0.0/8 --deny'");
+    assertThat(run("acl", "explain", "ann", "read", "pay", "--host", "11.1.2.3"))
+        .startsWith("allowed");
+    assertThat(run("acl", "remove", "User:ann", "read", "pay")).isEqualTo("removed");
+    assertThat(run("quota", "list")).contains("ann").doesNotContain("User:");
+    assertThat(run("acl", "add", "ann", "read", "pay", "--deny", "--host", "localhost"))
+        .contains("which no client has", "(1)");
+    assertThat(run("acl", "add", "ann", "read", "pay", "--host", "10.0.0.0/33"))
+        .contains("which no client has", "(1)");
+    assertThat(run("acl", "add", "ann", "read", "pay", "--host", "localhost"))
+        .contains("added", "applies to no client");
+    assertThat(run("user", "create", "jürgen", "--password-file", password))
+        .contains("ASCII", "(1)");
+  }
 }

@@ -10,6 +10,12 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemaCommandIT {
   private static final String SCHEMA =
       "{\"type\":\"record\",\"name\":\"O\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"%s}]}";
+
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   @TempDir private Path folder;
 
@@ -125,7 +133,65 @@ class SchemaCommandIT {
           .contains(
               "line 5: 'id' must be a 64-bit integer, best as a text, not true; 2 records are"
                   + " stored");
+      assertThat(run(tcp, "acl", "add", "ann", "all", "mine")).startsWith("0");
+      assertThat(run(tcp, "topic", "create", "mine", "--partitions", "1")).startsWith("0");
+      assertThat(run(admin, "schema", "compatibility", "full", "--subject", "secret-value"))
+          .startsWith("0");
+      hidesOtherSchemas(server.port(Listener.HTTP));
+      assertThat(run(tcp, "acl", "add", "ann", "alter_configs", "*")).startsWith("0");
+      keepsSettingsOfManySubjects(server.port(Listener.HTTP));
       assertThat(run(admin, "schema", "delete", "orders-value")).isEqualTo("0 deleted: [1]");
     }
+  }
+
+  /** The schema with the id 2 is that of secret-value. */
+  private static void hidesOtherSchemas(int port) throws Exception {
+    assertThat(asAnn(port, "POST /v1/topics/mine/records?schemaId=2 {'valueJson':{}}"))
+        .contains("no schema has the id 2");
+    assertThat(
+            asAnn(
+                port,
+                "POST /v1/topics/mine/records [{'valueBase64':'AAAAAAIO'},{'valueBase64':'AAAAAAEQ'}]"))
+        .startsWith("200");
+    for (String read : List.of("records", "find")) {
+      assertThat(asAnn(port, "GET /v1/topics/mine/" + read + "?decode=schema"))
+          .contains("no schema has the id 2", "{\"id\":\"8\"}")
+          .doesNotContain("{\"id\":\"7\"}");
+    }
+    String reference =
+        " {'schema':'\\'O\\'','references':[{'name':'O','subject':'%s','version':1}]}";
+    for (String request :
+        List.of(
+            "POST /registry/subjects/mine-value/versions" + reference,
+            "POST /registry/compatibility/subjects/mine-value/versions" + reference,
+            "POST /registry/compatibility/subjects/%s/versions {'metadata':{}}",
+            "GET /registry/config/%s?defaultToGlobal=true")) {
+      assertThat(asAnn(port, request.formatted("secret-value")).replace("secret-value", "mine-key"))
+          .as(request)
+          .isEqualTo(asAnn(port, request.formatted("mine-key")));
+    }
+  }
+
+  private static void keepsSettingsOfManySubjects(int port) throws Exception {
+    assertThat(asAnn(port, "PUT /registry/config/mine-value {'compatibility':'NONE'}"))
+        .startsWith("200");
+    assertThat(asAnn(port, "PUT /registry/config/:.: {'compatibility':'NONE'}")).startsWith("403");
+    assertThat(asAnn(port, "PUT /registry/mode/:.other: {'mode':'READONLY'}")).startsWith("403");
+  }
+
+  /** The status and body for a method, a path and perhaps JSON in single quotes. */
+  private static String asAnn(int port, String request) throws Exception {
+    String[] parts = request.replace('\'', '"').split(" ", 3);
+    HttpResponse<String> answer =
+        HTTP.send(
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
+                .header("Authorization", "Basic YW5uOndvbmRlcmxhbmQ=")
+                .header("Content-Type", "application/json")
+                .method(
+                    parts[0],
+                    parts.length > 2 ? BodyPublishers.ofString(parts[2]) : BodyPublishers.noBody())
+                .build(),
+            BodyHandlers.ofString());
+    return answer.statusCode() + " " + answer.body();
   }
 }

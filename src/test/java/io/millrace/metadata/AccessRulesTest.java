@@ -52,7 +52,7 @@ class AccessRulesTest {
   }
 
   @Test
-  void shouldChangeOneVerifierAndKeepTheRestOfTheUser() {
+  void shouldDropTheOldPasswordOfOtherMechanismsAndKeepAnAdmin() {
     // given
     change(
         new StoreUser(
@@ -64,8 +64,22 @@ class AccessRulesTest {
 
     // then
     assertThat(access().users())
-        .containsExactly(
-            new User("ann", true, List.of(verifier(SCRAM_SHA_256, 1), verifier(SCRAM_SHA_512, 3))));
+        .containsExactly(new User("ann", true, List.of(verifier(SCRAM_SHA_512, 3))));
+  }
+
+  @Test
+  void shouldKeepVerifiersWhenAMechanismIsAdded() {
+    // given
+    change(new StoreUser(new User("ann", false, List.of(verifier(SCRAM_SHA_256, 1))), false));
+    StoreUser second =
+        new StoreUser(new User("ann", false, List.of(verifier(SCRAM_SHA_512, 2))), false);
+
+    // when
+    change(second);
+
+    // then
+    assertThat(change(second)).as("the same again, after a lost reply").isZero();
+    assertThat(access().user("ann").orElseThrow().verifiers()).hasSize(2);
   }
 
   @Test

@@ -77,7 +77,8 @@ public class AccessBenchmark {
                 BrokerSettings.of(Map.of("security.mode", mode)),
                 new Metadata(ClusterImage.empty().withAccess(acls)),
                 new NodeQuotas(() -> QuotaImage.EMPTY, TimeSource.SYSTEM, Metrics.NONE),
-                new AccessJournal(AuditTrail.NONE))
+                new AccessJournal(AuditTrail.NONE),
+                TimeSource.SYSTEM)
             .of(Identity.of(USER), ADDRESS, Needs.to(Operation.WRITE, ResourceType.TOPIC));
   }
 

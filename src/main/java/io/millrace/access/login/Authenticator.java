@@ -5,6 +5,7 @@ import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
+import io.millrace.model.access.User;
 import io.millrace.model.config.SettingValues;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -101,6 +102,22 @@ public final class Authenticator {
   /** Whether anybody can log in. */
   public boolean hasUsers() {
     return !access.get().users().isEmpty();
+  }
+
+  /**
+   * The end of the name in {@code name:password}. Names may have colons, so it is the first colon
+   * that follows the name of a user, or else the first one; -1 if there is none.
+   */
+  public int endOfName(String credentials) {
+    int first = credentials.indexOf(':');
+    for (int end = first;
+        end >= 0 && end <= User.MAX_NAME_LENGTH;
+        end = credentials.indexOf(':', end + 1)) {
+      if (access.get().user(credentials.substring(0, end)).isPresent()) {
+        return end;
+      }
+    }
+    return first;
   }
 
   /** Who a client is that has the right password of a user. */

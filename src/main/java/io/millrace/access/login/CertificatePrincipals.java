@@ -7,6 +7,8 @@ import io.millrace.model.access.User;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
@@ -22,7 +24,13 @@ import org.slf4j.LoggerFactory;
 public final class CertificatePrincipals {
   private static final Logger LOG = LoggerFactory.getLogger(CertificatePrincipals.class);
 
+  /** The rule for the common name, wherever it is in a name without escapes. */
+  static final String COMMON_NAME = "RULE:^(?:[^,\\\\]*,)*?CN=([^,\\\\]+)(,.*)?$/$1/";
+
+  private static final int MAX_LOGGED = 1_000;
+
   private final SslPrincipalMapper mapper;
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
   /**
    * @throws StreamException INVALID_CONFIG if the rules cannot be read
@@ -34,8 +42,8 @@ public final class CertificatePrincipals {
     } catch (IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
-          "%s is '%s', expected rules such as RULE:^CN=(.*?),.*$/$1/,DEFAULT"
-              .formatted(SecuritySettings.SSL_PRINCIPAL_MAPPING_RULES, rules),
+          "%s is '%s', expected rules such as %s,DEFAULT"
+              .formatted(SecuritySettings.SSL_PRINCIPAL_MAPPING_RULES, rules, COMMON_NAME),
           e);
     }
   }
@@ -49,16 +57,34 @@ public final class CertificatePrincipals {
       return Principal.ANONYMOUS;
     }
     try {
-      String subject = session.getPeerPrincipal().getName();
-      String name = mapper.getName(subject);
-      if (!User.isReserved(name)) {
-        return new Principal(name);
-      }
-      LOG.debug("the certificate of '{}' does not make its owner '{}'", subject, name);
+      return of(session.getPeerPrincipal().getName());
     } catch (SSLPeerUnverifiedException e) {
       LOG.trace("a client has no certificate", e);
+      return Principal.ANONYMOUS;
+    }
+  }
+
+  /** The principal for the distinguished name in a certificate. */
+  Principal of(String subject) {
+    try {
+      String name = mapper.getName(subject);
+      return User.isReserved(name)
+          ? anonymous(subject, "no certificate proves that its owner is '" + name + "'")
+          : new Principal(name);
     } catch (IOException e) {
-      LOG.debug("no rule of {}", SecuritySettings.SSL_PRINCIPAL_MAPPING_RULES, e);
+      return anonymous(
+          subject, "no rule of " + SecuritySettings.SSL_PRINCIPAL_MAPPING_RULES + " fits");
+    }
+  }
+
+  /** Logs each certificate once: over HTTP it is asked for with every request. */
+  private Principal anonymous(String subject, String reason) {
+    if (logged.size() >= MAX_LOGGED) {
+      logged.clear();
+    }
+    if (logged.add(subject)) {
+      LOG.warn(
+          "the client with the certificate of '{}' is not logged in by it: {}", subject, reason);
     }
     return Principal.ANONYMOUS;
   }

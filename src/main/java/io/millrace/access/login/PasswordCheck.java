@@ -1,5 +1,6 @@
 package io.millrace.access.login;
 
+import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.group.OpaqueBytes;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ final class PasswordCheck {
     Right last = rightBefore.get(user);
     return last != null
         && MessageDigest.isEqual(last.hash().array(), hash)
-        && last.verifier().equals(verifiers.find(user));
+        && last.verifier().equals(verifiers.find(user, last.verifier().mechanism()));
   }
 
   /** Whether the password is the user's; takes milliseconds of CPU unless it was right before. */
@@ -50,12 +51,15 @@ final class PasswordCheck {
     if (wasRight(user, password)) {
       return true;
     }
-    ScramVerifier verifier = verifiers.find(user);
-    boolean right = fits(password, verifier);
-    if (right) {
-      rightBefore.put(user, new Right(verifier, OpaqueBytes.of(hash(user, password))));
+    // All mechanisms for every name, so that the time does not tell which ones a user has.
+    for (ScramMechanism mechanism : ScramMechanism.values()) {
+      ScramVerifier verifier = verifiers.find(user, mechanism);
+      if (fits(password, verifier)) {
+        rightBefore.put(user, new Right(verifier, OpaqueBytes.of(hash(user, password))));
+        return true;
+      }
     }
-    return right;
+    return false;
   }
 
   private static boolean fits(String password, ScramVerifier verifier) {

@@ -11,11 +11,16 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.Scope;
 import io.millrace.model.access.User;
 import io.millrace.model.group.OpaqueBytes;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jws.JsonWebSignature;
@@ -38,10 +43,12 @@ public final class Tickets {
   /** The header {@code {"alg":"HS256"}}, which no token of another issuer may have. */
   private static final String HEADER = "eyJhbGciOiJIUzI1NiJ9.";
 
+  private static final String HASH = "HmacSHA256";
   private static final String TOPICS = "topics";
   private static final String OPERATIONS = "operations";
   private static final String KEYS = "keys";
   private static final String STORED = "stored";
+  private static final String PASSWORD = "password";
   private static final String LABEL = "label";
 
   private final Supplier<AccessImage> access;
@@ -60,7 +67,8 @@ public final class Tickets {
   }
 
   /**
-   * A new ticket, which does not outlast the issuer's log-in; empty while the cluster has no key.
+   * A new ticket, which outlasts neither the issuer's log-in nor its password; empty while the
+   * cluster has no key.
    *
    * @param label what the ticket is for
    */
@@ -73,11 +81,33 @@ public final class Tickets {
     claims.setStringListClaim(TOPICS, List.copyOf(scope.topics()));
     claims.setStringListClaim(OPERATIONS, scope.operations().stream().map(Enum::name).toList());
     claims.setStringListClaim(KEYS, List.copyOf(scope.keyPrefixes()));
-    claims.setClaim(STORED, access.get().user(user).isPresent());
     claims.setClaim(LABEL, label);
+    Optional<User> stored = Optional.ofNullable(issuer.user()).or(() -> access.get().user(user));
+    claims.setClaim(STORED, stored.isPresent());
     return access.get().keys(KeyPurpose.TICKETS).stream()
         .findFirst()
-        .map(key -> sign(claims, key.value()));
+        .map(
+            key -> {
+              stored.ifPresent(one -> claims.setClaim(PASSWORD, fingerprint(one, key)));
+              return sign(claims, key.value());
+            });
+  }
+
+  /**
+   * A text that changes with the user's password. It is keyed, since the owner of a ticket can read
+   * it and must not be able to try passwords against it.
+   */
+  private static String fingerprint(User user, ClusterKey key) {
+    try {
+      Mac mac = Mac.getInstance(HASH);
+      mac.init(new SecretKeySpec(key.value().array(), HASH));
+      // No signed text begins so: this is never the signature of a ticket.
+      mac.update((PASSWORD + '\0').getBytes(StandardCharsets.UTF_8));
+      user.verifiers().forEach(verifier -> mac.update(verifier.storedKey().array()));
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has " + HASH, e);
+    }
   }
 
   private static String sign(JwtClaims claims, OpaqueBytes key) {
@@ -93,18 +123,19 @@ public final class Tickets {
   }
 
   /** The newest key, and for some time the one before it. */
-  private List<OpaqueBytes> keys() {
-    List<ClusterKey> newestFirst = access.get().keys(KeyPurpose.TICKETS);
-    boolean isOnlyNewest =
-        newestFirst.isEmpty() || newestFirst.get(0).previousUntilMs() <= time.wallClockMs();
-    return newestFirst.stream().limit(isOnlyNewest ? 1 : 2).map(ClusterKey::value).toList();
+  private List<ClusterKey> keys() {
+    AccessImage now = access.get();
+    return now.keys(KeyPurpose.TICKETS).stream()
+        .filter(key -> time.wallClockMs() < now.ticketKeyEndMs(key))
+        .toList();
   }
 
   /** Who the ticket is from, and what it allows. */
   LoginReply check(String ticket) {
-    for (OpaqueBytes key : keys()) {
+    for (ClusterKey key : keys()) {
       try {
-        return new LoginReply.LoggedIn(identity(claims(ticket, key)), OpaqueBytes.EMPTY);
+        return new LoginReply.LoggedIn(
+            identity(claims(ticket, key.value()), key), OpaqueBytes.EMPTY);
       } catch (InvalidJwtException e) {
         if (e.hasExpired()) {
           return new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, "the ticket has expired");
@@ -114,7 +145,8 @@ public final class Tickets {
       }
     }
     return new LoginReply.Refused(
-        ErrorCode.AUTHENTICATION_FAILED, "the ticket is not of this cluster, or its user is gone");
+        ErrorCode.AUTHENTICATION_FAILED,
+        "the ticket is not of this cluster, or its user is gone or has another password");
   }
 
   private JwtClaims claims(String ticket, OpaqueBytes key) throws InvalidJwtException {
@@ -127,11 +159,16 @@ public final class Tickets {
         .processToClaims(ticket);
   }
 
-  private Identity identity(JwtClaims claims) throws MalformedClaimException {
+  private Identity identity(JwtClaims claims, ClusterKey key) throws MalformedClaimException {
     String name = claims.getSubject();
     User issuer = access.get().user(name).orElse(null);
     if (claims.getClaimValue(STORED, Boolean.class) && issuer == null) {
       throw new MalformedClaimException("the user was deleted");
+    }
+    // Tickets of release 0.2.0 do not have this claim.
+    String password = claims.getStringClaimValue(PASSWORD);
+    if (password != null && issuer != null && !password.equals(fingerprint(issuer, key))) {
+      throw new MalformedClaimException("the user has another password");
     }
     Scope scope =
         new Scope(
@@ -141,6 +178,6 @@ public final class Tickets {
                 .collect(Collectors.toSet()),
             Set.copyOf(claims.getStringListClaimValue(KEYS)));
     return new Identity(
-        new Principal(name), claims.getExpirationTime().getValueInMillis(), scope, issuer);
+        new Principal(name), claims.getExpirationTime().getValueInMillis(), scope, issuer, key);
   }
 }

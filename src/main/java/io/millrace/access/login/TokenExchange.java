@@ -54,6 +54,12 @@ public final class TokenExchange implements LoginExchange {
 
   @Override
   public LoginReply evaluate(byte[] message) {
+    if (message.length > MAX_MESSAGE_BYTES) {
+      return new LoginReply.Refused(
+          ErrorCode.AUTHENTICATION_FAILED,
+          "the log-in with its token has %s bytes, expected at most %s; let the issuer put fewer claims into tokens"
+              .formatted(message.length, MAX_MESSAGE_BYTES));
+    }
     user = user(message);
     LoginReply reply = check.apply(token(message));
     return reply instanceof LoginReply.LoggedIn done

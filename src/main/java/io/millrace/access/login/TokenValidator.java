@@ -12,6 +12,8 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.OpaqueBytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +41,12 @@ public final class TokenValidator {
   private static final Set<String> ASYMMETRIC =
       Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
   private static final int MAX_KEPT = 10_000;
+
+  /** A token that expires later counts as one that never does: clients cannot count that far. */
+  private static final long MAX_VALID_SECONDS = TimeUnit.DAYS.toSeconds(36_500);
+
+  private static final LoginReply NOT_SIGNED =
+      refused("the token is not a JWT that its issuer has signed, with an expiration time");
 
   private final SettingValues settings;
   private final TimeSource time;
@@ -115,16 +123,31 @@ public final class TokenValidator {
     if (!isConfigured() || token.isEmpty() || Tickets.isTicket(token)) {
       return false;
     }
+    return keyId(token)
+        .filter(
+            id ->
+                id.isEmpty()
+                    ? !hasKeys()
+                    : keys.all().stream().noneMatch(key -> id.equals(key.getKeyId())))
+        .isPresent();
+  }
+
+  /**
+   * Whether a token got this reply perhaps only because the key, which it does not name, is new.
+   */
+  public boolean mayHaveNewKey(String token, LoginReply reply) {
+    return reply.equals(NOT_SIGNED) && keyId(token).filter(String::isEmpty).isPresent();
+  }
+
+  /** The key that a token names, "" if it names none; empty if the text is no token. */
+  private static Optional<String> keyId(String token) {
     try {
       JsonWebSignature signature = new JsonWebSignature();
       signature.setCompactSerialization(token);
-      String id = signature.getKeyIdHeaderValue();
-      return id == null
-          ? !hasKeys()
-          : keys.all().stream().noneMatch(key -> id.equals(key.getKeyId()));
+      return Optional.of(Objects.requireNonNullElse(signature.getKeyIdHeaderValue(), ""));
     } catch (JoseException | ClassCastException e) {
       // The last one is for a name that is a number.
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -146,7 +169,7 @@ public final class TokenValidator {
       return refused("this server accepts no tokens (" + SecuritySettings.OAUTH_JWKS_URL + ")");
     }
     try {
-      Identity identity = identity(claims(token, current.all(), nowMs));
+      Identity identity = identity(claims(token, current.all(), nowMs), nowMs);
       if (User.isReserved(identity.principal().name())) {
         return refused("a token does not prove that its owner is " + identity.principal());
       }
@@ -159,7 +182,7 @@ public final class TokenValidator {
       // Its message has the token.
       return e.hasExpired()
           ? new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, "the token has expired")
-          : refused(reason(e));
+          : refusal(e);
     } catch (MalformedClaimException e) {
       return refused("the token names no user (" + SecuritySettings.OAUTH_SUBJECT_CLAIM + ")");
     }
@@ -167,11 +190,14 @@ public final class TokenValidator {
 
   private JwtClaims claims(String token, List<JsonWebKey> issuers, long nowMs)
       throws InvalidJwtException {
+    JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(issuers);
+    // A token that names no key may be of any.
+    resolver.setDisambiguateWithVerifySignature(true);
     return new JwtConsumerBuilder()
         .setJwsAlgorithmConstraints(
             ConstraintType.PERMIT,
             settings.get(SecuritySettings.OAUTH_ALGORITHMS).toArray(String[]::new))
-        .setVerificationKeyResolver(new JwksVerificationKeyResolver(issuers))
+        .setVerificationKeyResolver(resolver)
         .setExpectedIssuer(true, settings.get(SecuritySettings.OAUTH_ISSUER))
         .setExpectedAudience(
             true, settings.get(SecuritySettings.OAUTH_AUDIENCE).toArray(String[]::new))
@@ -182,7 +208,7 @@ public final class TokenValidator {
         .processToClaims(token);
   }
 
-  private Identity identity(JwtClaims claims) throws MalformedClaimException {
+  private Identity identity(JwtClaims claims, long nowMs) throws MalformedClaimException {
     String claim = settings.get(SecuritySettings.OAUTH_SUBJECT_CLAIM);
     String name = claims.getStringClaimValue(claim);
     if (name == null || name.isBlank()) {
@@ -190,18 +216,27 @@ public final class TokenValidator {
     }
     long skewMs =
         TimeUnit.SECONDS.toMillis(settings.get(SecuritySettings.OAUTH_CLOCK_SKEW_SECONDS));
-    return new Identity(
-        new Principal(name), claims.getExpirationTime().getValueInMillis() + skewMs, null, null);
+    long expirySeconds = claims.getExpirationTime().getValue();
+    long expiresAtMs =
+        expirySeconds > TimeUnit.MILLISECONDS.toSeconds(nowMs) + MAX_VALID_SECONDS
+            ? Identity.NEVER
+            : TimeUnit.SECONDS.toMillis(expirySeconds) + skewMs;
+    return new Identity(new Principal(name), expiresAtMs, null, null);
   }
 
-  private static String reason(InvalidJwtException e) {
+  private static LoginReply refusal(InvalidJwtException e) {
     if (e.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)
         || e.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
-      return "the token is for another audience";
+      return refused("the token is for another audience");
+    } else if (e.hasErrorCode(ErrorCodes.ISSUER_INVALID)
+        || e.hasErrorCode(ErrorCodes.ISSUER_MISSING)) {
+      return refused("the token is from another issuer");
+    } else if (e.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
+      return refused(
+          "the token is not valid yet (nbf); compare the clocks of issuer and broker, or raise "
+              + SecuritySettings.OAUTH_CLOCK_SKEW_SECONDS);
     }
-    return e.hasErrorCode(ErrorCodes.ISSUER_INVALID) || e.hasErrorCode(ErrorCodes.ISSUER_MISSING)
-        ? "the token is from another issuer"
-        : "the token is not a JWT that its issuer has signed, with an expiration time";
+    return NOT_SIGNED;
   }
 
   private static LoginReply refused(String reason) {

@@ -42,15 +42,6 @@ final class Verifiers {
         .orElseGet(() -> unknown(name, mechanism));
   }
 
-  /** The user's verifier for any mechanism. */
-  ScramVerifier find(String name) {
-    return access
-        .get()
-        .user(name)
-        .flatMap(user -> user.verifiers().stream().findFirst())
-        .orElseGet(() -> unknown(name, ScramMechanism.SCRAM_SHA_256));
-  }
-
   private ScramVerifier unknown(String name, ScramMechanism mechanism) {
     return new ScramVerifier(
         mechanism,

@@ -6,18 +6,24 @@ import static io.millrace.model.access.Operation.DESCRIBE;
 import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.quota.Quota;
+import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaImage;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A client's access to users, ACLs and quotas. Each method throws CLUSTER_AUTHORIZATION_FAILED if
@@ -77,7 +83,59 @@ public final class AccessAdministration {
       access.auditChange(change, false);
       return Future.failedFuture(access.refusal(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME));
     }
+    try {
+      if (change instanceof AccessChange.AddAcls add) {
+        add.acls().forEach(this::requireEffective);
+      } else if (change instanceof AccessChange.StoreUser store) {
+        requireScramName(store.user().name());
+      }
+    } catch (StreamException e) {
+      return Future.failedFuture(e);
+    }
     return change(change);
+  }
+
+  /**
+   * Refuses a new ACL that would not hold on every node. One that allows a host name is accepted,
+   * as in Kafka: it lets nobody in.
+   *
+   * @throws StreamException INVALID_REQUEST, or UNSUPPORTED_VERSION during an upgrade
+   */
+  public void requireEffective(Acl acl) {
+    if (acl.hasPlainHost() || control.image().access().acls().contains(acl)) {
+      return;
+    }
+    if (acl.hasValidHost()) {
+      control
+          .image()
+          .require(Feature.ADDRESS_RANGES, "match the host '" + acl.host() + "' in an ACL");
+    } else if (acl.permission() == Permission.DENY || acl.host().contains("/")) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the host is '%s', which no client has; expected an IP address, a range such as 10.0.0.0/8, or *"
+              .formatted(acl.host()));
+    }
+  }
+
+  /** Users who exist keep their names, with which they log in by PLAIN and over HTTP. */
+  private void requireScramName(String name) {
+    if (!name.chars().allMatch(c -> c > 0 && c < 128)
+        && control.image().access().user(name).isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the user '%s' could not log in by SCRAM; use a name of ASCII characters"
+              .formatted(name));
+    }
+  }
+
+  /**
+   * The user that a typed name means: {@code User:ann}, as Kafka's tools write it, is {@code ann},
+   * unless a user has exactly that name.
+   */
+  public Principal principal(String typed) {
+    return control.image().access().user(typed).isPresent()
+        ? new Principal(typed)
+        : Principal.typed(typed);
   }
 
   private Future<Integer> change(AccessChange change) {
@@ -91,6 +149,17 @@ public final class AccessAdministration {
   public QuotaImage quotas() {
     access.require(DESCRIBE_CONFIGS);
     return control.image().quotas();
+  }
+
+  /** A quota for the {@link #principal} that it names; one that is stored is deleted as it is. */
+  public Quota meant(Quota typed) {
+    QuotaEntity entity = typed.entity();
+    if (typed.value() == 0 && control.image().quotas().values().containsKey(entity)) {
+      return typed;
+    }
+    Optional<String> user = entity.user().map(name -> principal(name).name());
+    return new Quota(
+        new QuotaEntity(user, entity.clientId(), entity.address()), typed.key(), typed.value());
   }
 
   /** Changes quotas; returns how many changed. */

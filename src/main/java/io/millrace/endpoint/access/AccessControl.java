@@ -4,6 +4,7 @@ import io.millrace.access.Authorizer;
 import io.millrace.access.CurrentAuthorizer;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.model.Feature;
+import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessDecision.Rule;
@@ -42,18 +43,24 @@ public final class AccessControl {
   private final Map<DecisionKey, Decisions> decisions = new HashMap<>();
   private final CurrentAuthorizer authorizers;
   private final AccessJournal journal;
+  private final TimeSource time;
   private AccessImage image = AccessImage.EMPTY;
 
   private record DecisionKey(Principal principal, String address) {}
 
   public AccessControl(
-      SettingValues settings, MetadataClient metadata, NodeQuotas quotas, AccessJournal journal) {
+      SettingValues settings,
+      MetadataClient metadata,
+      NodeQuotas quotas,
+      AccessJournal journal,
+      TimeSource time) {
     this.mode = settings.get(SecuritySettings.SECURITY_MODE);
     this.authorizers = new CurrentAuthorizer(settings);
     this.nodeSettings = new NodeSettings(settings, this::image);
     this.metadata = metadata;
     this.quotas = quotas;
     this.journal = journal;
+    this.time = time;
   }
 
   /**
@@ -75,7 +82,12 @@ public final class AccessControl {
 
   /** Whether ACLs bind clients, and all brokers know that. */
   boolean isEnforced() {
-    return mode == SecurityMode.ENFORCE && image().supports(Feature.ACCESS_CONTROL);
+    return refuses() && image().supports(Feature.ACCESS_CONTROL);
+  }
+
+  /** Whether this node refuses what ACLs do not allow. */
+  boolean refuses() {
+    return mode == SecurityMode.ENFORCE;
   }
 
   /** Whether everybody may do everything, so that nothing is decided. */
@@ -86,6 +98,10 @@ public final class AccessControl {
   /** The number of partitions of a new topic for which the client names none. */
   int defaultPartitions() {
     return nodeSettings.get(ServerSettings.NUM_PARTITIONS);
+  }
+
+  TimeSource time() {
+    return time;
   }
 
   AccessJournal journal() {
@@ -118,14 +134,7 @@ public final class AccessControl {
     }
     return decisions.computeIfAbsent(
         new DecisionKey(client.principal(), client.address()),
-        key ->
-            new Decisions(
-                current,
-                image,
-                key.principal(),
-                key.address(),
-                mode == SecurityMode.ENFORCE,
-                journal));
+        key -> new Decisions(current, image, key.principal(), key.address(), refuses(), journal));
   }
 
   /**
@@ -135,7 +144,7 @@ public final class AccessControl {
    */
   boolean allowsChange(Principal principal, String address, AccessChange change) {
     Authorizer current = authorizer();
-    if (image.users().stream().noneMatch(User::admin)) {
+    if (!image.hasAdmin()) {
       return true;
     }
     AccessDecision decision =

@@ -1,12 +1,11 @@
 package io.millrace.endpoint.access;
 
+import io.millrace.model.TimeSource;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.ClusterKey;
 import io.millrace.model.access.Identity;
-import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +22,8 @@ final class Client {
   /** As it was stored at the log-in; empty for those that are stored elsewhere. */
   private final Optional<User> user;
 
-  /** The keys at the log-in of which one must be left; none for clients without a ticket. */
-  private final List<ClusterKey> ticketKeys;
-
   private @Nullable AccessImage checked;
+  private long ticketKeyEndMs = Identity.NEVER;
   private boolean isRevoked;
 
   /**
@@ -38,10 +35,6 @@ final class Client {
     this.address = address;
     this.audit = new ClientAudit(journal, identity.principal(), address);
     this.user = Optional.ofNullable(identity.user()).or(() -> now.user(principal().name()));
-    this.ticketKeys =
-        identity.scope() == null
-            ? List.of()
-            : now.keys(KeyPurpose.TICKETS).stream().limit(1).toList();
   }
 
   Identity identity() {
@@ -64,13 +57,14 @@ final class Client {
    * Whether the user has been deleted or got another password since the log-in, or the key of its
    * ticket has ended.
    */
-  boolean isRevoked(AccessImage now) {
+  boolean isRevoked(AccessImage now, TimeSource time) {
     if (now != checked) {
       checked = now;
-      isRevoked |=
-          (user.isPresent() && !now.user(principal().name()).equals(user))
-              || !now.keys(KeyPurpose.TICKETS).containsAll(ticketKeys);
+      isRevoked |= user.isPresent() && !now.user(principal().name()).equals(user);
+      ClusterKey key = identity.ticketKey();
+      ticketKeyEndMs = key == null ? Identity.NEVER : now.ticketKeyEndMs(key);
     }
+    isRevoked |= ticketKeyEndMs != Identity.NEVER && time.wallClockMs() >= ticketKeyEndMs;
     return isRevoked;
   }
 }

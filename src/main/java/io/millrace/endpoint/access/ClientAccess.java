@@ -9,6 +9,7 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.access.Authorizer;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -25,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientAccess {
   /** Why the connection of a {@link #isRevoked} client is closed. */
-  public static final String REVOKED = "the user was deleted or has got another password";
+  public static final String REVOKED =
+      "the user was deleted or has got another password, or the key of the ticket has ended";
 
   private final AccessControl control;
   private final Client client;
@@ -116,11 +119,11 @@ public final class ClientAccess {
   }
 
   /**
-   * Whether the user has been deleted or got another password since the client logged in: then its
-   * connection is to be closed.
+   * Whether the user has been deleted or got another password since the client logged in, or the
+   * key of its ticket has ended: then its connection is to be closed.
    */
   public boolean isRevoked() {
-    return client.isRevoked(control.image().access());
+    return client.isRevoked(control.image().access(), control.time());
   }
 
   /** The same object as long as no user and no ACL changes, and with them what is allowed. */
@@ -242,7 +245,7 @@ public final class ClientAccess {
    */
   public <T> Collection<T> filter(
       Operation operation, ResourceType type, Collection<T> all, Function<T, String> name) {
-    if (needs.include(operation, CLUSTER)
+    if (needs.isAlternative(operation, CLUSTER)
         && decide(operation, CLUSTER, ResourcePattern.CLUSTER_NAME, false)) {
       return all;
     }
@@ -255,6 +258,26 @@ public final class ClientAccess {
         .filter(one -> isInScope(one, type, name))
         .filter(one -> control.isOpen() || decisions().allow(one, type, name, false))
         .toList();
+  }
+
+  /**
+   * The topics that the client may describe at this moment, whatever its request needs, as a test
+   * that any thread may use; empty if nothing limits the client.
+   */
+  public Optional<Predicate<String>> describableTopics() {
+    Identity identity = identity();
+    Predicate<String> isInScope = topic -> identity.mayDo(Operation.DESCRIBE, TOPIC, topic);
+    if (!control.refuses()) {
+      return identity.scope() == null ? Optional.empty() : Optional.of(isInScope);
+    }
+    Authorizer rules = control.authorizer();
+    String address = address();
+    return Optional.of(
+        isInScope.and(
+            topic ->
+                rules
+                    .decide(identity.principal(), address, Operation.DESCRIBE, TOPIC, topic)
+                    .allowed()));
   }
 
   /** All topics with which the client may do this. */

@@ -133,21 +133,30 @@ public final class ClientLogins {
    * @throws StreamException POLICY_VIOLATION if the issuer has not logged in itself, or the cluster
    *     has no key yet
    */
-  public String issueTicket(Identity issuer, Scope scope, long validMs, String label) {
+  public String issueTicket(ClientAccess access, Scope scope, long validMs, String label) {
+    Identity issuer = access.identity();
+    IssueTicket audited = new IssueTicket(scope, validMs, label);
     if (issuer.isAnonymous() || issuer.scope() != null) {
+      access.auditChange(audited, false);
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
           "tickets are issued by users who have logged in, and not by other tickets");
     }
-    return authenticator
-        .tickets()
-        .issue(issuer, scope, validMs, label)
-        .orElseThrow(
-            () ->
-                new StreamException(
-                    ErrorCode.POLICY_VIOLATION,
-                    "the cluster has no key for tickets before all its nodes are upgraded"));
+    String ticket =
+        authenticator
+            .tickets()
+            .issue(issuer, scope, validMs, label)
+            .orElseThrow(
+                () ->
+                    new StreamException(
+                        ErrorCode.POLICY_VIOLATION,
+                        "the cluster has no key for tickets before all its nodes are upgraded"));
+    access.auditChange(audited, true);
+    return ticket;
   }
+
+  /** A ticket as the audit log shows it. */
+  private record IssueTicket(Scope scope, long validMs, String label) {}
 
   /**
    * Who a client is until it logs in: the owner of its certificate, if it has one.
@@ -160,7 +169,11 @@ public final class ClientLogins {
 
   /** Whether log-ins by this mechanism can be checked now: for tokens, keys are needed. */
   public boolean canCheck(String mechanism) {
-    return !mechanism.equals(TokenExchange.MECHANISM) || !tokens.isConfigured() || tokens.hasKeys();
+    if (!mechanism.equals(TokenExchange.MECHANISM) || !tokens.isConfigured()) {
+      return true;
+    }
+    tokenKeys.retry();
+    return tokens.hasKeys();
   }
 
   /** What access control of this node writes down. */
@@ -179,22 +192,37 @@ public final class ClientLogins {
    * @param address the client's, numeric
    */
   public Future<LoginReply> evaluate(LoginExchange exchange, byte[] message, String address) {
-    Future<Void> ready =
+    Callable<LoginReply> check = () -> exchange.evaluate(message);
+    Future<LoginReply> checked =
         exchange instanceof TokenExchange
-            ? tokenKeys.awaitKeyOf(TokenExchange.token(message))
-            : Future.succeededFuture();
-    return ready
+            ? withKeyOf(TokenExchange.token(message), address, check)
+            : exchange.isExpensive()
+                ? onWorker(address, check)
+                : Future.succeededFuture().map(now -> exchange.evaluate(message));
+    return checked.compose(
+        reply -> delayedIfRefused(reply, exchange.mechanism(), exchange.user(), address));
+  }
+
+  /** Checks a token on a worker; it is refused for its signature only with the newest keys. */
+  private Future<LoginReply> withKeyOf(String token, String address, Callable<LoginReply> check) {
+    return tokenKeys
+        .awaitKeyOf(token)
+        .compose(known -> onWorker(address, check))
         .compose(
-            now ->
-                exchange.isExpensive()
-                    ? onWorker(address, () -> exchange.evaluate(message))
-                    : Future.succeededFuture(exchange.evaluate(message)))
-        .compose(reply -> delayedIfRefused(reply, exchange.mechanism(), exchange.user(), address));
+            reply ->
+                tokens.mayHaveNewKey(token, reply)
+                    ? tokenKeys.awaitNewest().compose(known -> onWorker(address, check))
+                    : Future.succeededFuture(reply));
   }
 
   /** Whether anybody can log in with a password. */
   public boolean hasUsers() {
     return authenticator.hasUsers();
+  }
+
+  /** See {@link Authenticator#endOfName}. */
+  public int endOfName(String credentials) {
+    return authenticator.endOfName(credentials);
   }
 
   /** Whether clients can log in with tokens. */
@@ -231,9 +259,7 @@ public final class ClientLogins {
     Future<LoginReply> reply =
         authenticator.isKnown(token)
             ? Future.succeededFuture(authenticator.check(token))
-            : tokenKeys
-                .awaitKeyOf(token)
-                .compose(now -> onWorker(address, () -> authenticator.check(token)));
+            : withKeyOf(token, address, () -> authenticator.check(token));
     return reply
         .compose(checked -> delayedIfRefused(checked, "Bearer", "", address))
         .compose(ClientLogins::identity);

@@ -41,6 +41,7 @@ final class Decisions {
   private static final class Rights {
     private int decided;
     private int allowed;
+    private int logged;
   }
 
   /**
@@ -87,11 +88,13 @@ final class Decisions {
       rights.decided |= bit;
       rights.allowed |=
           authorizer.decide(principal, address, operation, type, name).allowed() ? bit : 0;
-      if (isLogged && (rights.allowed & bit) == 0) {
-        LOG.info("no ACL allows {} at {} to {} {} '{}'", principal, address, operation, type, name);
-        if (!isEnforced) {
-          journal.onReported(principal, operation, type, name);
-        }
+    }
+    // The first decision may have been a silent one, for a list.
+    if (isLogged && ((rights.allowed | rights.logged) & bit) == 0) {
+      rights.logged |= bit;
+      LOG.info("no ACL allows {} at {} to {} {} '{}'", principal, address, operation, type, name);
+      if (!isEnforced) {
+        journal.onReported(principal, operation, type, name);
       }
     }
     boolean isAllowed = !isEnforced || (rights.allowed & bit) != 0;

@@ -11,10 +11,10 @@ import java.util.Locale;
  */
 public final class Needs {
   /** For requests that clients send before they log in. */
-  public static final Needs NOTHING = new Needs("nothing", 0);
+  public static final Needs NOTHING = new Needs("nothing", 0, 0);
 
   /** For requests that every user may send. */
-  public static final Needs PRINCIPAL = new Needs("a principal", 0);
+  public static final Needs PRINCIPAL = new Needs("a principal", 0, 0);
 
   /** More than the codes of operations. */
   private static final int OPERATIONS = 16;
@@ -24,24 +24,36 @@ public final class Needs {
   /** A bit for each operation on each type of resource. */
   private final long rights;
 
-  private Needs(String text, long rights) {
+  /** Those of the rights that are sufficient in place of another. */
+  private final long alternatives;
+
+  private Needs(String text, long rights, long alternatives) {
+    this.alternatives = alternatives;
     this.text = text;
     this.rights = rights;
   }
 
   /** For requests that do this with resources of this type. */
   public static Needs to(Operation operation, ResourceType type) {
-    return new Needs(text(operation, type), rights(operation, type));
+    return new Needs(text(operation, type), rights(operation, type), 0);
   }
 
   /** These, and a right that other resources in the request need. */
   public Needs and(Operation operation, ResourceType type) {
-    return new Needs(text + ", " + text(operation, type), rights | rights(operation, type));
+    return new Needs(
+        text + ", " + text(operation, type), rights | rights(operation, type), alternatives);
   }
 
   /** These, but another right is sufficient in place of the last one. */
   public Needs or(Operation operation, ResourceType type) {
-    return new Needs(text + " or " + text(operation, type), rights | rights(operation, type));
+    return new Needs(
+        text + " or " + text(operation, type),
+        rights | rights(operation, type),
+        alternatives | bit(operation, type));
+  }
+
+  boolean isAlternative(Operation operation, ResourceType type) {
+    return (alternatives & bit(operation, type)) != 0;
   }
 
   boolean include(Operation operation, ResourceType type) {

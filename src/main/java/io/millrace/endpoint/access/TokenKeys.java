@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The keys of the issuer of tokens. They are fetched in the background when the node starts, at the
- * interval in the settings, and when a token names an unknown one, at most every 10 s. The old keys
- * hold until there are new ones.
+ * interval in the settings, when a token may be of an unknown one, and at any log-in after a fetch
+ * has failed, but at most every 10 s. The old keys hold until there are new ones.
  *
  * <p>Threading: thread-safe. Futures complete on the caller's context.
  */
@@ -37,7 +37,8 @@ final class TokenKeys {
   private final TokenValidator tokens;
   private final String url;
   private final TimeSource time;
-  private @Nullable Future<Void> last;
+  private Future<Void> last = Future.succeededFuture();
+  private @Nullable Future<Void> next;
   private long lastNanos;
 
   TokenKeys(Vertx vertx, TokenValidator tokens, SettingValues settings, TimeSource time) {
@@ -45,14 +46,24 @@ final class TokenKeys {
     this.tokens = tokens;
     this.url = settings.get(SecuritySettings.OAUTH_JWKS_URL);
     this.time = time;
+    this.lastNanos = time.monotonicNanos() - SHORTEST_INTERVAL_NANOS;
     if (tokens.isConfigured()) {
       refresh();
       vertx.setPeriodic(settings.get(SecuritySettings.OAUTH_JWKS_REFRESH_MS), now -> refresh());
     }
   }
 
-  private void refresh() {
-    var unused = fetch();
+  private synchronized void refresh() {
+    if (next == null && last.isComplete() && untilNextNanos() <= 0) {
+      var unused = fetch();
+    }
+  }
+
+  /** Tries again in the background if the last fetch has failed. */
+  synchronized void retry() {
+    if (last.failed()) {
+      refresh();
+    }
   }
 
   /**
@@ -61,23 +72,58 @@ final class TokenKeys {
    */
   Future<Void> awaitKeyOf(String token) {
     if (!tokens.lacksKeyOf(token)) {
+      retry();
       return Future.succeededFuture();
     }
-    Promise<Void> fetched = ((ContextInternal) vertx.getOrCreateContext()).promise();
-    fetch().onComplete(fetched);
+    return onCallersContext(
+        lastFetch()
+            .transform(ended -> tokens.lacksKeyOf(token) ? nextFetch() : Future.succeededFuture()));
+  }
+
+  /** Completes when the keys are those that the issuer has now; fails as {@link #awaitKeyOf}. */
+  Future<Void> awaitNewest() {
+    return onCallersContext(lastFetch().transform(ended -> nextFetch()));
+  }
+
+  private Future<Void> onCallersContext(Future<Void> fetched) {
+    Promise<Void> here = ((ContextInternal) vertx.getOrCreateContext()).promise();
+    fetched.onComplete(here);
+    return here.future();
+  }
+
+  private synchronized Future<Void> lastFetch() {
+    return last;
+  }
+
+  /**
+   * The fetch after the one that the caller has seen end, as soon as the interval allows it: an
+   * earlier one cannot tell that a key does not exist, and clients take a refusal for final. Nobody
+   * waits for an issuer that has just failed.
+   */
+  private synchronized Future<Void> nextFetch() {
+    long waitMs = TimeUnit.NANOSECONDS.toMillis(untilNextNanos());
+    if (next != null) {
+      return next;
+    } else if (!last.isComplete() || (waitMs > 0 && last.failed())) {
+      return last;
+    } else if (waitMs <= 0) {
+      return fetch();
+    }
+    Promise<Void> fetched = Promise.promise();
+    next = fetched.future();
+    vertx.setTimer(waitMs, due -> fetch().onComplete(fetched));
     return fetched.future();
   }
 
+  private long untilNextNanos() {
+    return lastNanos + SHORTEST_INTERVAL_NANOS - time.monotonicNanos();
+  }
+
   private synchronized Future<Void> fetch() {
-    long nowNanos = time.monotonicNanos();
-    Future<Void> present = last;
-    if (present == null
-        || (present.isComplete() && nowNanos - lastNanos >= SHORTEST_INTERVAL_NANOS)) {
-      lastNanos = nowNanos;
-      present = vertx.executeBlocking(this::read, false);
-      last = present;
-    }
-    return present;
+    next = null;
+    lastNanos = time.monotonicNanos();
+    last = vertx.executeBlocking(this::read, false);
+    return last;
   }
 
   private @Nullable Void read() {

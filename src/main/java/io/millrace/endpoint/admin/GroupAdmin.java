@@ -161,7 +161,7 @@ public final class GroupAdmin {
             : member.subscribedTopicNames();
     return new GroupDescription.Member(
         member,
-        topics,
+        topics.stream().filter(topic -> access.allows(DESCRIBE, TOPIC, topic)).toList(),
         assigned,
         member.targetAssignment().isEmpty()
             ? assigned

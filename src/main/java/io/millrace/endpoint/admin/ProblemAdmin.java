@@ -266,7 +266,11 @@ public final class ProblemAdmin {
   }
 
   private String sentence(List<Entry> problems) {
-    Collection<TopicImage> topics = access.topics(DESCRIBE);
+    // The sentence has numbers and no names, so the right to describe the cluster is enough.
+    Collection<TopicImage> topics =
+        NamedResources.areVisible(List.of(Resource.CLUSTER), access)
+            ? services.image().topics()
+            : access.topics(DESCRIBE);
     Map<Kind, Integer> counts = new TreeMap<>();
     problems.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
     int leaderless = 0;

@@ -119,14 +119,15 @@ final class HttpAuthentication implements Handler<RoutingContext> {
         : logins.check(nameAndPassword[0], nameAndPassword[1], address);
   }
 
-  private static String @Nullable [] decoded(String header) {
+  private String @Nullable [] decoded(String header) {
     if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
       return null;
     }
     try {
       byte[] credentials = Base64.getDecoder().decode(header.substring(BASIC.length()).trim());
-      String[] parts = new String(credentials, StandardCharsets.UTF_8).split(":", 2);
-      return parts.length == 2 ? parts : null;
+      String text = new String(credentials, StandardCharsets.UTF_8);
+      int end = logins.endOfName(text);
+      return end < 0 ? null : new String[] {text.substring(0, end), text.substring(end + 1)};
     } catch (IllegalArgumentException e) {
       return null;
     }

@@ -74,7 +74,7 @@ final class RecordReads {
     access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
     ReadQuery query = ReadQuery.of(context, access);
     (query.offset() < 0 ? listed(query) : Future.succeededFuture(query.offset()))
-        .compose(offset -> read(query, offset))
+        .compose(offset -> read(query, offset, access))
         .map(
             json -> {
               // The client may have lost the right while the request waited for records.
@@ -111,8 +111,8 @@ final class RecordReads {
     return time.monotonicNanos() + TimeUnit.MILLISECONDS.toNanos(afterMs);
   }
 
-  private Future<Buffer> read(ReadQuery query, long offset) {
-    Reading reading = new Reading(query, offset, closed ? 0 : query.waitMs());
+  private Future<Buffer> read(ReadQuery query, long offset, ClientAccess access) {
+    Reading reading = new Reading(query, access, offset, closed ? 0 : query.waitMs());
     reading.fetch();
     if (!reading.answer.future().isComplete()) {
       waiting.add(reading);
@@ -132,13 +132,15 @@ final class RecordReads {
   private final class Reading {
     private final Promise<Buffer> answer = Promise.promise();
     private final ReadQuery query;
+    private final ClientAccess access;
     private long offset;
     private boolean waits;
     private long deadlineNanos;
     private PartitionClient.@Nullable Waiting fetch;
     private Isolation readAs;
 
-    Reading(ReadQuery query, long offset, int waitMs) {
+    Reading(ReadQuery query, ClientAccess access, long offset, int waitMs) {
+      this.access = access;
       this.query = query;
       this.offset = offset;
       this.waits = waitMs > 0;
@@ -187,7 +189,7 @@ final class RecordReads {
             return;
           }
         }
-        answer.complete(json(query, offset, result, visible));
+        answer.complete(json(query, access, offset, result, visible));
       } catch (UnparsedSchemaException e) {
         e.whenParsed(
             () -> {
@@ -206,7 +208,11 @@ final class RecordReads {
   }
 
   private Buffer json(
-      ReadQuery query, long offset, ReadResult result, @Nullable RecordSlice visible) {
+      ReadQuery query,
+      ClientAccess access,
+      long offset,
+      ReadResult result,
+      @Nullable RecordSlice visible) {
     requireNone(result.error(), result.reason());
     memory.requireRoom();
     ByteBuffer batches = visible == null ? ByteBuffer.allocate(0) : bytes(visible);
@@ -219,7 +225,7 @@ final class RecordReads {
             + "\",\"endOffset\":\""
             + result.lastStableOffset()
             + "\"");
-    ContentDecoder decoder = query.decodesSchemas() ? sessions.schemas() : null;
+    ContentDecoder decoder = query.decodesSchemas() ? sessions.schemas().view(access) : null;
     try (JsonRecords records =
         new JsonRecords(batches, offset, end, DECOMPRESSION_BUDGET_BYTES, decoder)) {
       if (query.reader().isLimitedToKeys()) {

@@ -4,6 +4,7 @@ import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.http.BlockSearch.Hit;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
@@ -47,6 +48,7 @@ final class RecordSearch {
   private static final int PARALLEL_READS = 8;
 
   private final SearchQuery query;
+  private final ClientAccess access;
   private final PartitionClient client;
   private final SessionLoop sessions;
   private final Vertx vertx;
@@ -65,6 +67,7 @@ final class RecordSearch {
    */
   RecordSearch(
       SearchQuery query,
+      ClientAccess access,
       PartitionClient client,
       SessionLoop sessions,
       Vertx vertx,
@@ -72,6 +75,7 @@ final class RecordSearch {
       TimeSource time,
       BooleanSupplier isWanted) {
     this.query = query;
+    this.access = access;
     this.client = client;
     this.sessions = sessions;
     this.vertx = vertx;
@@ -198,7 +202,7 @@ final class RecordSearch {
         new BlockSearch(
             query,
             partition.id().partition(),
-            query.decodesSchemas() ? sessions.schemas().forWorkers() : null);
+            query.decodesSchemas() ? sessions.schemas().viewForWorker(access) : null);
     long from = partition.from();
     long to = partition.to();
     vertx

@@ -57,6 +57,7 @@ final class RecordSearches {
             begun ->
                 new RecordSearch(
                         query,
+                        access,
                         partitions,
                         sessions,
                         context.vertx(),

@@ -64,7 +64,7 @@ final class RecordWrites {
     int schemaId = ReadQuery.number(request, "schemaId", 0, Integer.MAX_VALUE);
     if (schemaId > 0 || ContentDecoder.isAsked("encode", request.getParam("encode"))) {
       try {
-        message = encode(message, schemaId);
+        message = encode(message, schemaId, schemas.view(access));
       } catch (UnparsedSchemaException e) {
         bytes.retain();
         e.whenParsed(() -> handleAgain(context, access, bytes));
@@ -90,7 +90,7 @@ final class RecordWrites {
   }
 
   /** Makes the values, which are JSON, what the schema says. */
-  private ProduceRecords encode(ProduceRecords message, int schemaId) {
+  private ProduceRecords encode(ProduceRecords message, int schemaId, RecordSchemas.View view) {
     List<PlainRecord> records = new ArrayList<>();
     long growthBytes = 0;
     for (PlainRecord record : message.getRecords()) {
@@ -98,7 +98,7 @@ final class RecordWrites {
       try {
         if (value != null) {
           growthBytes -= value.remaining();
-          value = schemas.encode(message.getTopic(), schemaId, value);
+          value = schemas.encode(view, message.getTopic(), schemaId, value);
           growthBytes += value.remaining();
         }
         if (growthBytes > schemas.maxGrowthBytes()) {

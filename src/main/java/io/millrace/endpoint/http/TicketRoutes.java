@@ -84,7 +84,7 @@ final class TicketRoutes implements HttpRoutes {
               .formatted(MAX_SECONDS, MAX_LABEL_LENGTH));
     }
     Identity issuer = access.identity();
-    String ticket = logins.issueTicket(issuer, scope, TimeUnit.SECONDS.toMillis(seconds), label);
+    String ticket = logins.issueTicket(access, scope, TimeUnit.SECONDS.toMillis(seconds), label);
     LOG.info(
         "issued a ticket: user={} topics={} operations={} seconds={} label={}",
         issuer.principal(),

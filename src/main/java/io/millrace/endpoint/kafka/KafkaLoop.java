@@ -76,7 +76,8 @@ public final class KafkaLoop {
             services.listener().settings(),
             metadata,
             services.listener().quotas(),
-            services.listener().logins().journal());
+            services.listener().logins().journal(),
+            services.listener().time());
     this.fetchSessions =
         new FetchSessions(
             services.fetchSessions(), () -> ThreadLocalRandom.current().nextInt(), this::nowNanos);

@@ -15,6 +15,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.schema.SchemaError;
 import io.millrace.model.schema.SchemaException;
+import io.millrace.model.schema.SchemaReference;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaVersion;
@@ -71,8 +72,7 @@ final class RegistryCall {
   }
 
   /**
-   * Returns the subject that the path names, if the client may do this with it; without one, if it
-   * may do this with the cluster.
+   * Returns the subject that the path names, if the client may do this with it.
    *
    * @throws StreamException TOPIC_AUTHORIZATION_FAILED
    */
@@ -80,6 +80,46 @@ final class RegistryCall {
     String subject = subject();
     access.require(operation, TOPIC, topicOf(subject));
     return subject;
+  }
+
+  /**
+   * Returns what the path names, if the client may change its settings. Those of a context or the
+   * whole registry count for subjects of all topics, so they need the right on the cluster.
+   *
+   * @throws StreamException TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
+   */
+  String subjectToConfigure() {
+    if (!SubjectName.of(subject()).name().isEmpty()) {
+      return subjectFor(Operation.ALTER_CONFIGS);
+    }
+    access.require(Operation.ALTER_CONFIGS);
+    return subject();
+  }
+
+  /**
+   * The subject that the path names, or its context if the client may not see it. That has the
+   * settings of a subject that does not exist, and no versions.
+   */
+  String visibleSubject() {
+    String subject = subject();
+    SubjectName name = SubjectName.of(subject);
+    return name.name().isEmpty() || maySee(subject)
+        ? subject
+        : new SubjectName(name.context(), "").toString();
+  }
+
+  /**
+   * Refuses references to subjects that the client may not see, like those to missing ones.
+   *
+   * @throws SchemaException INVALID_SCHEMA
+   */
+  void requireVisibleReferences(SchemaDraft draft) {
+    String schemaContext = SubjectName.of(subject()).context();
+    for (SchemaReference reference : draft.content().references()) {
+      if (!maySee(SubjectName.in(schemaContext, reference.subject()).toString())) {
+        throw new SchemaException(SchemaError.INVALID_SCHEMA, reference.whyMissing());
+      }
+    }
   }
 
   /** The subject that the path names; empty if it names none. */

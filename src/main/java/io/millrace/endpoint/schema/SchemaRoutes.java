@@ -34,7 +34,8 @@ public final class SchemaRoutes implements HttpRoutes {
 
   private static final Needs PRINCIPAL = Needs.PRINCIPAL;
   private static final Needs READ = Needs.to(DESCRIBE, TOPIC);
-  private static final Needs SET = Needs.to(ALTER_CONFIGS, TOPIC).and(DESCRIBE, TOPIC);
+  private static final Needs SET =
+      Needs.to(ALTER_CONFIGS, TOPIC).and(DESCRIBE, TOPIC).and(ALTER_CONFIGS, CLUSTER);
   private static final Needs SET_ALL = Needs.to(ALTER_CONFIGS, CLUSTER);
 
   private final String prefix;

@@ -1,7 +1,5 @@
 package io.millrace.endpoint.schema;
 
-import static io.millrace.model.access.Operation.ALTER_CONFIGS;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -93,13 +91,14 @@ final class SettingRequests {
   private <T> Future<T> get(
       RegistryCall call, Getter<Optional<T>> own, Getter<T> effective, SchemaError notSet) {
     String subject = call.subject();
+    String visible = call.visibleSubject();
     boolean isDefaulted = subject.isEmpty() || call.flag("defaultToGlobal");
     Function<SchemaImage, T> lookup =
         image ->
             isDefaulted
-                ? effective.of(image, subject)
+                ? effective.of(image, visible)
                 : own.of(image, subject)
-                    .filter(setting -> call.maySee(subject))
+                    .filter(setting -> visible.equals(subject))
                     .orElseThrow(
                         () ->
                             new SchemaException(
@@ -111,7 +110,7 @@ final class SettingRequests {
   }
 
   Future<JsonNode> setConfig(RegistryCall call, @Nullable JsonNode body) {
-    String subject = call.subjectFor(ALTER_CONFIGS);
+    String subject = call.subjectToConfigure();
     if (body == null) {
       return unset(
           subject,
@@ -159,7 +158,7 @@ final class SettingRequests {
   }
 
   Future<JsonNode> setMode(RegistryCall call, @Nullable JsonNode body) {
-    String subject = call.subjectFor(ALTER_CONFIGS);
+    String subject = call.subjectToConfigure();
     if (body == null) {
       return unset(
           subject,

@@ -120,6 +120,7 @@ final class SubjectRequests {
   Future<JsonNode> register(RegistryCall call) {
     String subject = call.subjectFor(WRITE);
     SchemaDraft draft = SchemaDraft.of(call.body(), maxCharacters);
+    call.requireVisibleReferences(draft);
     return writes
         .register(subject, draft, call.flag("normalize"))
         .map(
@@ -159,7 +160,8 @@ final class SubjectRequests {
       SchemaImage image,
       SchemaDraft draft,
       Function<SchemaComparison, T> comparing) {
-    String subject = call.subject();
+    call.requireVisibleReferences(draft);
+    String subject = call.visibleSubject();
     boolean normalize = call.flag("normalize");
     return services
         .vertx()

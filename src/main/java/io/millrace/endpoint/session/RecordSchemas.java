@@ -1,11 +1,13 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.ContentDecoder.Decoded;
 import io.millrace.record.RecordHeader;
 import io.millrace.schema.ContextId;
 import io.millrace.schema.LatestSchemas;
@@ -22,12 +24,17 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The schemas of records: with those that this node knows, it shows keys and values as JSON, and
@@ -36,12 +43,14 @@ import java.util.function.Supplier;
  *
  * <p>Threading: thread-safe; one for all event loops.
  */
-public final class RecordSchemas implements ContentDecoder {
+public final class RecordSchemas {
 
   private final LatestSchemas latest;
   private final SchemaParser parser;
   private final Function<Supplier<String>, Future<String>> workers;
   private final Map<ContextId, FirstParse> firstParses = new ConcurrentHashMap<>();
+  private volatile Owners owners =
+      new Owners(new WeakReference<>(SchemaImage.EMPTY), new ConcurrentHashMap<>());
   private volatile Metrics.Counter decoded = amount -> {};
 
   /**
@@ -116,23 +125,86 @@ public final class RecordSchemas implements ContentDecoder {
     }
   }
 
-  @Override
-  public Optional<Decoded> decode(
-      boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers) {
-    return SchemaPrefix.of(isKey, headers, content)
-        .map(prefix -> decode(latest.get(), prefix, this::parsed));
+  /** The topics whose subjects have each schema that was asked for, in one image. */
+  private record Owners(WeakReference<SchemaImage> image, Map<ContextId, Set<String>> topics) {}
+
+  /** Finding them takes a look at all versions, so they are kept until the image changes. */
+  private Set<String> topicsOf(SchemaImage image, ContextId id) {
+    Owners known = owners;
+    if (!known.image().refersTo(image)) {
+      known = new Owners(new WeakReference<>(image), new ConcurrentHashMap<>());
+      owners = known;
+    }
+    return known
+        .topics()
+        .computeIfAbsent(
+            id,
+            first ->
+                image
+                    .versions(id.context(), id.id())
+                    .map(version -> SubjectName.of(version.subject()).topic())
+                    .collect(Collectors.toUnmodifiableSet()));
   }
 
-  /** A decoder for workers, which parse schemas themselves. */
-  public ContentDecoder forWorkers() {
-    return (isKey, content, headers) ->
-        SchemaPrefix.of(isKey, headers, content)
-            .map(
-                prefix ->
-                    decode(
-                        latest.get(),
-                        prefix,
-                        (image, id, schema) -> parser.parseStored(image, id.context(), schema)));
+  /** The schemas that a client may see at this moment. */
+  public View view(ClientAccess access) {
+    return new View(access.describableTopics().orElse(null), this::parsed);
+  }
+
+  /** The same for a worker, which parses schemas itself; call it on the client's event loop. */
+  public View viewForWorker(ClientAccess access) {
+    return new View(
+        access.describableTopics().orElse(null),
+        (image, id, schema) -> parser.parseStored(image, id.context(), schema));
+  }
+
+  /** All schemas, for records that are decoded once for many clients. */
+  View sharedView() {
+    return new View(null, this::parsed);
+  }
+
+  /**
+   * The schemas of those topics that a client may describe; others seem not to exist. It keeps its
+   * decisions, so it is for one request or delivery.
+   *
+   * <p>Threading: one thread at a time.
+   */
+  public final class View implements ContentDecoder {
+    private final @Nullable Predicate<String> mayDescribe;
+    private final SchemaSupplier schemas;
+    private final Map<ContextId, Boolean> decided = new HashMap<>();
+
+    /**
+     * @param mayDescribe by the name of a topic; null if the client may see all schemas
+     */
+    private View(@Nullable Predicate<String> mayDescribe, SchemaSupplier schemas) {
+      this.mayDescribe = mayDescribe;
+      this.schemas = schemas;
+    }
+
+    @Override
+    public Optional<Decoded> decode(
+        boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers) {
+      return SchemaPrefix.of(isKey, headers, content)
+          .map(prefix -> decodeIn(this, latest.get(), prefix));
+    }
+
+    /** Whether this view has all schemas that the other one has been asked for. */
+    boolean covers(View other) {
+      return other.decided.keySet().stream().allMatch(id -> schema(latest.get(), id).isPresent());
+    }
+
+    private Optional<SchemaContent> schema(SchemaImage image, ContextId id) {
+      return image
+          .schema(id.context(), id.id())
+          .filter(
+              found ->
+                  decided.computeIfAbsent(
+                      id,
+                      first ->
+                          mayDescribe == null
+                              || topicsOf(image, id).stream().anyMatch(mayDescribe)));
+    }
   }
 
   private interface SchemaSupplier {
@@ -140,18 +212,22 @@ public final class RecordSchemas implements ContentDecoder {
         throws InvalidSchemaException;
   }
 
-  private Decoded decode(SchemaImage image, SchemaPrefix prefix, SchemaSupplier schemas) {
+  private Decoded decodeIn(View view, SchemaImage image, SchemaPrefix prefix) {
     ContextId id = new ContextId(SubjectName.DEFAULT_CONTEXT, prefix.id());
     if (prefix.guid() != null) {
-      id = image.find(prefix.guid(), SchemaFormat.NAMES).stream().findFirst().orElse(id);
+      id =
+          image.find(prefix.guid(), SchemaFormat.NAMES).stream()
+              .filter(one -> view.schema(image, one).isPresent())
+              .findFirst()
+              .orElse(id);
     }
-    SchemaContent schema = image.schema(id.context(), id.id()).orElse(null);
+    SchemaContent schema = view.schema(image, id).orElse(null);
     if (schema == null) {
       Object named = prefix.guid() == null ? id.id() : prefix.guid();
       return failed(0, "no schema has the id " + named);
     }
     try {
-      ParsedSchema parsed = schemas.get(image, id, schema);
+      ParsedSchema parsed = view.schemas.get(image, id, schema);
       int indexesAt = prefix.indexes().position();
       int contentAt = prefix.content().position();
       JsonValue value =
@@ -179,7 +255,7 @@ public final class RecordSchemas implements ContentDecoder {
    * @throws StreamException INVALID_REQUEST if there is no such schema, INVALID_RECORD if it does
    *     not allow the value
    */
-  public ByteBuffer encode(String topic, int schemaId, ByteBuffer json) {
+  public ByteBuffer encode(View view, String topic, int schemaId, ByteBuffer json) {
     SchemaImage image = latest.get();
     String subject = topic + "-value";
     List<SchemaVersion> versions = image.liveVersions(subject);
@@ -191,8 +267,7 @@ public final class RecordSchemas implements ContentDecoder {
     int id = schemaId == 0 ? versions.get(versions.size() - 1).id() : schemaId;
     ContextId inContext = new ContextId(SubjectName.DEFAULT_CONTEXT, id);
     SchemaContent schema =
-        image
-            .schema(inContext.context(), id)
+        view.schema(image, inContext)
             .orElseThrow(
                 () -> new StreamException(ErrorCode.INVALID_REQUEST, "no schema has the id " + id));
     try {

@@ -75,7 +75,11 @@ public final class SessionLoop implements AutoCloseable {
     this.limits = SessionLimits.of(services.settings());
     this.access =
         new AccessControl(
-            services.settings(), services.metadata(), services.quotas(), services.journal());
+            services.settings(),
+            services.metadata(),
+            services.quotas(),
+            services.journal(),
+            services.time());
     this.admin =
         new AdminServices(
             services.metadata(),

@@ -8,7 +8,6 @@ import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
 import io.millrace.model.group.GroupRequest.ClientOrigin;
-import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Authenticate;
@@ -66,7 +65,7 @@ public final class StreamSession implements FrameHandler {
   private Phase phase = Phase.AWAITING_HELLO;
   private String clientId = "";
   private Isolation isolation = Isolation.COMMITTED;
-  private @Nullable ContentDecoder decoder;
+  private boolean decodesSchemas;
   private boolean byUrl;
   private boolean wantsEmptyRecords;
 
@@ -224,9 +223,7 @@ public final class StreamSession implements FrameHandler {
     if (features.contains(Features.UNCOMMITTED)) {
       isolation = Isolation.UNCOMMITTED;
     }
-    if (features.contains(Features.DECODE_SCHEMA) && format == WireFormat.JSON) {
-      decoder = loop.schemas();
-    }
+    decodesSchemas = features.contains(Features.DECODE_SCHEMA) && format == WireFormat.JSON;
   }
 
   /**
@@ -452,8 +449,8 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Shows content that names its schema; null if the client has not asked for that. */
-  @Nullable ContentDecoder decoder() {
-    return decoder;
+  RecordSchemas.@Nullable View decoder() {
+    return decodesSchemas ? loop.schemas().view(access) : null;
   }
 
   /** The client's identity, as coordinators see it. */

@@ -135,6 +135,7 @@ final class Tailer {
     long from = position;
     position = slice.nextOffset();
     Map<Form, TailBatch> encoded = new HashMap<>();
+    RecordSchemas.View schemas = loop.schemas().sharedView();
     try {
       for (Map.Entry<StreamCursor, RecordStream> follower : List.copyOf(followers.entrySet())) {
         StreamCursor cursor = follower.getKey();
@@ -143,7 +144,8 @@ final class Tailer {
         }
         boolean shared = cursor.position == from && slice.baseOffset() <= from;
         if (!shared
-            || !offer(follower.getValue(), cursor, slice, from, result.leaderEpoch(), encoded)) {
+            || !offer(
+                follower.getValue(), cursor, slice, from, result.leaderEpoch(), schemas, encoded)) {
           dismiss(cursor);
         }
       }
@@ -168,12 +170,14 @@ final class Tailer {
       RecordSlice slice,
       long from,
       int leaderEpoch,
+      RecordSchemas.View schemas,
       Map<Form, TailBatch> encoded) {
     if (slice.sizeBytes() > loop.limits().tailBufferBytes()
         || stream.session().identity().isLimitedToKeys()) {
       return false;
     }
-    Form form = new Form(stream.session().format(), stream.session().decoder());
+    RecordSchemas.View own = stream.session().decoder();
+    Form form = new Form(stream.session().format(), own == null ? null : schemas);
     TailBatch batch = encoded.get(form);
     try {
       if (batch == null) {
@@ -187,7 +191,8 @@ final class Tailer {
           "cannot encode the records of {} from offset {} for all followers", partition, from, e);
       return false;
     }
-    return stream.offer(cursor, batch);
+    // A client that may not see one of the schemas reads these records for itself.
+    return (own == null || own.covers(schemas)) && stream.offer(cursor, batch);
   }
 
   private void dismissAll() {

@@ -6,8 +6,8 @@ import java.util.List;
 /** A change of the cluster's users, ACLs and quotas. What is as wanted already stays as it is. */
 public sealed interface AccessChange {
   /**
-   * Adds a user. An existing one gets the verifiers in place of those of the same mechanisms, and
-   * stays an admin.
+   * Adds a user. An existing one stays an admin, and keeps its other verifiers unless one is
+   * replaced.
    *
    * @param onlyNew whether to refuse the change if there is another user of the name
    */

@@ -1,6 +1,7 @@
 package io.millrace.model.access;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.IpAddresses;
 import io.millrace.model.StreamException;
 
 /**
@@ -8,7 +9,7 @@ import io.millrace.model.StreamException;
  * same ACL in Kafka.
  *
  * @param principal may be {@link Principal#EVERYONE}
- * @param host the client's IP address, or {@link #ANY_HOST}
+ * @param host the client's IP address, an {@link AddressRange}, or {@link #ANY_HOST}
  */
 public record Acl(
     ResourcePattern pattern,
@@ -48,5 +49,19 @@ public record Acl(
           ErrorCode.INVALID_REQUEST,
           "the names in an ACL have " + length + " characters, expected at most " + MAX_LENGTH);
     }
+  }
+
+  /** Whether the host is all addresses, or one in the spelling that the broker uses for clients. */
+  public boolean hasPlainHost() {
+    String address = IpAddresses.withoutZone(host);
+    return host.equals(ANY_HOST)
+        || IpAddresses.parse(address)
+            .filter(one -> one.getHostAddress().equals(address))
+            .isPresent();
+  }
+
+  /** Whether any client can have the host; never if it is a name. */
+  public boolean hasValidHost() {
+    return hasPlainHost() || AddressRange.parse(host).isPresent();
   }
 }

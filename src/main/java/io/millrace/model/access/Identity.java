@@ -11,10 +11,20 @@ import org.jspecify.annotations.Nullable;
  * @param scope what a ticket restricts the client to; null if it has logged in itself
  * @param user as the cluster stored it when the proof was checked; null if the proof does not
  *     depend on that
+ * @param ticketKey the key that has signed its ticket; null if it has logged in itself
  */
 public record Identity(
-    Principal principal, long expiresAtMs, @Nullable Scope scope, @Nullable User user) {
+    Principal principal,
+    long expiresAtMs,
+    @Nullable Scope scope,
+    @Nullable User user,
+    @Nullable ClusterKey ticketKey) {
   public static final long NEVER = Long.MAX_VALUE;
+
+  public Identity(
+      Principal principal, long expiresAtMs, @Nullable Scope scope, @Nullable User user) {
+    this(principal, expiresAtMs, scope, user, null);
+  }
 
   /** An identity that does not expire. */
   public static Identity of(Principal principal) {

@@ -26,6 +26,11 @@ public record Principal(String name) {
     return new Principal(text.substring(TYPE.length()));
   }
 
+  /** Reads a name that may have {@code User:} before it. */
+  public static Principal typed(String text) {
+    return text.startsWith(TYPE) ? parse(text) : new Principal(text);
+  }
+
   /** In the form that ACLs use: {@code User:name}. */
   @Override
   public String toString() {

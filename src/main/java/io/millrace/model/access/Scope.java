@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The scope of a ticket: what its owner may do at most, whatever the rights of the user who has
- * issued it: operations on topics, and describing the cluster if the topics are all. Every
- * operation on all records of all topics is everything that the user may do.
+ * issued it: operations on topics. Every operation on all records of all topics is everything that
+ * the user may do.
  *
  * @param topics names, or prefixes that end with {@code *}
  * @param keyPrefixes what the keys of the records begin with that the owner may read; empty for all
@@ -37,11 +37,9 @@ public record Scope(Set<String> topics, Set<Operation> operations, Set<String> k
     if (topics.contains(ANY) && operations.contains(Operation.ALL) && keyPrefixes.isEmpty()) {
       return true;
     }
-    return switch (type) {
-      case TOPIC -> includes(operation) && topics.stream().anyMatch(each -> matches(each, name));
-      case CLUSTER -> operation == Operation.DESCRIBE && topics.contains(ANY);
-      case GROUP, TRANSACTIONAL_ID -> false;
-    };
+    return type == ResourceType.TOPIC
+        && includes(operation)
+        && topics.stream().anyMatch(each -> matches(each, name));
   }
 
   /** Whether there may be a topic with which the owner may do this. */

@@ -1,11 +1,10 @@
 package io.millrace.model.quota;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.IpAddresses;
 import io.millrace.model.StreamException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,9 +18,6 @@ public record QuotaEntity(
   public static final String DEFAULT = "";
 
   private static final int MAX_LENGTH = 2_000;
-  private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-  private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-  private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F.]*:[0-9a-fA-F:.]*");
 
   /**
    * @throws StreamException INVALID_REQUEST if no client can be meant
@@ -60,17 +56,16 @@ public record QuotaEntity(
 
   /** The address as {@link InetAddress#getHostAddress} writes it; never asks a name server. */
   private static String normalized(String address) {
-    if (address.equals(DEFAULT) || IPV4.matcher(address).matches()) {
-      return address;
-    }
-    try {
-      if (IPV6.matcher(address).matches()) {
-        return InetAddress.getByName(address).getHostAddress();
-      }
-    } catch (UnknownHostException e) {
-      // Not an address, whatever it looks like.
-    }
-    throw invalid("'" + address + "' is not a valid IP address; names of hosts are not supported");
+    return address.equals(DEFAULT)
+        ? address
+        : IpAddresses.parse(address)
+            .map(InetAddress::getHostAddress)
+            .orElseThrow(
+                () ->
+                    invalid(
+                        "'"
+                            + address
+                            + "' is not a valid IP address; names of hosts are not supported"));
   }
 
   private static StreamException invalid(String reason) {

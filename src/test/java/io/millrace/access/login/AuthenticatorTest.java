@@ -6,9 +6,13 @@ import io.millrace.access.login.LoginReply.Challenge;
 import io.millrace.access.login.LoginReply.LoggedIn;
 import io.millrace.access.login.LoginReply.Refused;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
 import io.millrace.model.config.BrokerSettings;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -173,5 +177,32 @@ class AuthenticatorTest {
     String rest = "n,,n=,r=nonce";
     String name = "a".repeat(messageBytes - rest.length());
     return authenticator.begin("SCRAM-SHA-512").evaluate(bytes("n,,n=" + name + ",r=nonce"));
+  }
+
+  @Test
+  void shouldTakeThePasswordOfEachMechanismAsText() {
+    // given
+    List<ScramVerifier> verifiers =
+        Arrays.stream(io.millrace.model.access.ScramMechanism.values())
+            .map(each -> ScramVerifier.of(each, each.mechanismName(), new byte[] {1}, 4_096))
+            .toList();
+    AccessImage image = AccessImage.EMPTY.withUser(new User("bob", false, verifiers));
+    Authenticator ofBob =
+        new Authenticator(() -> image, BrokerSettings.of(Map.of()), TimeSource.SYSTEM);
+
+    // when // then
+    assertThat(ofBob.isRight("bob", "SCRAM-SHA-256")).isTrue();
+    assertThat(ofBob.isRight("bob", "SCRAM-SHA-512")).isTrue();
+    assertThat(ofBob.wasRight("bob", "SCRAM-SHA-512")).isTrue();
+    assertThat(ofBob.isRight("bob", "other")).isFalse();
+  }
+
+  @Test
+  void shouldSayThatATokenIsTooLong() {
+    // when
+    LoginReply reply = authenticator.begin("OAUTHBEARER").evaluate(new byte[18_000]);
+
+    // then
+    assertThat(((Refused) reply).reason()).contains("18000 bytes, expected at most 16384");
   }
 }

@@ -48,7 +48,8 @@ public final class TestUsers implements Supplier<AccessImage> {
                 .map(mechanism -> ScramVerifier.of(mechanism, password, salt, 4_096))
                 .toList());
     image = image.withUser(stored);
-    cluster.accept(access -> access.withUser(stored));
+    ClusterKey ticketKey = image.keys(KeyPurpose.TICKETS).get(0);
+    cluster.accept(access -> access.withUser(stored).withKey(KeyPurpose.TICKETS, ticketKey));
   }
 
   @Override

@@ -14,12 +14,16 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.Scope;
+import io.millrace.model.access.ScramMechanism;
+import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
 import io.millrace.model.group.OpaqueBytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.keys.HmacKey;
 import org.junit.jupiter.api.Test;
 
 class TicketsTest {
@@ -87,5 +91,65 @@ class TicketsTest {
     assertThat(withNextKey).isInstanceOf(LoggedIn.class);
     assertThat(later).isInstanceOf(Refused.class);
     assertThat(withoutUser).isInstanceOf(Refused.class);
+  }
+
+  private static User ann(String password) {
+    ScramVerifier verifier =
+        ScramVerifier.of(ScramMechanism.SCRAM_SHA_256, password, new byte[] {1}, 4_096);
+    return new User("ann", false, List.of(verifier));
+  }
+
+  @Test
+  void shouldEndWithThePasswordThatItWasGotWith() {
+    // given
+    image = image.withUser(ann("old"));
+    String ticket = ticket();
+    assertThat(tickets.check(ticket)).isInstanceOf(LoggedIn.class);
+    AccessImage before = image;
+
+    // when
+    image = before.withUser(ann("new"));
+    LoginReply afterChange = tickets.check(ticket);
+    Identity checkedBefore = new Identity(ANN.principal(), Identity.NEVER, null, ann("old"));
+    LoginReply overtaken =
+        tickets.check(tickets.issue(checkedBefore, SCOPE, 1_000, "").orElseThrow());
+    image = before.withoutUser("ann").withUser(ann("of a namesake"));
+
+    // then
+    assertThat(List.of(afterChange, overtaken, tickets.check(ticket)))
+        .hasOnlyElementsOfType(Refused.class);
+  }
+
+  @Test
+  void shouldAcceptATicketOfTheReleaseThatNamedNoPassword() throws Exception {
+    // given
+    JsonWebSignature released = new JsonWebSignature();
+    released.setAlgorithmHeaderValue("HS256");
+    released.setKey(new HmacKey(image.keys(KeyPurpose.TICKETS).get(0).value().array()));
+    released.setPayload(
+        """
+        {"sub":"ann","exp":%s,"topics":["t"],"operations":["READ"],"keys":[],"stored":true,"label":""}\
+        """
+            .formatted(time.wallClockMs() / 1_000 + 60));
+
+    // when // then
+    assertThat(tickets.check(released.getCompactSerialization())).isInstanceOf(LoggedIn.class);
+  }
+
+  @Test
+  void shouldAllowNothingWithTheClusterUnlessItAllowsEverything() {
+    for (Operation operation : List.of(Operation.WRITE, Operation.DESCRIBE, Operation.ALL)) {
+      // given
+      Scope scope = new Scope(Set.of("*"), Set.of(operation), Set.of());
+
+      // when
+      Identity owner =
+          ((LoggedIn) tickets.check(tickets.issue(ANN, scope, 1_000, "").orElseThrow())).identity();
+
+      // then
+      assertThat(owner.mayDo(Operation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster"))
+          .as("%s", operation)
+          .isEqualTo(operation == Operation.ALL);
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.SettingPairs;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -77,6 +78,9 @@ class TokenValidatorTest {
         Arguments.of("another issuer", (Consumer<JwtClaims>) c -> c.setIssuer("https://other")),
         Arguments.of("another issuer", (Consumer<JwtClaims>) c -> c.unsetClaim("iss")),
         Arguments.of("not a JWT", (Consumer<JwtClaims>) c -> c.unsetClaim("exp")),
+        Arguments.of(
+            "not valid yet",
+            (Consumer<JwtClaims>) c -> c.setClaim("nbf", (Long) c.getClaimValue("exp") - 60)),
         Arguments.of("names no user", (Consumer<JwtClaims>) c -> c.unsetClaim("sub")),
         Arguments.of("User:admin", (Consumer<JwtClaims>) c -> c.setSubject("admin")));
   }
@@ -142,5 +146,32 @@ class TokenValidatorTest {
   void shouldNotAcceptTokensOfAnybody(String setting) {
     assertThatThrownBy(() -> validator(setting.split("=", 2)))
         .hasMessageContaining(setting.split("=", 2)[0]);
+  }
+
+  @Test
+  void shouldTakeTheLargestExpirationTimeForNever() {
+    // given
+    JwtClaims claims = claims("alice");
+    claims.setClaim("exp", Long.MAX_VALUE);
+
+    // when
+    LoginReply reply = tokens.check(issuer.sign(claims));
+
+    // then
+    assertThat(((LoggedIn) reply).identity().expiresAtMs()).isEqualTo(Identity.NEVER);
+  }
+
+  @Test
+  void shouldTryEachKeyForATokenThatNamesNone() {
+    // given
+    List<TestIssuer> issuers = List.of(new TestIssuer(null), new TestIssuer(null));
+    tokens.setKeys(
+        issuers.get(0).jwks().replace("]}", ",")
+            + issuers.get(1).jwks().replace("{\"keys\":[", ""));
+
+    // when // then
+    assertThat(issuers)
+        .map(each -> tokens.check(each.sign(claims("alice"))))
+        .hasOnlyElementsOfType(LoggedIn.class);
   }
 }

@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.millrace.endpoint.InMemoryMetadata;
 import io.millrace.endpoint.InMemoryPartitions;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
+import io.millrace.log.ManualTime;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ClientAccessTest {
@@ -43,6 +45,7 @@ class ClientAccessTest {
 
   private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryPartitions());
 
+  private final ManualTime time = new ManualTime();
   private final TestQuotas quotas = new TestQuotas();
   private final List<AuditEvent> events = new ArrayList<>();
   private final AccessJournal journal = new AccessJournal(events::add);
@@ -56,7 +59,8 @@ class ClientAccessTest {
         BrokerSettings.of(SettingPairs.of(settings)),
         metadata,
         quotas.node(TimeSource.SYSTEM),
-        journal);
+        journal,
+        time);
   }
 
   private ClientAccess access(String... settings) {
@@ -149,7 +153,8 @@ class ClientAccessTest {
             BrokerSettings.of(SettingPairs.of("security.mode", "enforce")),
             metadata,
             quotas.node(TimeSource.SYSTEM),
-            new AccessJournal(AuditTrail.NONE));
+            new AccessJournal(AuditTrail.NONE),
+            TimeSource.SYSTEM);
     ClientAccess access = control.of(Identity.of(ALICE), "10.0.0.1", READING);
     assertThat(access.allows(Operation.READ, ResourceType.TOPIC, "t")).isTrue();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -205,7 +210,7 @@ class ClientAccessTest {
     metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(1)));
     Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of("ATL"));
     ClientAccess access =
-        control().of(new Identity(ALICE, Identity.NEVER, scope, null), "10.0.0.1", READING);
+        control().of(new Identity(ALICE, Identity.NEVER, scope, null, key(1)), "10.0.0.1", READING);
 
     // then
     assertThat(access.topic(Operation.READ, "t")).as("whoever would send all records").isNull();
@@ -258,5 +263,60 @@ class ClientAccessTest {
     metadata.changeAccess(rules -> rules.withAcls(List.of(acl)));
     assertThat(open.allowsChange(ALICE, "10.0.0.1", rights)).isTrue();
     assertThat(open.allowsChange(ALICE, "10.0.0.1", password)).isFalse();
+  }
+
+  @Test
+  void shouldRevokeOnlyTicketsOfTheOldKeyWhenItsTimeIsOver() {
+    // given
+    ClusterKey next = new ClusterKey(key(2).value(), time.wallClockMs() + 2_000);
+    metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(1)));
+    ClientAccess early = withTicket(key(1));
+    metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, next));
+    List<ClientAccess> clients = List.of(early, withTicket(key(1)), withTicket(next));
+    assertThat(clients).noneMatch(ClientAccess::isRevoked);
+
+    // when
+    time.advanceMs(2_000);
+
+    // then
+    assertThat(clients).extracting(ClientAccess::isRevoked).containsExactly(true, true, false);
+  }
+
+  private ClientAccess withTicket(ClusterKey key) {
+    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of());
+    return control().of(new Identity(ALICE, Identity.NEVER, scope, null, key), "10.0.0.1", READING);
+  }
+
+  @Test
+  void shouldListAnAclAsMissingOnceAListedTopicIsUsed() {
+    // given
+    ClientAccess access = access("security.mode", "report");
+    assertThat(access.topics(Operation.READ)).hasSize(1);
+    assertThat(journal.missing()).isEmpty();
+
+    // when
+    access.require(Operation.READ, ResourceType.TOPIC, "t");
+
+    // then
+    assertThat(journal.missing()).containsExactly(TestAccess.mayRead(ALICE.name(), "t"));
+  }
+
+  @Test
+  void shouldRefuseAddressRangesWhileSomeNodeWouldIgnoreThem() {
+    // given
+    AccessAdministration administration = access().administration();
+    Acl reading = TestAccess.mayRead("ann", "t");
+    Function<String, Acl> denied =
+        host -> new Acl(reading.pattern(), ALICE, host, Operation.READ, Permission.DENY);
+    metadata.changeAccess(rules -> rules.withAcls(List.of(denied.apply("stored.example"))));
+
+    // when // then
+    for (String host : List.of("10.0.0.0/8", "::1")) {
+      assertThatThrownBy(() -> administration.requireEffective(denied.apply(host)))
+          .hasMessageContaining("upgrade them first");
+    }
+    for (String host : List.of("*", "10.0.0.1", "fe80:0:0:0:0:0:0:1%2", "stored.example")) {
+      administration.requireEffective(denied.apply(host));
+    }
   }
 }

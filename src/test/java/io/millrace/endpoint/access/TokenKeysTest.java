@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.access.login.LoginReply.LoggedIn;
 import io.millrace.access.login.TestIssuer;
+import io.millrace.access.login.TestUsers;
 import io.millrace.access.login.TokenValidator;
+import io.millrace.endpoint.EndpointFixture;
 import io.millrace.log.ManualTime;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestLoop;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,6 +31,8 @@ class TokenKeysTest {
   private final ManualTime time = new ManualTime();
   private final AtomicInteger requests = new AtomicInteger();
   private volatile TestIssuer issuer = new TestIssuer("first");
+  private volatile int status = 200;
+  private SettingValues settings;
   private HttpServer server;
   private TokenValidator tokens;
   private TokenKeys keys;
@@ -40,12 +45,12 @@ class TokenKeysTest {
         exchange -> {
           requests.incrementAndGet();
           byte[] body = issuer.jwks().getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(200, body.length);
+          exchange.sendResponseHeaders(status, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
         });
     server.start();
-    SettingValues settings =
+    settings =
         BrokerSettings.of(
             SettingPairs.of(
                 TestIssuer.settings(
@@ -61,20 +66,19 @@ class TokenKeysTest {
   }
 
   @Test
-  void shouldFetchNewKeysWhenATokenNamesOneButNotTooOften() {
+  void shouldLetTokensOfANewKeyWaitForOneFetchAfterTheInterval() {
     // given
     TestLoop.get(keys.awaitKeyOf(issuer.token("alice", 10_000)));
     issuer = new TestIssuer("second");
     String token = issuer.token("alice", 10_000);
+    time.advanceMs(9_700);
 
     // when
-    TestLoop.get(keys.awaitKeyOf(token));
-    boolean tooEarly = tokens.lacksKeyOf(token);
-    time.advanceMs(10_000);
-    TestLoop.get(keys.awaitKeyOf(token));
+    Future<Void> known = keys.awaitKeyOf(token);
+    Future<Void> again = keys.awaitKeyOf(token);
+    TestLoop.get(Future.all(known, again));
 
     // then
-    assertThat(tooEarly).isTrue();
     assertThat(tokens.check(token)).isInstanceOf(LoggedIn.class);
     assertThat(requests).hasValue(2);
   }
@@ -92,5 +96,64 @@ class TokenKeysTest {
             () -> TestLoop.get(keys.awaitKeyOf(new TestIssuer("new").token("alice", 10_000))))
         .hasStackTraceContaining("tokens cannot be checked at the moment");
     TestLoop.get(keys.awaitKeyOf(known));
+  }
+
+  @Test
+  void shouldNotFetchMoreOftenThanTheIntervalAllows() {
+    // given
+    TestLoop.get(keys.awaitKeyOf(issuer.token("alice", 10_000)));
+
+    // when
+    Future<Void> waiting = keys.awaitKeyOf(new TestIssuer("new").token("alice", 10_000));
+    TestLoop.get(vertx.executeBlocking(() -> issuer.jwks()));
+
+    // then
+    assertThat(waiting.isComplete()).isFalse();
+    assertThat(requests).hasValue(1);
+  }
+
+  private ClientLogins logins() {
+    return new ClientLogins(
+        vertx, new TestUsers(), settings, time, new AccessJournal(AuditTrail.NONE));
+  }
+
+  @Test
+  void shouldAskAgainForKafkasClientsWhenTheIssuerWasDownAtTheStart() {
+    // given
+    String token = issuer.token("alice", 10_000);
+    TestLoop.get(keys.awaitKeyOf(token));
+    status = 503;
+    ClientLogins logins = logins();
+    assertThatThrownBy(() -> TestLoop.get(logins.check(token, "::1")))
+        .hasStackTraceContaining("no keys");
+
+    // when
+    status = 200;
+    time.advanceMs(10_000);
+
+    // then
+    EndpointFixture.until(() -> logins.canCheck("OAUTHBEARER"));
+  }
+
+  @Test
+  void shouldFetchKeysBeforeItRefusesATokenThatNamesNone() {
+    // given
+    TestLoop.get(keys.awaitKeyOf(issuer.token("alice", 10_000)));
+    issuer = new TestIssuer(null);
+    ClientLogins logins = logins();
+    TestLoop.get(logins.check(lasting(), "::1"));
+
+    // when
+    issuer = new TestIssuer(null);
+    time.advanceMs(10_000);
+
+    // then
+    assertThat(TestLoop.get(logins.check(lasting(), "::1")).principal().name()).isEqualTo("alice");
+  }
+
+  /** A token that is valid by the system's clock and by that of the test. */
+  private String lasting() {
+    return issuer.token(
+        "alice", Math.max(0, time.wallClockMs() - System.currentTimeMillis()) + 60_000);
   }
 }

@@ -53,7 +53,8 @@ class GroupAdminTest {
                 BrokerSettings.of(Map.of()),
                 metadata,
                 new TestQuotas().node(TimeSource.SYSTEM),
-                new AccessJournal(AuditTrail.NONE))
+                new AccessJournal(AuditTrail.NONE),
+                TimeSource.SYSTEM)
             .of(Identity.of(Principal.ANONYMOUS), "127.0.0.1", GroupAdmin.TO_DESCRIBE);
     return new GroupAdmin(
         new AdminServices(

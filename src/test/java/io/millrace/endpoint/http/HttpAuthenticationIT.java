@@ -4,6 +4,7 @@ import static io.millrace.endpoint.http.HttpFixture.errorName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.login.TestIssuer;
+import io.millrace.endpoint.access.AuditTrail;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -143,5 +144,30 @@ class HttpAuthenticationIT {
 
   private static HttpResponse<String> get(HttpFixture server, String token) {
     return server.get("/v1/topics", "Authorization", "Bearer " + token);
+  }
+
+  @Test
+  void shouldAuditTheTicketOfAUserWithAColonInItsName() {
+    // given
+    server.users.set("svc:orders", "a:b");
+
+    // when
+    HttpResponse<String> answer =
+        server.send(
+            "POST",
+            "/v1/tickets",
+            "{\"topics\":[\"t\"],\"operations\":[\"read\"],\"label\":\"board\"}",
+            "Authorization",
+            basic("svc:orders:a:b"),
+            "Content-Type",
+            "application/json");
+
+    // then
+    assertThat(answer.statusCode()).isEqualTo(201);
+    assertThat(server.events)
+        .filteredOn(event -> event.kind() == AuditTrail.Kind.CHANGE)
+        .singleElement()
+        .asString()
+        .contains("User:svc:orders", "IssueTicket", "topics=[t]", "label=board");
   }
 }

@@ -15,6 +15,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.log.ManualTime;
 import io.millrace.model.NodeId;
+import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Identity;
@@ -70,7 +71,8 @@ class TopicDescriptionsTest {
                 BrokerSettings.of(Map.of()),
                 new InMemoryMetadata(partitions),
                 new TestQuotas().node(time),
-                new AccessJournal(AuditTrail.NONE))
+                new AccessJournal(AuditTrail.NONE),
+                TimeSource.SYSTEM)
             .of(Identity.of(Principal.ANONYMOUS), "127.0.0.1", needs);
     NodeSettings broker =
         new NodeSettings(

@@ -15,6 +15,8 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.User;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.testing.TestAccess;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -171,6 +173,48 @@ class AccessControlTest {
       assertThat(texts).hasSize(2);
       assertThat(texts.get(0)).contains("TOPIC_AUTHORIZATION_FAILED");
       assertThat(texts.get(1)).startsWith("{\"type\":\"unsubscribed\",\"streamId\":1");
+    }
+  }
+
+  @Test
+  void shouldNotNameHiddenTopicsToWhoeverMayDescribeTheirGroupOrTheCluster() {
+    try (SessionFixture fixture = enforcing()) {
+      // given
+      fixture.broker.topic("payroll", 1);
+      Acl reading = TestAccess.mayRead("ann", "payroll");
+      ResourcePattern group = new ResourcePattern(ResourceType.GROUP, PatternType.LITERAL, "g");
+      List<Acl> acls =
+          List.of(
+              reading,
+              new Acl(group, Principal.EVERYONE, Acl.ANY_HOST, Operation.READ, Permission.ALLOW),
+              new Acl(
+                  Acl.LOGIN_REQUIRED.pattern(),
+                  Principal.EVERYONE,
+                  Acl.ANY_HOST,
+                  Operation.DESCRIBE,
+                  Permission.ALLOW));
+      fixture.broker.changeAccess(access -> access.withAcls(acls));
+      SessionFixture.Client member = fixture.another();
+      member.session.onLoggedIn(Identity.of(reading.principal()));
+      member.session.toOpen("member", List.of());
+      member.send(
+          Subscribe.newBuilder(SessionFixture.subscribe(1, "payroll", "earliest"))
+              .setGroup("g")
+              .build());
+
+      // when
+      fixture.sendWithoutHello("{\"type\":\"describeGroup\",\"requestId\":\"1\",\"group\":\"g\"}");
+      fixture.sendWithoutHello(
+          "{\"type\":\"describeProblems\",\"requestId\":\"2\",\"about\":\"payrol\"}");
+      fixture.sendWithoutHello(
+          "{\"type\":\"describeProblems\",\"requestId\":\"3\",\"about\":\"\"}");
+
+      // then
+      assertThat(String.join("", fixture.transport.takeText()))
+          .contains(
+              "\"clientId\":\"member\"", "cannot explain 'payrol'", "Every partition is served")
+          .doesNotContain("payroll");
+      member.session.onClosed();
     }
   }
 }

@@ -2,6 +2,8 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.Principal;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.protocol.stream.WireFormat;
@@ -9,6 +11,9 @@ import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaKey;
 import io.millrace.schema.SchemaRecord;
 import io.millrace.schema.SchemaVersion;
+import io.millrace.testing.TestAccess;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +92,39 @@ final class DecodedStreamTest {
           .containsSubsequence(
               "\"value\":\"first\"", "\"valueJson\":1", "\"valueJson\":\"1\"", "\"valueJson\":1,")
           .containsOnlyOnce("\"value\":\"first\"");
+    }
+  }
+
+  @Test
+  void shouldNotShareRecordsWithAFollowerWhoMayNotSeeTheirSchema() {
+    try (SessionFixture fixture = new SessionFixture(WireFormat.JSON, "security.mode", "enforce")) {
+      // given
+      TopicImage topic = fixture.broker.topic("mine", 1);
+      fixture.schemas.set(image(), 2);
+      fixture.broker.changeAccess(
+          access ->
+              access.withAcls(
+                  List.of(TestAccess.mayRead("*", "mine"), TestAccess.mayRead("ann", "t"))));
+      SessionFixture.Client stranger = fixture.another();
+      fixture.session.onLoggedIn(Identity.of(new Principal("ann")));
+      for (StreamSession session : List.of(fixture.session, stranger.session)) {
+        session.toOpen("", List.of("decodeSchema"));
+        session.onFrame(
+            Unpooled.copiedBuffer(
+                SUBSCRIBE.replace("[\"t\"]", "[\"mine\"]").formatted(1, "latest"),
+                StandardCharsets.UTF_8));
+      }
+
+      // when
+      fixture.broker.append(topic, 0, one(1));
+      fixture.parses.remove().run();
+
+      // then
+      assertThat(String.join("", fixture.transport.takeText())).contains("\"valueJson\":1");
+      assertThat(String.join("", stranger.transport.takeText()))
+          .contains("no schema has the id 1")
+          .doesNotContain("valueJson");
+      stranger.session.onClosed();
     }
   }
 }

@@ -42,7 +42,9 @@ final class CreateAclsHandler extends ApiHandler<CreateAclsRequestData> {
     for (AclCreation creation : request.creations()) {
       AclCreationResult result = new AclCreationResult();
       try {
-        valid.add(AclBindings.toAcl(CreateAclsRequest.aclBinding(creation)));
+        Acl acl = AclBindings.toAcl(CreateAclsRequest.aclBinding(creation));
+        call.access().administration().requireEffective(acl);
+        valid.add(acl);
         ofValid.add(result);
       } catch (StreamException e) {
         fail(result, e);

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.endpoint.access.AccessAdministration;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.Request;
@@ -37,6 +38,7 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -112,8 +114,16 @@ final class AccessHandlers {
 
   static void changeAcls(
       StreamSession session, ChangeAcls message, ByteBuf frame, ClientAccess access) {
-    access.require(Operation.ALTER);
-    List<Acl> acls = message.getAcls().stream().map(AclEntries::toAcl).toList();
+    AccessAdministration administration = access.administration();
+    Set<Acl> stored = administration.users(Operation.ALTER).acls();
+    List<Acl> acls =
+        message.getAcls().stream()
+            .map(AclEntries::toAcl)
+            // An ACL that was stored with User: in its name is deleted by that name.
+            .map(
+                acl ->
+                    message.getDelete() && stored.contains(acl) ? acl : meant(acl, administration))
+            .toList();
     change(
         session,
         message,
@@ -121,6 +131,11 @@ final class AccessHandlers {
         frame,
         access,
         message.getDelete() ? new AccessChange.DeleteAcls(acls) : new AccessChange.AddAcls(acls));
+  }
+
+  private static Acl meant(Acl typed, AccessAdministration administration) {
+    Principal principal = administration.principal(typed.principal().name());
+    return new Acl(typed.pattern(), principal, typed.host(), typed.operation(), typed.permission());
   }
 
   private static void change(
@@ -166,10 +181,13 @@ final class AccessHandlers {
 
   static void changeQuotas(
       StreamSession session, ChangeQuotas message, ByteBuf frame, ClientAccess access) {
+    AccessAdministration administration = access.administration();
     Future<Integer> changed =
-        access
-            .administration()
-            .changeQuotas(message.getQuotas().stream().map(QuotaEntries::toQuota).toList());
+        administration.changeQuotas(
+            message.getQuotas().stream()
+                .map(QuotaEntries::toQuota)
+                .map(administration::meant)
+                .toList());
     Request.begin(session, message, frame.readableBytes())
         .answer(changed, count -> new AccessChanged(message.getRequestId(), count));
   }
@@ -180,7 +198,7 @@ final class AccessHandlers {
         access
             .administration()
             .explain(
-                new Principal(message.getUser()),
+                access.administration().principal(message.getUser()),
                 message.getHost(),
                 AclEntries.constant(Operation.class, message.getOperation()),
                 AclEntries.constant(ResourceType.class, message.getResourceType()),
