@@ -51,6 +51,9 @@ public final class ProblemAdmin {
           .and(DESCRIBE, GROUP)
           .and(DESCRIBE, TRANSACTIONAL_ID);
 
+  /** Numbers name no topic, so the right to describe the cluster is enough for them. */
+  private static final Needs TO_COUNT = Needs.to(DESCRIBE, TOPIC).or(DESCRIBE, CLUSTER);
+
   public static final int MAX_EVENTS = 1_000;
   private static final int MAX_PROBLEMS = 50;
 
@@ -266,11 +269,7 @@ public final class ProblemAdmin {
   }
 
   private String sentence(List<Entry> problems) {
-    // The sentence has numbers and no names, so the right to describe the cluster is enough.
-    Collection<TopicImage> topics =
-        NamedResources.areVisible(List.of(Resource.CLUSTER), access)
-            ? services.image().topics()
-            : access.topics(DESCRIBE);
+    Collection<TopicImage> topics = access.with(TO_COUNT, "DescribeProblems").topics(DESCRIBE);
     Map<Kind, Integer> counts = new TreeMap<>();
     problems.forEach(problem -> counts.merge(problem.kind(), 1, Integer::sum));
     int leaderless = 0;
