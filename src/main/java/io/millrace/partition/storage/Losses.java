@@ -109,6 +109,11 @@ final class Losses {
     return areCheckpointsOlder;
   }
 
+  /** Whether a replica has lost records, and nobody knows where they ended. */
+  boolean hasUnknownEnd() {
+    return found.values().stream().anyMatch(loss -> !loss.records().isEndExact());
+  }
+
   Optional<RecordLoss> of(PartitionId id) {
     return Optional.ofNullable(found.get(id)).map(Loss::records);
   }

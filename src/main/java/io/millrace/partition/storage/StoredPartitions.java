@@ -179,7 +179,8 @@ public final class StoredPartitions {
    */
   public void close(boolean allClosed) throws IOException {
     boolean needsRecovery = hasLostRecords || directory.previousStop().needsRecovery();
-    if (allClosed && (isRecovered || !needsRecovery)) {
+    // After a clean stop, the checkpoint of a lost log would pass for its exact end.
+    if (allClosed && (isRecovered || !needsRecovery) && !losses.hasUnknownEnd()) {
       directory.closeCleanly(Map.of());
     } else {
       directory.close();

@@ -131,6 +131,20 @@ final class LostFilesTest {
     }
   }
 
+  @Test
+  void shouldNotLearnTheEndOfALostLogFromALaterCleanStop() throws IOException {
+    // given
+    node.kill();
+    node.delete(FOLDER);
+    assertThatThrownBy(() -> node.start(ALONE)).isInstanceOf(LostRecordsException.class);
+
+    // when
+    node.stop();
+
+    // then
+    assertThat(node.check().loss(ID).orElseThrow().isEndExact()).isFalse();
+  }
+
   static Stream<Arguments> damagesAndStops() {
     return Stream.of(Damage.values())
         .flatMap(damage -> Stream.of(Stop.values()).map(stop -> Arguments.of(damage, stop)));
