@@ -12,7 +12,9 @@ import io.millrace.model.config.SettingLevel;
 import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicDefaults;
+import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -41,11 +43,14 @@ public final class NodeSettings {
 
   /**
    * @param layers the given broker settings of each source, strongest first
+   * @param stateTopics the defaults of topics whose coordinators must not be refused for their
+   *     clocks
    */
   private record Values(
       Map<SettingSource, Map<String, String>> layers,
       SettingValues broker,
       SettingValues topics,
+      SettingValues stateTopics,
       SettingValues groups,
       Map<String, LogLevel> loggers) {}
 
@@ -93,7 +98,8 @@ public final class NodeSettings {
   }
 
   public SettingValues ofTopic(TopicImage topic) {
-    return topic.settings().orElse(topicDefaults());
+    boolean holdsState = StateTopics.holdsState(topic.name(), topic.settings());
+    return topic.settings().orElse(holdsState ? values().stateTopics() : topicDefaults());
   }
 
   public SettingValues ofGroup(GroupImage group) {
@@ -200,10 +206,12 @@ public final class NodeSettings {
                 .ifPresent(logger -> loggers.put(logger, LoggerSettings.of(logger).parse(text))));
     loggers.keySet().forEach(logger -> given.remove(LoggerSettings.nameOf(logger)));
     SettingValues broker = BrokerSettings.of(given);
+    SettingValues topics = TopicDefaults.of(broker);
     return new Values(
         layers,
         broker,
-        TopicDefaults.of(broker),
+        topics,
+        topics.with(Map.of(TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS.name(), "")),
         OwnGroupSettings.defaults(broker),
         Map.copyOf(loggers));
   }

@@ -2,14 +2,17 @@ package io.millrace.model.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingLevel;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +69,31 @@ class NodeSettingsTest {
             new SettingLevel(SettingSource.DEFAULT, "604800000"));
     assertThat(settings.ofTopic(topic).get(TopicSettings.RETENTION_MS)).isEqualTo(1000);
     assertThat(settings.ofTopic(topic(Map.of())).get(TopicSettings.RETENTION_MS)).isEqualTo(8000);
+  }
+
+  @Test
+  void shouldNotLimitTheTimestampsOfCoordinatorsByTheDefaultOfTopics() {
+    // given
+    Setting<Long> limit = TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS;
+    TopicImage offsets =
+        new TopicImage(
+            new TopicId(1, 3),
+            InternalTopics.OFFSETS,
+            List.of(),
+            TopicSettings.of(Map.of()),
+            false);
+
+    // when
+    image =
+        image.withStoredSettings(
+            image
+                .storedSettings()
+                .with(Optional.empty(), Map.of(TopicDefaults.brokerWide(limit), "0")));
+
+    // then
+    assertThat(settings.ofTopic(topic(Map.of())).get(limit)).isZero();
+    assertThat(settings.ofTopic(offsets).get(limit)).isEqualTo(Long.MAX_VALUE);
+    assertThat(settings.ofTopic(offsets).get(TopicSettings.RETENTION_MS)).isEqualTo(5000);
   }
 
   @Test
