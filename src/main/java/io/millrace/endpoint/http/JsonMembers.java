@@ -106,6 +106,17 @@ final class JsonMembers {
     return texts;
   }
 
+  /**
+   * As {@link #texts}, but an empty text, as of an unset shell variable, does not pass for null.
+   */
+  Map<String, String> nonEmptyTexts(String name) {
+    if (left.get(name) instanceof Map<?, ?> entries && entries.containsValue("")) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG, "\"" + name + "\" has an empty value; null removes a value");
+    }
+    return texts(name);
+  }
+
   private static String setting(String name, @Nullable Object value) {
     if (value == null) {
       return "";

@@ -58,7 +58,7 @@ final class SettingsRoutes implements HttpRoutes {
   private void alter(RoutingContext context, ClientAccess access) {
     access.require(ALTER_CONFIGS);
     JsonMembers body = JsonMembers.of(context);
-    Map<String, String> settings = body.texts("settings");
+    Map<String, String> settings = body.nonEmptyTexts("settings");
     boolean validateOnly = body.bool("validateOnly", false);
     body.refuseOthers();
     if (settings.isEmpty()) {

@@ -240,7 +240,8 @@ class KafkaClusterIT {
   }
 
   private static void setAt(String path, String name, String value) throws Exception {
-    String body = new JsonObject().put("settings", Map.of(name, value)).encode();
+    JsonObject settings = new JsonObject().put(name, value.isEmpty() ? null : value);
+    String body = new JsonObject().put("settings", settings).encode();
     assertThat(http("PATCH", path, body).encode()).startsWith("{\"changed\":");
   }
 

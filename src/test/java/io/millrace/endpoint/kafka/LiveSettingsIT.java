@@ -407,8 +407,21 @@ class LiveSettingsIT {
     return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
 
+  @Test
+  void shouldNotTakeAnEmptyValueForARemoval() throws Exception {
+    // when
+    String answer =
+        http("PATCH", "/v1/cluster/settings", "{\"settings\":{\"log.retention.ms\":\"\"}}");
+
+    // then
+    assertThat(answer).contains("INVALID_CONFIG", "null removes a value");
+  }
+
+  /** An empty text unsets a value. */
   private static void set(Map<String, String> changes) throws Exception {
-    String body = new JsonObject().put("settings", changes).encode();
+    JsonObject settings = new JsonObject();
+    changes.forEach((name, value) -> settings.put(name, value.isEmpty() ? null : value));
+    String body = new JsonObject().put("settings", settings).encode();
     assertThat(http("PATCH", "/v1/cluster/settings", body))
         .isEqualTo("{\"changed\":" + changes.size() + "}");
   }
