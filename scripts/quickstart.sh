@@ -18,7 +18,7 @@ build_if_needed() {
     return
   fi
   command -v mvn >/dev/null || fail "no mvn found. Install Maven 3.8 or newer (Debian: apt-get install maven)."
-  say "Building target/millrace.jar (half a minute, and longer the first time, while Maven fetches what it needs) ..."
+  say "Building target/millrace.jar (about a minute, and longer the first time, while Maven fetches what it needs) ..."
   # A build is over before the second compiler has paid for itself.
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -q -Pquick package || fail "the build failed; its messages are above."
 }

@@ -1,14 +1,17 @@
 package io.millrace.diagnosis;
 
+import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.StoredSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -62,6 +65,10 @@ public final class EventLog {
       change(older.broker(broker.id()), broker)
           .ifPresent(change -> add("node", "node " + broker.id() + " " + change, Resource.CLUSTER));
     }
+    onSettings(older.storedSettings(), newest.storedSettings(), Optional.empty());
+    for (BrokerImage broker : newest.brokers()) {
+      onSettings(older.storedSettings(), newest.storedSettings(), Optional.of(broker.id()));
+    }
     ImageChanges changes = newest.changesSince(older);
     changes.created().forEach(topic -> add(topic, "was created"));
     changes.deleted().forEach(topic -> add(topic, "was deleted"));
@@ -77,6 +84,22 @@ public final class EventLog {
       return Optional.of(now.draining() ? "is being drained" : "may have replicas again");
     }
     return Optional.empty();
+  }
+
+  /** Names the settings only: their values need another right than events do. */
+  private void onSettings(StoredSettings before, StoredSettings now, Optional<NodeId> node) {
+    TreeSet<String> names = new TreeSet<>(now.of(node).keySet());
+    names.addAll(before.of(node).keySet());
+    for (String name : names) {
+      String value = now.of(node).get(name);
+      if (!Objects.equals(value, before.of(node).get(name))) {
+        String whom = node.map(id -> "node " + id).orElse("the cluster");
+        add(
+            "node",
+            "%s was %s for %s".formatted(name, value == null ? "unset" : "set", whom),
+            Resource.CLUSTER);
+      }
+    }
   }
 
   private void add(TopicImage topic, String change) {

@@ -7,7 +7,9 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.StoredSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.testing.TestImage;
 import java.util.List;
@@ -52,6 +54,24 @@ class EventLogTest {
             "node 1 leads partition 0 of t",
             "t has retention.ms=60000, before: its default",
             "node 2 is away");
+  }
+
+  @Test
+  void shouldNameBrokerSettingsThatChange() {
+    // given
+    ClusterImage before = TestImage.of(1, "c", List.of(TestImage.broker(ONE, 1, false)), List.of());
+    StoredSettings set =
+        before.storedSettings().with(Optional.of(ONE), Map.of("max.connections", "9"));
+
+    // when
+    List.of(before, before.withStoredSettings(set).withVersion(2), before.withVersion(3))
+        .forEach(log::onImage);
+
+    // then
+    assertThat(log.newest(10))
+        .extracting(ClusterEvent::text)
+        .containsExactly(
+            "max.connections was unset for node 1", "max.connections was set for node 1");
   }
 
   @Test

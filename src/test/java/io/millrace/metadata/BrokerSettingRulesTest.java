@@ -128,7 +128,7 @@ class BrokerSettingRulesTest {
           -1 | http.port                        | 1         | http.port needs a restart
           -1 | http.port                        | ''        | http.port needs a restart
           -1 | retention.ms                     | 1         | did you mean topic.defaults.retention.ms
-          -1 | log.retention.hours              | 1         | did you mean log.retention.ms
+          -1 | log.retention.hours              | 1         | give log.retention.ms, in milliseconds
           -1 | topic.defaults.retention.ms      | soon      | expected long
            1 | log.retention.ms                 | 1         | must be the same on all nodes
            9 | max.connections                  | 1         | there is no broker 9

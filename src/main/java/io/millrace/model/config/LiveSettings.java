@@ -34,10 +34,13 @@ public final class LiveSettings {
 
   private static StreamException unknown(String name) {
     String shown = name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
+    Optional<String> inMs = KafkaNames.inOtherUnit(shown);
+    if (inMs.isPresent()) {
+      return invalid("%s cannot be set; give %s, in milliseconds".formatted(shown, inMs.get()));
+    }
     List<String> similar =
-        KafkaNames.inOtherUnit(shown)
-            .or(() -> BrokerSettings.named(TopicDefaults.PREFIX + shown).map(Setting::name))
-            .map(List::of)
+        BrokerSettings.named(TopicDefaults.PREFIX + shown)
+            .map(setting -> List.of(setting.name()))
             .orElseGet(() -> BrokerSettings.similarNames(shown));
     return invalid(
         "unknown setting '%s'; %s"

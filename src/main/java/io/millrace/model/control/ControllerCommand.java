@@ -104,6 +104,13 @@ public sealed interface ControllerCommand {
     public AlterBrokerSettings {
       changes = Map.copyOf(changes);
     }
+
+    /** The text of the audit log. */
+    @Override
+    public String toString() {
+      return "AlterBrokerSettings[node=%s, changes=%s, validateOnly=%s]"
+          .formatted(node.map(NodeId::toString).orElse("all"), changes, validateOnly);
+    }
   }
 
   /** Changes users, ACLs or quotas; answered by {@link ControllerResult.Done}. */
