@@ -22,8 +22,9 @@ import java.util.function.ToIntFunction;
 
 /**
  * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept,
- * LeaderHasAll and OffsetsAreKept. A record is excused only by what the world itself did to its
- * copies, and that is decided when the world does it, so a deletion never excuses itself.
+ * LeaderHasAll, InSyncHasAll and OffsetsAreKept. A record is excused only by what the world itself
+ * did to its copies, and that is decided when the world does it, so a deletion never excuses
+ * itself.
  */
 final class Ledger {
   /** The ways in which a node loses records, by what it can know of that. */
@@ -306,6 +307,19 @@ final class Ledger {
           leader,
           describe(account, known),
           witness.id());
+    }
+  }
+
+  /** Checks a follower that joins the in-sync replicas of a partition that nothing has harmed. */
+  void onInSync(PartitionId id, NodeId follower) {
+    Account account = accounts.get(id);
+    if (account != null && account.harmed.isEmpty() && account.accepted.isEmpty()) {
+      BitSet missing = account.missingFrom(world.node(follower).stored().present(account.name));
+      world.check(
+          missing.isEmpty(),
+          "InSyncHasAll: node %s is in sync without %s",
+          follower,
+          describe(account, missing));
     }
   }
 

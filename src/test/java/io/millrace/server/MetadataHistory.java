@@ -289,6 +289,11 @@ final class MetadataHistory {
           world.note("  %s-%s", topic.name(), describe(partition));
           if (earlier != null && before.clusterId().equals(now.clusterId())) {
             requireNoLessSafe(topic, earlier, partition, Math.min(staying(before), staying(now)));
+            partition.inSyncReplicas().stream()
+                .filter(node -> earlier.leader().isPresent() && !earlier.mayLead(node))
+                .forEach(
+                    node ->
+                        world.ledger().onInSync(topic.partitionId(partition.partition()), node));
             if (earlier.leader().isEmpty()
                 && partition.leader().isPresent()
                 && !earlier.leaderUnclean()) {

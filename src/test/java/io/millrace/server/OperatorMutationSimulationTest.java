@@ -212,7 +212,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader trusts the position of a removed replica",
             MOVE_THERE_AND_BACK,
-            1012,
+            0,
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",

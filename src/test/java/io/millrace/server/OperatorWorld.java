@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Each node runs the program's own verticles, controller, Raft log, data directory and segments, on
  * a simulated Vert.x, disk and network. The same seed takes the same course.
  *
- * <p>Held all the while: LastCopyIsKept, LeaderHasAll and OffsetsAreKept ({@link Ledger});
- * OneHistory, ProducerIdsOnce, VotersKeepAMajority and SafetyFallsOnRequest ({@link
+ * <p>Held all the while: LastCopyIsKept, LeaderHasAll, InSyncHasAll and OffsetsAreKept ({@link
+ * Ledger}); OneHistory, ProducerIdsOnce, VotersKeepAMajority and SafetyFallsOnRequest ({@link
  * MetadataHistory}); ClaimsAreTrue ({@link Claims}); NoUnexpectedError. At the end it Heals ({@link
  * Remedies}).
  */
