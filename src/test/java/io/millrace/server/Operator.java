@@ -27,6 +27,10 @@ import java.util.concurrent.TimeUnit;
 final class Operator {
   private static final long COMMAND_MS = 6_000;
   private static final long STOP_MS = 12_000;
+
+  /** The time until compaction may have removed a new tombstone. */
+  private static final long TOMBSTONES_MS = 70_000;
+
   private static final List<TopicName> TOPICS =
       List.of(new TopicName("flights"), new TopicName("orders"));
 
@@ -145,6 +149,9 @@ final class Operator {
   private void moveThereAndBack() {
     for (PartitionId id : somePartition()) {
       List<NodeId> home = partition(id).targetReplicas();
+      if (random.nextBoolean()) {
+        delayFetches(id, home.get(home.size() - 1));
+      }
       move(id, replaced(home, home.size() - 1));
       world.await(
           () -> world.image().partition(id).filter(PartitionImage::isMoving).isEmpty(), 5_000);
@@ -154,6 +161,16 @@ final class Operator {
         back.set(0, replaced(home, 0).get(0));
       }
       move(id, back);
+    }
+  }
+
+  /** Lets a fetch of this follower arrive when it may have been removed and added again. */
+  private void delayFetches(PartitionId id, NodeId follower) {
+    for (NodeId leader : partition(id).leader().stream().toList()) {
+      world
+          .outages()
+          .stall(world.node(follower), world.node(leader), 1_500 + random.nextInt(1_000));
+      world.pass(600);
     }
   }
 
@@ -181,7 +198,8 @@ final class Operator {
       stop(node);
       move(id, replaced(home, home.size() - 1));
       world.clients().burst(id, 80);
-      world.pass(random.nextInt(15_000));
+      world.pass(
+          compacted.isEmpty() || random.nextBoolean() ? random.nextInt(15_000) : TOMBSTONES_MS);
       move(id, home);
       node.enable();
     }

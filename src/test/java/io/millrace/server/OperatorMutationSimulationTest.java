@@ -193,7 +193,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a replica that is added again keeps its old files",
             MOVE_WHILE_DOWN,
-            376,
+            90,
             piece("partition/storage/StoredPartitions", "isAdded && hasRecords(id)", "false")),
         mistake(
             "a node deletes by its own settings and date",
@@ -212,7 +212,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader trusts the position of a removed replica",
             MOVE_THERE_AND_BACK,
-            0,
+            22,
             REMOVAL_KEEPS_EPOCH,
             piece(
                 "partition/ReturningReplicas",
@@ -221,7 +221,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "the leader forgets a removed replica, but trusts its late fetch",
             MOVE_THERE_AND_BACK,
-            2838,
+            22,
             REMOVAL_KEEPS_EPOCH,
             OLD_FETCHES_COUNT),
         mistake(

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.simulation.Loss;
 import io.millrace.partition.SimulatedNetwork;
+import io.millrace.partition.SimulatedTime;
 import java.util.List;
 import java.util.Random;
 
@@ -101,6 +102,13 @@ final class Outages {
               loop.pause();
               world.after(ms, loop::resume);
             });
+  }
+
+  /** Holds up what one node sends to another, as a full connection does. */
+  void stall(OperatedNode from, OperatedNode to, long ms) {
+    calmFromMs = Math.max(calmFromMs, world.elapsedMs() + ms + AFTERMATH_MS);
+    world.note("what node %s sends to node %s is held up for %s ms", from.id(), to.id(), ms);
+    network.stall(from.id().value(), to.id().value(), ms * SimulatedTime.MS);
   }
 
   /** Cuts the links to these nodes, both ways or one. */
