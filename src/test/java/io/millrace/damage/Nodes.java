@@ -5,6 +5,8 @@ import io.millrace.server.Server;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,8 +118,18 @@ final class Nodes {
     return ports.get((node - 1) * Port.values().length + port.ordinal());
   }
 
+  /** A stop that runs out of time leaves discovery running; only a process of its own ends that. */
+  private void awaitDiscoveryPort(int node) {
+    Await.until(
+        () -> {
+          new ServerSocket(port(node, Port.DISCOVERY), 1, InetAddress.getLoopbackAddress()).close();
+          return node;
+        });
+  }
+
   /** Begins a start. The node hands over its leaderships at its stop only if it is told to. */
   void begin(int node, boolean handsOver) {
+    awaitDiscoveryPort(node);
     Map<String, String> settings = settings(node);
     settings.put("controlled.shutdown.enable", Boolean.toString(handsOver));
     CompletableFuture<Server> server = new CompletableFuture<>();
