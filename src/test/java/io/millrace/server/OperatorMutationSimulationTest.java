@@ -79,7 +79,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a cut journal passes for a torn write",
             CUT_METADATA,
-            152,
+            460,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -87,7 +87,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a single node's cut metadata passes for a torn write",
             CUT_METADATA,
-            86,
+            130,
             piece(
                 "node/NodeDisk",
                 "intact >= synced.bytes()",
@@ -144,11 +144,11 @@ class OperatorMutationSimulationTest {
   private static Stream<Mistake> inPartitions() {
     return Stream.of(
         mistake(
-            "a folder that the metadata lacks is deleted", CUT_METADATA, 86, UNKNOWN_IS_DELETED),
+            "a folder that the metadata lacks is deleted", CUT_METADATA, 130, UNKNOWN_IS_DELETED),
         mistake(
             "offsets in a topic that the metadata lacks are deleted",
             CUT_METADATA,
-            86,
+            130,
             piece(
                 "group/Offsets",
                 "image.deletedTopics().contains(partition.topicId())",
@@ -156,7 +156,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a folder in the way of a new topic is deleted",
             CUT_METADATA,
-            86,
+            658,
             piece(
                 "partition/storage/StoredPartitions",
                 "Kept waiting = occupant == null &&",
@@ -185,7 +185,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a repair drops the segments after the damage",
             ROT,
-            173,
+            745,
             piece(
                 "partition/storage/DirectoryLogs",
                 "cut == Cut.DIVERGED ? null",
@@ -252,7 +252,7 @@ class OperatorMutationSimulationTest {
         mistake(
             "a move completes with too few replicas in sync",
             DRAIN,
-            4,
+            224,
             piece("metadata/Reassignment", "inSync.size() < inSyncNeeded(draft)", "false")));
   }
 
@@ -281,12 +281,12 @@ class OperatorMutationSimulationTest {
         mistake(
             "a forgotten node stays a fenced broker",
             LOSE_MACHINE,
-            124,
+            190,
             piece("metadata/BrokerRules", "records.add(new BrokerForgotten(node));", "")),
         mistake(
             "a restarted replica leads without a comparison",
             RESTORE_BACKUP,
-            167,
+            123,
             piece(
                 "metadata/ReplicaComparison",
                 "position(node).endOffset() < committedOffset",
