@@ -36,8 +36,9 @@ public record GroupStatus(
    *
    * @param clientId the name that it gives itself; may be empty
    * @param host its address, numeric
+   * @param positions the number of its partitions in which the group has committed
    */
-  public record Member(String memberId, String clientId, String host) {
+  public record Member(String memberId, String clientId, String host, long positions) {
     /** Its name as people know it, with its address. */
     public String name() {
       return (clientId.isEmpty() ? memberId : clientId) + " at " + host;

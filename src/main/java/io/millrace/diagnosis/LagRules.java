@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The rules that find out why a group with members lags. In this order: its readers read without
- * committing, wait for a transaction, or are slowed down by a quota; a member has stopped, or is
- * slower than the others; or all of them are too slow.
+ * committing, wait for a transaction, or are slowed down by a quota; a member is stuck in a
+ * partition, has stopped, or is slower than the others; or all of them are too slow.
  */
 final class LagRules {
   /** A member with so much of the unread records is the slow one. */
@@ -42,8 +43,13 @@ final class LagRules {
    * What to say of a lag.
    *
    * @param clientId of the member that is the cause; empty if all are
+   * @param stuck the partitions in which that member does not get on, the longest first
    */
-  private record Explanation(String clientId, String cause, String todo) {}
+  private record Explanation(String clientId, String cause, String todo, List<Unread> stuck) {
+    Explanation(String clientId, String cause, String todo) {
+      this(clientId, cause, todo, List.of());
+    }
+  }
 
   /** Whether the group is behind, or has not committed anything for long. */
   boolean isLate(GroupStatus group, long nowMs) {
@@ -63,9 +69,10 @@ final class LagRules {
           .filter(blocked -> hasWaitedLong(group, blocked))
           .map(blocked -> behindTransaction(group, blocked, nowMs));
     }
-    List<Evidence> evidence = evidenceOfMembers(group);
+    Explanation explanation = explain(group, nowMs);
+    List<Evidence> evidence = evidenceOfStuck(explanation.stuck());
+    evidence.addAll(evidenceOfMembers(group));
     evidence.addAll(GroupRules.evidence(group, nowMs));
-    Explanation explanation = explain(group);
     return Optional.of(
         GroupRules.problem(
             group,
@@ -106,13 +113,15 @@ final class LagRules {
         Kind.NOT_COMMITTING,
         reader.clientId(),
         "Group %s reads records, but does not commit how far it is.".formatted(group.groupId()),
-        "Client %s has committed nothing for %s, and asks for further records all the time."
-            .formatted(nameOf(group, one), duration(one.unmovedMs())),
+        "Client %s has committed nothing for %s in %s, and asks for further records all the time."
+            .formatted(nameOf(group, one), duration(one.unmovedMs()), partition),
         List.of(
             new Evidence("partition", partition),
             new Evidence("read up to", "%,d".formatted(reader.offset())),
-            new Evidence(
-                "committed", one.position() < 0 ? "nothing" : "%,d".formatted(one.position()))),
+            one.position() < 0
+                ? new Evidence("committed", "nothing")
+                : new Evidence(
+                    "committed", "%,d".formatted(one.position()), Optional.of(next(one)))),
         "Let it commit once it has processed records: enable.auto.commit=true, or a commit in its"
             + " code. If it does, it hangs while it processes them. "
             + (one.position() < 0
@@ -129,7 +138,7 @@ final class LagRules {
         .orElse(one.memberId());
   }
 
-  private Explanation explain(GroupStatus group) {
+  private Explanation explain(GroupStatus group, long nowMs) {
     Member slowest =
         group.members().stream()
             .max(Comparator.comparingLong(member -> total(group, isReadBy(member))))
@@ -143,8 +152,15 @@ final class LagRules {
           "%s is slowed down by its quota %s.".formatted(slowest.name(), quota),
           "Give it a larger quota, if it may read faster: 'millrace quota list' shows all.");
     }
+    Optional<Explanation> stuck =
+        group.members().stream()
+            .flatMap(member -> stuck(group, member, nowMs).stream())
+            .findFirst();
+    if (stuck.isPresent()) {
+      return stuck.get();
+    }
     long unmovedMs = its.stream().mapToLong(Unread::unmovedMs).min().orElse(0);
-    if (unmovedMs > 0 && unmovedMs >= delayMs) {
+    if (isLong(unmovedMs)) {
       return new Explanation(
           slowest.clientId(),
           "%s has stopped: it is still a member, but has committed nothing for %s%s."
@@ -155,7 +171,8 @@ final class LagRules {
                       ? ", nor asked for records"
                       : ""),
           "Look at this consumer: it probably hangs over a record, or waits for something else."
-              + " Once it is stopped, the other members take over its partitions.");
+              + " Once it is stopped, the other members take over its partitions.",
+          stalled(its));
     }
     int members = group.members().size();
     if (members > 1 && total(group, isReadBy(slowest)) >= MOST * group.unreadRecords()) {
@@ -173,6 +190,79 @@ final class LagRules {
                 : "All of its " + members + " members read")
             + " slower than records are written.",
         "Add members, up to one for each partition, or make them process records faster.");
+  }
+
+  /**
+   * A member that stands still in some partitions and keeps up in the others. One that is behind in
+   * the others too may only be busy with them: consumers work off a partition at a time.
+   */
+  private Optional<Explanation> stuck(GroupStatus group, Member member, long nowMs) {
+    List<Unread> its = group.unread().stream().filter(isReadBy(member)).toList();
+    List<Unread> stalled = stalled(its);
+    long others = member.positions() - stalled.size();
+    boolean isBusy =
+        its.stream()
+            .anyMatch(
+                one ->
+                    one.records() > 0
+                        && !isLong(one.unmovedMs())
+                        && nowMs - one.firstMs() >= delayMs);
+    if (stalled.isEmpty() || others <= 0 || isBusy) {
+      return Optional.empty();
+    }
+    Unread longest = stalled.get(0);
+    RecordOffset at = next(longest);
+    String show =
+        "millrace consume --partition %s --from %s --max 1"
+            .formatted(at.partition().partition(), at.offset());
+    return Optional.of(
+        new Explanation(
+            member.clientId(),
+            "%s is stuck in %s%s: it has not got further for %s, while it keeps up in %s."
+                .formatted(
+                    member.name(),
+                    at,
+                    stalled.size() == 1
+                        ? ""
+                        : " and in " + count(stalled.size() - 1, "more partition"),
+                    duration(longest.unmovedMs()),
+                    count(others, "other partition")),
+            "Look at this consumer's log: it probably fails or hangs on this record, or on one that"
+                + " it has read with it. '%s' shows the record."
+                    .formatted(ShellCommand.of(show, at.partition().topic().value())),
+            stalled));
+  }
+
+  /** The partitions whose unread records have long waited at one position, the longest first. */
+  private List<Unread> stalled(List<Unread> partitions) {
+    return partitions.stream()
+        .filter(one -> one.records() > 0 && isLong(one.unmovedMs()))
+        .sorted(Comparator.comparingLong(Unread::unmovedMs).reversed())
+        .toList();
+  }
+
+  private boolean isLong(long unmovedMs) {
+    return unmovedMs > 0 && unmovedMs >= delayMs;
+  }
+
+  /** The first record that the group has not committed and that still exists. */
+  private static RecordOffset next(Unread one) {
+    return new RecordOffset(one.partition(), one.position() + one.deleted());
+  }
+
+  /** Of several positions none is singled out: it is not known which record is the cause. */
+  private static List<Evidence> evidenceOfStuck(List<Unread> stuck) {
+    List<Evidence> evidence = new ArrayList<>();
+    List<RecordOffset> shown = stuck.stream().limit(MAX_SHOWN).map(LagRules::next).toList();
+    if (!shown.isEmpty()) {
+      evidence.add(
+          new Evidence(
+              "stuck in",
+              shown.stream().map(RecordOffset::toString).collect(Collectors.joining(", "))
+                  + (stuck.size() > MAX_SHOWN ? ", ..." : ""),
+              shown.size() == 1 ? Optional.of(shown.get(0)) : Optional.empty()));
+    }
+    return evidence;
   }
 
   private static List<Evidence> evidenceOfMembers(GroupStatus group) {

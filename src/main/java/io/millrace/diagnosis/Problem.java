@@ -3,6 +3,7 @@ package io.millrace.diagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -40,8 +41,16 @@ public record Problem(
     resources = List.copyOf(resources);
   }
 
-  /** An observation that shows the cause. */
-  public record Evidence(String name, String value) {}
+  /**
+   * An observation that shows the cause.
+   *
+   * @param record the record that it is about, for links to it
+   */
+  public record Evidence(String name, String value, Optional<RecordOffset> record) {
+    public Evidence(String name, String value) {
+      this(name, value, Optional.empty());
+    }
+  }
 
   /** The kinds of problems, the most severe first. */
   public enum Kind {

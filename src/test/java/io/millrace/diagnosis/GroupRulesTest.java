@@ -27,6 +27,7 @@ class GroupRulesTest {
   private String rebalanceCause = "";
   private Optional<Blocked> blocking = Optional.empty();
   private long deleted;
+  private int readToTheEnd;
   private @Nullable Reader reader;
 
   private void unread(String member, long records, long ageMs, long unmovedMs) {
@@ -45,6 +46,10 @@ class GroupRulesTest {
             Optional.ofNullable(reader)));
   }
 
+  private long positions(String member) {
+    return readToTheEnd + unread.stream().filter(one -> one.memberId().equals(member)).count();
+  }
+
   private List<Problem> examine(String... members) {
     return new GroupRules(DELAY_MS)
         .examine(
@@ -52,7 +57,9 @@ class GroupRulesTest {
                 "delays",
                 state,
                 rebalanceCause,
-                List.of(members).stream().map(name -> new Member(name, name, "::1")).toList(),
+                List.of(members).stream()
+                    .map(name -> new Member(name, name, "::1", positions(name)))
+                    .toList(),
                 Set.of("flights"),
                 unread,
                 blocking),
@@ -96,6 +103,46 @@ class GroupRulesTest {
 
     // when // then
     assertThat(examine("a").get(0).cause()).startsWith("a at ::1 has stopped");
+  }
+
+  @Test
+  void shouldNameThePartitionInWhichAMemberIsStuckThoughAnotherMemberHasMoreUnread() {
+    // given
+    unread("a", 10, 1_000, 0);
+    unread("b", 90_000, 1_000, 0);
+    unread("a", 60, HOUR_MS / 2, 4 * DELAY_MS);
+    readToTheEnd = 1;
+
+    // when
+    Problem problem = examine("b", "a").get(0);
+
+    // then
+    assertThat(problem.cause())
+        .isEqualTo(
+            "a at ::1 is stuck in flights 2 at offset 7: it has not got further for 2 min, while it keeps up in 2 other partitions.");
+    assertThat(problem.evidence().get(0).record())
+        .contains(new RecordOffset(TopicPartition.of("flights", 2), POSITION));
+  }
+
+  @Test
+  void shouldNotCallAMemberStuckThatWorksOffAnotherPartition() {
+    // given
+    unread("a", 50_000, HOUR_MS / 2, 0);
+    unread("a", 60_000, HOUR_MS / 2, 4 * DELAY_MS);
+
+    // when // then
+    assertThat(examine("a").get(0).cause()).endsWith("reads slower than records are written.");
+  }
+
+  @Test
+  void shouldBlameNoRecordForAMemberThatHasStoppedInSeveralPartitions() {
+    // given
+    unread("a", 5, HOUR_MS / 2, DELAY_MS);
+    unread("a", 5, HOUR_MS / 2, 2 * DELAY_MS);
+
+    // when // then
+    assertThat(examine("a").get(0).evidence())
+        .contains(new Problem.Evidence("stuck in", "flights 1 at offset 7, flights 0 at offset 7"));
   }
 
   @Test

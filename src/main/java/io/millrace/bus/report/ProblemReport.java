@@ -4,12 +4,15 @@ import io.millrace.bus.client.NodeReportClient;
 import io.millrace.diagnosis.Problem;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.diagnosis.RecordOffset;
 import io.millrace.diagnosis.Resource;
+import io.millrace.model.TopicPartition;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The problems that a node has found.
@@ -71,12 +74,34 @@ public record ProblemReport(List<Entry> problems, boolean truncated) {
         .put("subject", problem.subject())
         .put("text", problem.text())
         .put("cause", problem.cause())
-        .put(
-            "evidence",
-            ReportJson.array(problem.evidence(), each -> JsonArray.of(each.name(), each.value())))
+        .put("evidence", ReportJson.array(problem.evidence(), ProblemReport::json))
         .put("todo", problem.todo())
         .put("command", problem.command())
         .put("resources", ReportJson.ofResources(problem.resources()));
+  }
+
+  /** Name and value, then topic, partition and offset of a record, which older nodes ignore. */
+  private static JsonArray json(Evidence evidence) {
+    JsonArray json = new JsonArray().add(evidence.name()).add(evidence.value());
+    evidence
+        .record()
+        .ifPresent(
+            at ->
+                json.add(at.partition().topic().value())
+                    .add(at.partition().partition())
+                    .add(at.offset()));
+    return json;
+  }
+
+  private static Evidence evidence(JsonArray json) {
+    return new Evidence(
+        json.getString(0),
+        json.getString(1),
+        json.size() == 2
+            ? Optional.empty()
+            : Optional.of(
+                new RecordOffset(
+                    TopicPartition.of(json.getString(2), json.getInteger(3)), json.getLong(4))));
   }
 
   private static Entry entry(JsonObject json) {
@@ -89,7 +114,7 @@ public record ProblemReport(List<Entry> problems, boolean truncated) {
         json.getString("cause"),
         json.getJsonArray("evidence").stream()
             .map(JsonArray.class::cast)
-            .map(pair -> new Evidence(pair.getString(0), pair.getString(1)))
+            .map(ProblemReport::evidence)
             .toList(),
         json.getString("todo"),
         json.getString("command"),

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.diagnosis.ClusterEvent;
+import io.millrace.diagnosis.RecordOffset;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
@@ -78,16 +79,26 @@ final class DiagnosisRoutes implements HttpRoutes {
   private static JsonObject json(Finding finding) {
     JsonArray evidence = new JsonArray();
     finding.evidence().forEach(each -> evidence.add(JsonArray.of(each.name(), each.value())));
+    JsonObject json =
+        new JsonObject()
+            .put("id", finding.id())
+            .put("level", finding.level())
+            .put("sinceMs", JsonReply.number(finding.sinceMs()))
+            .put("subject", finding.subject())
+            .put("text", finding.text())
+            .put("cause", finding.cause())
+            .put("evidence", evidence)
+            .put("todo", finding.todo())
+            .put("command", finding.command());
+    finding.evidence().forEach(each -> each.record().ifPresent(at -> json.put("record", json(at))));
+    return json;
+  }
+
+  private static JsonObject json(RecordOffset at) {
     return new JsonObject()
-        .put("id", finding.id())
-        .put("level", finding.level())
-        .put("sinceMs", JsonReply.number(finding.sinceMs()))
-        .put("subject", finding.subject())
-        .put("text", finding.text())
-        .put("cause", finding.cause())
-        .put("evidence", evidence)
-        .put("todo", finding.todo())
-        .put("command", finding.command());
+        .put("topic", at.partition().topic().value())
+        .put("partition", at.partition().partition())
+        .put("offset", JsonReply.number(at.offset()));
   }
 
   private static JsonObject json(ClusterEvent event) {

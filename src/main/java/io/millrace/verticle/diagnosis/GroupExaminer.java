@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -229,11 +230,16 @@ final class GroupExaminer {
       List<PartitionProgress> all,
       List<Unread> unread,
       Optional<Blocked> blocked) {
+    Map<String, Long> positions =
+        all.stream()
+            .filter(PartitionProgress::hasCommitted)
+            .collect(Collectors.groupingBy(PartitionProgress::memberId, Collectors.counting()));
     List<Member> members = new ArrayList<>();
     for (DescribedMember member : group.members()) {
       // Kafka's clients are stored with a slash before the address, as Kafka does it.
       String host = member.origin().clientHost().replaceFirst("^/", "");
-      members.add(new Member(member.member().memberId(), member.origin().clientId(), host));
+      String id = member.member().memberId();
+      members.add(new Member(id, member.origin().clientId(), host, positions.getOrDefault(id, 0L)));
     }
     Set<String> topics =
         all.stream().map(each -> each.partition().topic().value()).collect(Collectors.toSet());

@@ -194,6 +194,38 @@ class DiagnosisIT {
   }
 
   @Test
+  void shouldNameTheRecordAtWhichAMemberIsStuckWhileItCommitsOtherPartitions() throws Exception {
+    // given
+    create("parcels", 3, Map.of());
+    try (KafkaProducer<String, String> producer = producer();
+        KafkaConsumer<String, String> packer = consumer("packer", "parcels")) {
+      KafkaCluster.until(
+          "it is a member",
+          () -> packer.poll(Duration.ofMillis(20)).isEmpty() && !packer.assignment().isEmpty());
+      Map<TopicPartition, OffsetAndMetadata> done = new HashMap<>();
+      for (int i = 0; i < 3; i++) {
+        send(producer, "parcels", i, i == 2 ? 200 : 5);
+        done.put(new TopicPartition("parcels", i), new OffsetAndMetadata(i == 2 ? 141 : 5));
+      }
+      packer.pause(packer.assignment());
+
+      // when
+      packer.commitSync(done);
+
+      // then
+      String stuck = "packer at 127.0.0.1 is stuck in parcels 2 at offset 141:";
+      String path = "/v1/why?about=group+of-parcels";
+      KafkaCluster.until("it is known to be stuck", () -> get(path).encode().contains(stuck));
+      JsonObject problem = get(path);
+      assertThat(problem.getJsonObject("record").encode())
+          .isEqualTo("{\"topic\":\"parcels\",\"partition\":2,\"offset\":\"141\"}");
+      assertThat(why("group of-parcels")).startsWith(stuck).endsWith("2 other partitions.");
+      String show = problem.getString("todo").replaceAll(".*'(millrace .*)' shows.*", "$1");
+      assertThat(TerminalRun.paste(show + " -b 127.0.0.1:" + broker.tcpPort())).startsWith("2@141");
+    }
+  }
+
+  @Test
   void shouldSayWhyAGroupHasNoMembers() throws Exception {
     // given
     create("crews", 1, Map.of());
