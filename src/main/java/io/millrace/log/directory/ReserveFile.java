@@ -11,7 +11,8 @@ import java.util.SplittableRandom;
 
 /**
  * The file {@code reserve}, which holds some space for the writes that must succeed on a full disk:
- * checkpoints, and those of a start. Its content means nothing, so it is never synced.
+ * checkpoints, and those of a start. Its content means nothing, and is synced only so that a power
+ * loss does not free the space.
  *
  * <p>Threading: safe from any thread; blocking.
  */
@@ -25,12 +26,14 @@ public final class ReserveFile {
   private static final int START_BYTES = 4 * STEP_BYTES;
 
   private final Disk disk;
+  private final Path directory;
   private final Path path;
   private long wantedBytes;
   private boolean isShort;
 
   ReserveFile(Disk disk, Path directory) {
     this.disk = disk;
+    this.directory = directory;
     this.path = directory.resolve(NAME);
   }
 
@@ -75,8 +78,13 @@ public final class ReserveFile {
       return;
     }
     try (DiskFile file = disk.open(path, true)) {
-      file.truncate(Math.min(file.size(), wantedBytes));
+      long before = file.size();
+      file.truncate(Math.min(before, wantedBytes));
       isShort = !growTo(file, wantedBytes);
+      if (file.size() > before) {
+        file.sync();
+        disk.syncDirectory(directory);
+      }
     } catch (TransientDiskException e) {
       isShort = true; // The next checkpoint tries again.
     }

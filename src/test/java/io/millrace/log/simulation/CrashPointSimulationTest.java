@@ -90,6 +90,20 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfTheReserve() throws IOException {
+    // given
+    ReserveCreation reserve = new ReserveCreation(operation -> false);
+    reserve.run();
+
+    // then
+    assertThat(reserve.syncSites).hasSize(2);
+    for (String site : reserve.syncSites) {
+      ReserveCreation without = new ReserveCreation(operation -> operation.site().equals(site));
+      assertThatThrownBy(without::run).as(site).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -110,6 +124,9 @@ final class CrashPointSimulationTest {
     ManifestCrashes manifest = new ManifestCrashes(operation -> false);
     manifest.run();
     manifest.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    ReserveCreation reserve = new ReserveCreation(operation -> false);
+    reserve.run();
+    reserve.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }
