@@ -67,13 +67,20 @@ public interface PartitionLogs {
   }
 
   /**
-   * Makes the next truncation of an open log keep the records that it removes, if there is a cause.
-   * To be run before the truncation is checkpointed.
+   * Wraps the truncation of an open log, so that it keeps the records that it removes if there is a
+   * cause, and is checkpointed: otherwise records appended after it would look damaged after a
+   * power loss. To be called before another checkpoint can see the log's new end.
    *
    * @param highWatermark as it was before the truncation
+   * @param after the progress of the truncated log
    */
-  default LogTask<?> beforeTruncation(PartitionId id, Cut cut, long highWatermark) {
-    return () -> id;
+  default LogTask<?> truncating(
+      PartitionId id, Cut cut, long highWatermark, Progress after, LogTask<?> truncation) {
+    LogTask<?> checkpoint = checkpoint(Map.of(id, after));
+    return () -> {
+      checkpoint.run();
+      return truncation.run();
+    };
   }
 
   /**

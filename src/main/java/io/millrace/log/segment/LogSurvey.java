@@ -57,6 +57,20 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
         .run(isStartExact);
   }
 
+  /** The log's first offset as its leader epochs have it, if they can be read. Blocking. */
+  public static OptionalLong firstInEpochs(Disk disk, Path directory)
+      throws TransientDiskException {
+    try {
+      return StateFiles.epochs(disk, directory.resolve(StateFiles.EPOCHS)).stream()
+          .mapToLong(StateFiles.EpochStart::startOffset)
+          .findFirst();
+    } catch (TransientDiskException e) {
+      throw e;
+    } catch (IOException e) {
+      return OptionalLong.empty(); // Opening the log reports that, and rebuilds them.
+    }
+  }
+
   /** One pass over the segments, oldest first. */
   private static final class Walk {
     private final Disk disk;
@@ -82,7 +96,9 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
       List<Segment> segments = files.segments(disk, directory);
       long first = segments.isEmpty() ? -1 : segments.get(0).baseOffset();
       if (segments.isEmpty()) {
-        cause = log(firstInEpochs().orElse(startOffset)) + " is missing, like all segments";
+        cause =
+            log(firstInEpochs(disk, directory).orElse(startOffset))
+                + " is missing, like all segments";
       } else if (isStartExact && first > startOffset) {
         checkStart(first);
       }
@@ -102,24 +118,12 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
 
     /** The epochs follow retention, so they excuse a checkpoint that is an older copy. */
     private void checkStart(long first) throws IOException {
-      long former = firstInEpochs().orElse(startOffset);
+      long former = firstInEpochs(disk, directory).orElse(startOffset);
       if (former < first) {
         addGap(
             startOffset,
             first,
             log(former) + " is missing, or the file checkpoints is an older copy");
-      }
-    }
-
-    private OptionalLong firstInEpochs() throws TransientDiskException {
-      try {
-        return StateFiles.epochs(disk, directory.resolve(StateFiles.EPOCHS)).stream()
-            .mapToLong(StateFiles.EpochStart::startOffset)
-            .findFirst();
-      } catch (TransientDiskException e) {
-        throw e;
-      } catch (IOException e) {
-        return OptionalLong.empty(); // Opening the log reports that, and rebuilds them.
       }
     }
 

@@ -49,7 +49,9 @@ public final class DirectoryLogs implements PartitionLogs {
   private final RecoverySummary recoveries = new RecoverySummary();
   private final Map<PartitionId, SegmentedLog> open = new ConcurrentHashMap<>();
 
-  /** The logs that were opened with damage; their checkpoints tell what they had, and stay. */
+  /**
+   * The logs with damage that is not cut off yet; their checkpoints tell what they had, and stay.
+   */
   private final Set<PartitionId> damaged = ConcurrentHashMap.newKeySet();
 
   private final OpeningWatch watch;
@@ -192,26 +194,43 @@ public final class DirectoryLogs implements PartitionLogs {
             >= Math.min(committed, survey.endOffset());
   }
 
+  /**
+   * The checkpoint comes first, or a crash would make the cut records look lost. Damage goes first
+   * instead: above the recovery point it would pass for a torn write, and all behind it be deleted.
+   */
   @Override
-  public LogTask<?> beforeTruncation(PartitionId id, Cut cut, long highWatermark) {
+  public LogTask<?> truncating(
+      PartitionId id, Cut cut, long highWatermark, Progress after, LogTask<?> truncation) {
+    boolean isDamaged = cut == Cut.DAMAGED;
+    if (isDamaged) {
+      damaged.add(id);
+    }
     return () -> {
-      SegmentedLog log = open.get(id);
-      PartitionDirectory place = directory.partition(id).orElse(null);
-      if (log == null || place == null) {
-        throw new IOException("the log of partition " + id + " is not open");
+      keepNextCut(id, cut, highWatermark);
+      if (isDamaged) {
+        truncation.run();
       }
-      PartitionCheckpoint last = directory.checkpointOf(id);
-      PartitionCheckpoint known =
-          new PartitionCheckpoint(
-              last.recoveryPoint(),
-              Math.max(last.highWatermark(), highWatermark),
-              last.logStartOffset());
-      String shelf = cut == Cut.DAMAGED ? KeptDirectories.REPAIR : KeptDirectories.STRAY;
-      log.keepNextCut(
-          cut == Cut.DIVERGED ? null : from -> stored.createForCut(shelf, place, known, from));
       damaged.remove(id);
-      return id;
+      checkpoint(Map.of(id, after)).run();
+      return isDamaged ? id : truncation.run();
     };
+  }
+
+  private void keepNextCut(PartitionId id, Cut cut, long highWatermark) throws IOException {
+    SegmentedLog log = open.get(id);
+    PartitionDirectory place = directory.partition(id).orElse(null);
+    if (log == null || place == null) {
+      throw new IOException("the log of partition " + id + " is not open");
+    }
+    PartitionCheckpoint last = directory.checkpointOf(id);
+    PartitionCheckpoint known =
+        new PartitionCheckpoint(
+            last.recoveryPoint(),
+            Math.max(last.highWatermark(), highWatermark),
+            last.logStartOffset());
+    String shelf = cut == Cut.DAMAGED ? KeptDirectories.REPAIR : KeptDirectories.STRAY;
+    log.keepNextCut(
+        cut == Cut.DIVERGED ? null : from -> stored.createForCut(shelf, place, known, from));
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -51,14 +52,18 @@ final class Losses {
     PartitionCheckpoint known = entry.orElse(PartitionCheckpoint.NONE);
     // Complete checkpoints lack only a partition that is new, and so has deleted nothing.
     boolean isStartKnown = entry.isPresent() || !checkpoints.wasIncomplete();
-    boolean isStartExact = isStartKnown && directory.areLogStartsExact();
+    // The leader epochs follow retention with the next flush, and stand in for a lost entry.
+    OptionalLong inEpochs =
+        isStartKnown ? OptionalLong.empty() : LogSurvey.firstInEpochs(disk, partition.path());
+    boolean isStartExact = inEpochs.isPresent() || (isStartKnown && directory.areLogStartsExact());
+    long knownStart = inEpochs.orElse(known.logStartOffset());
     LogSurvey survey =
         LogSurvey.of(
             disk,
             partition.path(),
             lastStop,
             entry.isPresent() ? known.recoveryPoint() : OpenRequest.UNKNOWN_OFFSET,
-            known.logStartOffset(),
+            knownStart,
             isStartExact);
     List<LogSurvey.Gap> gaps = survey.gaps();
     if (lastStop == LastStop.CLEAN
@@ -81,9 +86,7 @@ final class Losses {
     if (lastStop != LastStop.MACHINE_DIED) {
       // Above the recovery point, a gap would pass for a torn write after the next power loss.
       long start =
-          entry.isPresent() || isStartExact
-              ? known.logStartOffset()
-              : Math.max(0, survey.firstOffset());
+          entry.isPresent() || isStartExact ? knownStart : Math.max(0, survey.firstOffset());
       checkpoints.note(id, new PartitionCheckpoint(end, known.highWatermark(), start));
     }
   }

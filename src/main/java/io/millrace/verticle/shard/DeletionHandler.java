@@ -17,9 +17,12 @@ import java.util.Map;
 final class DeletionHandler {
   private final ShardPartitions partitions;
   private final PartitionLogs logs;
+  private final FlushScheduler flushes;
   private final Outbox outbox;
 
-  DeletionHandler(ShardPartitions partitions, PartitionLogs logs, Outbox outbox) {
+  DeletionHandler(
+      ShardPartitions partitions, PartitionLogs logs, FlushScheduler flushes, Outbox outbox) {
+    this.flushes = flushes;
     this.partitions = partitions;
     this.logs = logs;
     this.outbox = outbox;
@@ -64,6 +67,7 @@ final class DeletionHandler {
     }
     long logStartOffset = ((RecordDeletion.Raised) deletion).logStartOffset();
     Partition partition = hosted.partition();
+    flushes.onDeleted(hosted);
     hosted.maintain(
         () ->
             HostedPartition.ignoringResult(

@@ -64,6 +64,17 @@ final class FlushScheduler {
     }
   }
 
+  /**
+   * Called after old segments may have been deleted. The leader epochs on the disk follow with a
+   * flush, which a partition without appends would never have.
+   */
+  void onDeleted(HostedPartition hosted) {
+    if (!hosted.partition().isDirty() && !hosted.isClosing()) {
+      hosted.partition().requestFlush();
+    }
+    touched(hosted);
+  }
+
   void forget(HostedPartition hosted) {
     dirty.remove(hosted);
     clean.remove(hosted);

@@ -13,14 +13,13 @@ import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The executor of a follower's actions after a reply of its leader: appends batches, truncates the
- * log after storing the new recovery point, and deletes records that the leader has deleted.
+ * log, and deletes records that the leader has deleted.
  *
  * <p>Threading: the shard's thread.
  */
@@ -144,15 +143,11 @@ final class FollowerReplyHandler {
     return scratch.flip();
   }
 
-  /**
-   * Stores the new end as the recovery point first: otherwise records appended after it would look
-   * damaged after a power failure. An earlier checkpoint must not overwrite it, so it has to finish
-   * first.
-   */
+  /** An earlier checkpoint must not overwrite the new recovery point, so it finishes first. */
   private void truncate(
       HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
     Partition partition = hosted.partition();
-    LogTask<?> before = before(partition.id(), truncate);
+    LogTask<?> truncation = truncation(partition, truncate);
     if (truncate.cut() == PartitionLogs.Cut.LOST_BY_LEADER) {
       LOGGER.error(
           "the leader lacks committed records, keeping them in stray/: topic={} partition={} fromOffset={} highWatermark={}",
@@ -169,16 +164,7 @@ final class FollowerReplyHandler {
     upkeep.whenNotCheckpointing(
         () ->
             hosted.maintain(
-                () -> {
-                  LogTask<?> checkpoint =
-                      logs.checkpoint(Map.of(partition.id(), partition.progress()));
-                  return HostedPartition.ignoringResult(
-                      () -> {
-                        before.run();
-                        checkpoint.run();
-                        return truncate.task().run();
-                      });
-                },
+                () -> HostedPartition.ignoringResult(truncation),
                 done -> {
                   partition.replication().onTruncated();
                   whenDone.run();
@@ -192,12 +178,15 @@ final class FollowerReplyHandler {
                 }));
   }
 
-  private LogTask<?> before(PartitionId id, FollowerAction.Truncate truncate) {
-    LogTask<?> keep = logs.beforeTruncation(id, truncate.cut(), truncate.highWatermark());
+  private LogTask<?> truncation(Partition partition, FollowerAction.Truncate truncate) {
+    PartitionId id = partition.id();
+    LogTask<?> truncation =
+        logs.truncating(
+            id, truncate.cut(), truncate.highWatermark(), partition.progress(), truncate.task());
     LogTask<?> lacks = truncate.lacksCommitted() ? logs.lacksCommitted(id, true) : () -> id;
     return () -> {
       lacks.run();
-      return keep.run();
+      return truncation.run();
     };
   }
 
@@ -221,7 +210,10 @@ final class FollowerReplyHandler {
     LogTask<Boolean> deletion = hosted.deleting(logs, task);
     hosted.maintain(
         () -> deletion,
-        done -> hosted.reportSize(),
+        done -> {
+          hosted.reportSize();
+          flushes.onDeleted(hosted);
+        },
         failure ->
             LOGGER.warn(
                 "cannot delete old segments: topic={} partition={} cause={}",

@@ -115,7 +115,7 @@ final class Shard {
                 handBack,
                 time,
                 environment.settings().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
-    this.deletions = new DeletionHandler(partitions, logs, outbox);
+    this.deletions = new DeletionHandler(partitions, logs, flushes, outbox);
     this.descriptions = new DescriptionHandler(partitions, outbox);
   }
 

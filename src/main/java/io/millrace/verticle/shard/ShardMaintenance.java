@@ -162,8 +162,8 @@ final class ShardMaintenance implements ShardPartitions.Listener {
           partition.reportSize();
           if (!partition.isClosing() && partition.partition().log().retentionAwaitsFlush()) {
             retentionAfterFlush.add(partition);
-            flushes.touched(partition);
           }
+          flushes.onDeleted(partition);
         },
         failure -> warn(partition, "cannot delete old segments", failure));
   }

@@ -31,6 +31,7 @@ import io.millrace.model.RecordLoss;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.partition.PartitionLogs.Cut;
+import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -365,15 +366,39 @@ final class LostFilesTest {
     LogTask<?> truncation = node.log(ID).truncateTo(14);
 
     // when
-    node.logs.beforeTruncation(ID, cut, 35).run();
-    node.checkpoint();
-    truncation.run();
+    node.logs.truncating(ID, cut, 35, new Progress(14, 14, 0), truncation).run();
     node.losePower();
 
     // then
     assertThat(Batches.valuesFrom(node.start(ALONE), 0)).isEqualTo(values(0, 14));
     assertThat(node.valuesBelow(STRAY)).isEqualTo(values(strayFrom, 35));
     assertThat(node.valuesBelow(REPAIR)).isEqualTo(values(repairFrom, 35));
+  }
+
+  @Test
+  void shouldKeepTheRecordsBehindDamageWhereverItsRepairIsInterrupted() throws IOException {
+    // given
+    node.stop();
+    node.disk.flipByte(segment(10), 100);
+    assertThat(Batches.read(node.start(ALONE), 10, 1_000, 35))
+        .isInstanceOf(ReadOutcome.Damaged.class);
+    ByteBuffer behind = ByteBuffer.wrap(node.disk.bytes(segment(20)));
+    node.logs.lacksCommitted(ID, true).run();
+    List<SimulatedDisk> crashed = RemovalTest.crashesOf(node);
+    LogTask<?> cut = node.log(ID).cutDamage();
+
+    // when
+    LogTask<?> repair = node.logs.truncating(ID, Cut.DAMAGED, 35, new Progress(10, 10, 0), cut);
+    node.checkpoint();
+    repair.run();
+
+    // then
+    for (SimulatedDisk disk : crashed) {
+      node = new StorageNode();
+      node.disk = disk;
+      refusal(ALONE);
+      assertThat(node.files(ROOT)).containsValue(behind);
+    }
   }
 
   @Test
@@ -462,16 +487,18 @@ final class LostFilesTest {
     }
   }
 
-  @Test
-  void shouldNoticeALostLastSegmentWithoutCheckpoints() throws IOException {
+  @ParameterizedTest
+  @ValueSource(longs = {10, 30})
+  void shouldNoticeALostFirstOrLastSegmentWithoutCheckpoints(long lost) throws IOException {
     // given
+    deleteBefore(10).run();
     node.stop();
     node.delete(CHECKPOINTS);
-    node.delete(segment(30));
+    node.delete(segment(lost));
 
     for (int start = 0; start < 2; start++) {
       // when / then
-      assertThat(refusal(ALONE)).hasMessageContaining(segment(30) + " is missing");
+      assertThat(refusal(ALONE)).hasMessageContaining(segment(lost) + " is missing");
       node.stop();
     }
   }
@@ -580,6 +607,20 @@ final class LostFilesTest {
     // then
     assertThat(node.directory.previousStop()).isEqualTo(PreviousStop.CLEAN);
     assertThat(node.start(ALONE).startOffset()).isEqualTo(3);
+  }
+
+  @Test
+  void shouldHaveItsReserveAfterAPowerLoss() throws IOException {
+    // given
+    node.stop();
+    node.reserveBytes = RESERVE_BYTES;
+    node.start(ALONE);
+
+    // when
+    node.losePower();
+
+    // then
+    assertThat(node.disk.bytes(ROOT.resolve("reserve"))).hasSize((int) RESERVE_BYTES);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
 import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.StateFiles;
 import io.millrace.log.simulation.SimulatedDisk;
@@ -67,6 +68,7 @@ final class ShardStorageTest {
   private final Vertx vertx = Vertx.vertx();
   private final TypedBus bus = new TypedBus(vertx);
   private DataDirectory directory;
+  private FlushScheduler flushes;
   private ShardMaintenance upkeep;
   private FollowerReplyHandler replies;
   private ShardPartitions partitions;
@@ -104,7 +106,7 @@ final class ShardStorageTest {
             SlowTransactions::new,
             BatchCheck.NONE,
             new UnservedPartitions());
-    FlushScheduler flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
+    flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
@@ -136,6 +138,28 @@ final class ShardStorageTest {
         });
 
     // when
+    deleteTwoSegments(isByLeader);
+
+    // then
+    assertThat(storedStarts).containsExactly(2L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldStoreTheNewStartInTheEpochsOfAnIdlePartition(boolean isByLeader) throws IOException {
+    // given
+    time.advanceMs(10_000);
+    flushes.run();
+    tasks.runAll();
+
+    // when
+    deleteTwoSegments(isByLeader);
+
+    // then
+    assertThat(LogSurvey.firstInEpochs(disk, FIRST_SEGMENT.getParent())).hasValue(2);
+  }
+
+  private void deleteTwoSegments(boolean isByLeader) {
     if (isByLeader) {
       reply(3, 2, -1, Optional.empty());
     } else {
@@ -143,9 +167,6 @@ final class ShardStorageTest {
       upkeep.run();
       tasks.runAll();
     }
-
-    // then
-    assertThat(storedStarts).containsExactly(2L);
   }
 
   @ParameterizedTest
