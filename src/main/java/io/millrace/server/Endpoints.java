@@ -160,6 +160,7 @@ final class Endpoints {
         own.partitions(),
         own.metadata(),
         own.groups(),
+        own.transactions(),
         own.blockingTransactions(),
         own.reports(),
         own.transactionWriter(),

@@ -100,7 +100,7 @@ final class CodeRules {
           "endpoint.access.ClientAccess",
           "endpoint.access.ControllerAccess",
           "endpoint.access.GroupAccess",
-          "endpoint.kafka.TransactionAccess",
+          "endpoint.access.TransactionAccess",
           // Internal topics.
           "endpoint.kafka.transaction.AddOffsetsToTxnHandler",
           "endpoint.kafka.admin.BrokerConfigs",

@@ -81,6 +81,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         partitions,
         metadata,
         new NoGroups(),
+        new NoTransactions(),
         new BlockingTransactionFinder(
             partitions,
             null,

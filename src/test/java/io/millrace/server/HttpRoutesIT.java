@@ -244,6 +244,34 @@ class HttpRoutesIT {
     assertThat(later).containsExactly("v25", "v26", "v27", "v28", "v29");
   }
 
+  @Test
+  void shouldGoTheOtherWayFromWhereAnAnswerBegan() throws Exception {
+    // given
+    post("/v1/topics/stands", "{\"partitions\":3}");
+    post(
+        "/v1/topics/stands/records",
+        IntStream.range(0, 9)
+            .mapToObj(
+                i ->
+                    "{\"partition\":%s,\"timestampMs\":%s,\"value\":\"v%s\"}"
+                        .formatted(i % 3, 1000 + i, i))
+            .collect(Collectors.joining(",", "[", "]")));
+    String path = "/v1/topics/stands/find?";
+
+    // when
+    String middle = get(path + "from=timestamp:1004&limit=2").getString("previous");
+    String end = get(path + "from=newest").getString("previous");
+    post("/v1/topics/stands/records", "{\"value\":\"later\"}");
+
+    // then
+    assertThat(objects(get(path + "from=newest&next=" + middle), "records"))
+        .extracting(record -> record.getString("value"))
+        .containsExactly("v3", "v2", "v1", "v0");
+    assertThat(objects(get(path + "from=earliest&next=" + end), "records"))
+        .extracting(record -> record.getString("value"))
+        .containsExactly("later");
+  }
+
   /** The values of all records that a search finds, piece by piece. */
   private static List<String> find(String topic, String query) throws Exception {
     List<String> found = new ArrayList<>();

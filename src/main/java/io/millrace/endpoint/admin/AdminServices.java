@@ -4,6 +4,7 @@ import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.TransactionClient;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.group.SubscriptionCodec;
@@ -24,6 +25,7 @@ public record AdminServices(
     MetadataClient metadata,
     PartitionClient partitions,
     GroupClient groups,
+    TransactionClient transactions,
     NodeReportClient reports,
     SubscriptionCodec subscriptions,
     Lease lease,

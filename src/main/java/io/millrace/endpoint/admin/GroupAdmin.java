@@ -336,7 +336,7 @@ public final class GroupAdmin {
   }
 
   /** A coordinator can refuse single offsets and take the others. */
-  private static void requireMoved(PartitionResult result) {
+  static void requireMoved(PartitionResult result) {
     if (result.error().isError()) {
       throw new StreamException(
           result.error().code(),
@@ -352,7 +352,7 @@ public final class GroupAdmin {
   /**
    * The same answer, or a refusal once this node has no lease: then no coordinator may ever answer.
    */
-  private <T> Future<T> whileLeased(Future<T> answer) {
+  <T> Future<T> whileLeased(Future<T> answer) {
     Promise<T> first = Promise.promise();
     answer.onSuccess(first::tryComplete).onFailure(first::tryFail);
     checkLeaseLater(first);

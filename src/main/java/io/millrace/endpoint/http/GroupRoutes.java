@@ -8,6 +8,7 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.GroupAdmin;
+import io.millrace.endpoint.admin.RecordSkip;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -41,6 +42,14 @@ final class GroupRoutes implements HttpRoutes {
             bodies.reader(List.of(MediaTypes.JSON), LIMIT),
             this::move)
         .end();
+    resources
+        .at("/v1/groups/:group/skip")
+        .on(
+            HttpMethod.POST,
+            GroupAdmin.TO_RESET,
+            bodies.reader(List.of(MediaTypes.JSON), LIMIT),
+            this::skip)
+        .end();
   }
 
   private void list(RoutingContext context, ClientAccess access) {
@@ -66,6 +75,21 @@ final class GroupRoutes implements HttpRoutes {
 
   private static String group(RoutingContext context) {
     return context.pathParam("group");
+  }
+
+  private void skip(RoutingContext context, ClientAccess access) {
+    access.require(READ, GROUP, group(context));
+    JsonMembers body = JsonMembers.of(context);
+    String topic = body.text("topic", "");
+    int partition = (int) body.natural("partition", Integer.MAX_VALUE);
+    long position = body.natural("position", Long.MAX_VALUE);
+    long offset = body.natural("offset", Long.MAX_VALUE);
+    body.refuseOthers();
+    JsonReply.answer(
+        context,
+        new RecordSkip(admin, access, group(context), topic, partition)
+            .skip(position, offset)
+            .map(next -> new JsonObject().put("position", JsonReply.number(next))));
   }
 
   private void move(RoutingContext context, ClientAccess access) {

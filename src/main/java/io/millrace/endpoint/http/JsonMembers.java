@@ -81,6 +81,15 @@ final class JsonMembers {
     throw mistyped(name, "a number");
   }
 
+  /** A whole number from 0 to {@code max} that must be there, as a number or a text. */
+  long natural(String name, long max) {
+    String text = text(name, "");
+    if (!text.matches("\\d{1,18}") || Long.parseLong(text) > max) {
+      throw mistyped(name, "a whole number of 0 or more");
+    }
+    return Long.parseLong(text);
+  }
+
   boolean bool(String name, boolean otherwise) {
     Object value = take(name);
     if (value == null) {

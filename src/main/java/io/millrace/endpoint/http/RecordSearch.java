@@ -57,6 +57,7 @@ final class RecordSearch {
   private final TimeSource time;
   private final long deadlineNanos;
   private final List<PartitionSearch> partitions = new ArrayList<>();
+  private final List<ResumeToken.Position> begunAt = new ArrayList<>();
   private final Promise<Buffer> answer = Promise.promise();
   private int reading;
   private long scannedRecords;
@@ -106,6 +107,7 @@ final class RecordSearch {
                         start.result().results().get(i),
                         end.result().results().get(i)));
               }
+              partitions.forEach(each -> addPosition(each, 0, begunAt));
               readOn();
             })
         .onFailure(answer::tryFail);
@@ -258,9 +260,7 @@ final class RecordSearch {
     for (PartitionSearch each : partitions) {
       int count = returned.applyAsInt(each);
       done &= !each.isOpen() && count == each.hits().size();
-      if (each.position(count) >= 0) {
-        positions.add(new ResumeToken.Position(each.id(), each.position(count), -1));
-      }
+      addPosition(each, count, positions);
       if (!each.problem().isEmpty()) {
         missing.add(
             new JsonObject()
@@ -272,8 +272,17 @@ final class RecordSearch {
         .put("scannedRecords", JsonReply.number(scannedRecords))
         .put("reachedMs", JsonReply.number(reachedMs(reached)))
         .put("next", new ResumeToken(image.clusterId(), positions).toText())
+        .put("previous", new ResumeToken(image.clusterId(), begunAt).toText())
         .put("done", done)
         .put("missing", missing);
+  }
+
+  /** A position lies between two records, so a search in either direction can go on from it. */
+  private static void addPosition(
+      PartitionSearch partition, int returned, List<ResumeToken.Position> positions) {
+    if (partition.position(returned) >= 0) {
+      positions.add(new ResumeToken.Position(partition.id(), partition.position(returned), -1));
+    }
   }
 
   /** The time up to which all records were searched; -1 before the first one. */

@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.GroupAccess;
+import io.millrace.endpoint.access.TransactionAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.kafka.DecodedRequest;

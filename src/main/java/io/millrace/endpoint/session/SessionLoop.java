@@ -85,6 +85,7 @@ public final class SessionLoop implements AutoCloseable {
             services.metadata(),
             services.partitions(),
             services.groups(),
+            services.transactionCoordinators(),
             services.reports(),
             services.subscriptions(),
             services.lease(),

@@ -5,6 +5,7 @@ import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.transaction.TransactionWriter;
@@ -21,6 +22,7 @@ import java.util.function.IntSupplier;
  * @param partitions this loop's client
  * @param metadata this loop's client
  * @param groups this loop's client
+ * @param transactionCoordinators this loop's client
  * @param blockingTransactions this loop's finder
  * @param reports this loop's client
  * @param transactions this loop's writer of transactions
@@ -39,6 +41,7 @@ public record SessionServices(
     PartitionClient partitions,
     MetadataClient metadata,
     GroupClient groups,
+    TransactionClient transactionCoordinators,
     BlockingTransactionFinder blockingTransactions,
     NodeReportClient reports,
     TransactionWriter transactions,

@@ -63,6 +63,7 @@ class GroupAdminTest {
             silent,
             null,
             null,
+            null,
             lease,
             TimeSource.SYSTEM,
             () -> 2,

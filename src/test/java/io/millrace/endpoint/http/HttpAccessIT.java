@@ -28,11 +28,16 @@ class HttpAccessIT {
   /** What lists answer to a user who may see nothing of what they list. */
   private static final Map<String, String> EMPTY =
       Map.of(
-          "/v1/topics", "{\"topics\":[]}",
-          "/v1/groups", "{\"groups\":[]}",
-          "/v1/events", "{\"events\":[]}",
+          "/v1/topics",
+          "{\"topics\":[]}",
+          "/v1/groups",
+          "{\"groups\":[]}",
+          "/v1/events",
+          "{\"events\":[]}",
+          "/v1/transactions/open",
+          "{\"transactions\":[],\"count\":0}",
           "/v1/problems",
-              "{\"sentence\":\"Ready, there is no topic to show yet.\",\"problems\":[],\"missing\":[]}");
+          "{\"sentence\":\"Ready, there is no topic to show yet.\",\"problems\":[],\"missing\":[]}");
 
   /** What some requests need to name a topic. */
   private static final Map<String, String> QUERIES =
@@ -133,6 +138,12 @@ class HttpAccessIT {
     String record = "{\"value\":\"v\"}";
     if (path.endsWith("/records")) {
       return record;
+    }
+    if (path.endsWith("/abort")) {
+      return "{\"transactionalId\":\"" + topic + "\",\"startMs\":0}";
+    }
+    if (path.endsWith("/abort-transaction")) {
+      return "{\"partition\":0,\"startOffset\":0}";
     }
     if (path.endsWith("/accept-loss")) {
       return "{\"partition\":0}";

@@ -88,6 +88,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 broker,
                 broker,
                 groups,
+                null,
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
                 (report, about) -> Future.succeededFuture(new NodeReports(reports, silentNodes)),
                 null,

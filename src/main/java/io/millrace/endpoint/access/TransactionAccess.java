@@ -1,8 +1,7 @@
-package io.millrace.endpoint.kafka;
+package io.millrace.endpoint.access;
 
 import io.millrace.bus.client.CoordinatorLocation;
 import io.millrace.bus.client.TransactionClient;
-import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -23,7 +22,7 @@ public final class TransactionAccess {
   private final ClientAccess access;
   private final TransactionClient transactions;
 
-  TransactionAccess(ClientAccess access, TransactionClient transactions) {
+  public TransactionAccess(ClientAccess access, TransactionClient transactions) {
     this.access = access;
     this.transactions = transactions;
   }
@@ -43,16 +42,21 @@ public final class TransactionAccess {
 
   /** The transactional ids that the client may see; see {@link TransactionClient#list}. */
   public Future<List<ListedTransaction>> list(long deadlineNanos) {
-    return transactions
-        .list(deadlineNanos)
-        .map(
-            all ->
-                List.copyOf(
-                    access.filter(
-                        Operation.DESCRIBE,
-                        ResourceType.TRANSACTIONAL_ID,
-                        all,
-                        ListedTransaction::transactionalId)));
+    return transactions.list(deadlineNanos).map(this::visible);
+  }
+
+  /** The same, but fails unless every coordinator answers. */
+  public Future<List<ListedTransaction>> listAll(long deadlineNanos) {
+    return transactions.listAll(deadlineNanos).map(this::visible);
+  }
+
+  private List<ListedTransaction> visible(List<ListedTransaction> all) {
+    return List.copyOf(
+        access.filter(
+            Operation.DESCRIBE,
+            ResourceType.TRANSACTIONAL_ID,
+            all,
+            ListedTransaction::transactionalId));
   }
 
   /** See {@link TransactionClient#findCoordinator}. */
