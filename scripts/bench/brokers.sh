@@ -5,7 +5,8 @@
 #   stop_brokers                   ends them and deletes their data
 #
 # Reads: nodes (1 or 3), work (a directory), kafka_libraries (a directory of jars), load (the command of Load.java), root (of the project),
-# flush (async by default; ack: an fsync before each acknowledgement).
+# flush (async by default; ack: an fsync before each acknowledgement), tls (if set, a directory with certificate.pem and key.pem: clients
+# need TLS then, and Millrace's start is not timed), millrace_ports (32000: where Millrace's ports begin).
 # shellcheck shell=bash disable=SC2154
 
 pids=()
@@ -34,15 +35,16 @@ addresses() {
 
 # What Kafka ships as config/server.properties, with loopback addresses.
 kafka_properties() {
-  local i=$1 voters=
+  local i=$1 listeners
+  listeners=PLAINTEXT://127.0.0.1:$((31000 + 10 * i)),CONTROLLER://127.0.0.1:$((31001 + 10 * i))${tls:+,SSL://127.0.0.1:$((31002 + 10 * i))}
   cat <<END
 process.roles=broker,controller
 node.id=$i
-listeners=PLAINTEXT://127.0.0.1:$((31000 + 10 * i)),CONTROLLER://127.0.0.1:$((31001 + 10 * i))
-advertised.listeners=PLAINTEXT://127.0.0.1:$((31000 + 10 * i)),CONTROLLER://127.0.0.1:$((31001 + 10 * i))
+listeners=$listeners
+advertised.listeners=$listeners
 inter.broker.listener.name=PLAINTEXT
 controller.listener.names=CONTROLLER
-listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
+listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL
 controller.quorum.bootstrap.servers=$(addresses 31001)
 num.network.threads=3
 num.io.threads=8
@@ -62,6 +64,10 @@ log.segment.bytes=1073741824
 log.retention.check.interval.ms=300000
 END
   [ "${flush:-async}" = async ] || echo log.flush.interval.messages=1
+  if [ -n "${tls:-}" ]; then
+    cat "$tls/key.pem" "$tls/certificate.pem" >"$work/kafka-$i.pem"
+    printf '%s\n' ssl.keystore.type=PEM "ssl.keystore.location=$work/kafka-$i.pem"
+  fi
 }
 
 # A directory id for each controller, so that three can be formatted as one quorum.
@@ -92,6 +98,7 @@ start_kafka() {
       { tail -n 3 "$work/format-$i.log" >&2; exit 1; }
   done
   bootstrap=$(addresses 31000)
+  [ -z "${tls:-}" ] || bootstrap=$(addresses 31002)
   begin_ready 31010
   local begun
   begun=$(date +%s%3N)
@@ -100,23 +107,26 @@ start_kafka() {
 }
 
 NODES_DIR=$work/millrace
-NODES_ALONE=$([ "$nodes" -gt 1 ] && echo no || echo yes)
+millrace_ports=32000
 node_host() { echo 127.0.0.1; }
-node_port() { local_port 32000 "$@"; }
+node_port() { local_port "$millrace_ports" "$@"; }
 node_data() { echo "$NODES_DIR/data-$1"; }
 node_command() { :; }
-node_settings() { [ "${flush:-async}" = async ] || echo topic.defaults.flush.mode=ack; }
+node_settings() {
+  [ "${flush:-async}" = async ] || echo topic.defaults.flush.mode=ack
+  [ -z "${tls:-}" ] || printf '%s\n' kafka.tls.enable=true "tls.certificate.file=$tls/certificate.pem" "tls.key.file=$tls/key.pem"
+}
 # shellcheck source=scripts/lib/nodes.sh
 source "$root/scripts/lib/nodes.sh"
 
 start_millrace() {
   local i begun
   rm -rf "$NODES_DIR"
-  bootstrap=$(addresses 32002)
-  begin_ready 32012
+  bootstrap=$(addresses $((millrace_ports + 2)))
+  [ -n "${tls:-}" ] || begin_ready "$(node_port 1 kafka)"
   begun=$(date +%s%3N)
   for ((i = 1; i <= nodes; i++)); do begin_node "$i"; done
-  end_ready "$begun"
+  [ -n "${tls:-}" ] || end_ready "$begun"
   for ((i = 1; i <= nodes; i++)); do
     await_node "$i" 120
     pids[i]=$(node_pid "$i")
@@ -124,7 +134,7 @@ start_millrace() {
 }
 
 begin_node() {
-  start_node "$1" "$nodes"
+  NODES_ALONE=$([ "$nodes" -gt 1 ] && echo no || echo yes) start_node "$1" "$nodes"
   disown "$!" 2>/dev/null || : # Where it is a job at all: the shell says nothing when it is killed.
 }
 

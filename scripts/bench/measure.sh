@@ -1,12 +1,12 @@
 # What the scripts that measure brokers with the clients of Apache Kafka share: the load, and what it costs the brokers. Sourced by
-# versus-kafka.sh, growth.sh, fan-out.sh and profile.sh. A measure prints a line and adds it to the results (row).
+# compare.sh, versus-kafka.sh, growth.sh, fan-out.sh and profile.sh. A measure prints a line and adds it to the results (row).
 #
 # Reads: root (of the project), nodes (1 or 3), work (a directory), results (a file); row also system and round. Brings brokers.sh.
 # CLIENT_CONFIG, if it is exported, names a properties file of the clients, such as a log-in.
 # shellcheck shell=bash disable=SC2154,SC2086
 
 mkdir -p "$work" "$(dirname "$results")"
-[ -f "$root/target/millrace.jar" ] || { echo "$(basename "$0"): target/millrace.jar is missing; build it with: mvn -q -Pquick package" >&2; exit 1; }
+[ -f "${MILLRACE_JAR:-$root/target/millrace.jar}" ] || { echo "$(basename "$0"): target/millrace.jar is missing; build it with: mvn -q -Pquick package" >&2; exit 1; }
 
 CLIENT=$(basename "$0" .sh)
 # shellcheck source=scripts/compat/lib.sh

@@ -15,21 +15,18 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * Records at a rate, read by groups of one member each. A record carries the time at which it was
- * due, so that a producer that is held up counts ("coordinated omission"); the first three seconds
- * do not count. Prints "RESULT in MB/s, out MB/s, p50 p99 p99.9 ms, complete/groups, errors".
+ * due, so that a producer that is held up counts ("coordinated omission").
  */
 final class Flow {
-  private static final int WARM_UP_SECONDS = 3;
   private static final long READY_SECONDS = 90;
   private static final long DRAIN_NANOS = 20_000_000_000L;
 
   private final String bootstrap;
-  private final String topic;
+  private final List<String> topics;
   private final int groups;
-  private final int rate;
-  private final int total;
-  private final int size;
-  private final int uncounted;
+  private final Records load;
+  private final List<Latencies> latencies = new ArrayList<>();
+  private final List<Thread> readers = new ArrayList<>();
   private final String run = Long.toHexString(System.nanoTime());
   private final CountDownLatch ready;
   private final AtomicLong complete = new AtomicLong();
@@ -38,20 +35,47 @@ final class Flow {
   private final AtomicLong lastReceipt = new AtomicLong(Long.MIN_VALUE);
   private volatile boolean stopped;
 
-  Flow(String bootstrap, String topic, int groups, int rate, int seconds, int size) {
+  /**
+   * The records to send.
+   *
+   * @param rate in a second
+   * @param uncounted the number of first records whose latency does not count
+   * @param keys the number of keys, which take turns; 0 for records without one
+   */
+  record Records(int rate, int total, int uncounted, int size, int keys) {}
+
+  /**
+   * @param topics all are read, and the first is written
+   */
+  Flow(String bootstrap, List<String> topics, int groups, Records load) {
     this.bootstrap = bootstrap;
-    this.topic = topic;
+    this.topics = topics;
     this.groups = groups;
-    this.rate = rate;
-    this.total = rate * seconds;
-    this.size = size;
-    this.uncounted = Math.min(rate * WARM_UP_SECONDS, total / 3);
+    this.load = load;
     this.ready = new CountDownLatch(groups);
   }
 
-  void run() throws Exception {
-    List<Latencies> latencies = new ArrayList<>();
-    List<Thread> readers = new ArrayList<>();
+  /** Prints "RESULT in MB/s, out MB/s, p50 p99 p99.9 ms, complete/groups, errors". */
+  void run() throws InterruptedException {
+    startReaders();
+    awaitReaders();
+    long begun = System.nanoTime();
+    write(begun);
+    long written = System.nanoTime();
+    Latencies all = drain();
+    double megabytes = load.size() / 1e6;
+    System.out.printf(
+        Locale.ROOT,
+        "RESULT %.2f %.2f %s %d/%d %d%n",
+        load.total() * megabytes / ((written - begun) / 1e9),
+        received.get() * megabytes / ((Math.max(lastReceipt.get(), written) - begun) / 1e9),
+        all.percentiles(),
+        complete.get(),
+        groups,
+        errors.get());
+  }
+
+  void startReaders() {
     for (int i = 0; i < groups; i++) {
       Latencies mine = new Latencies();
       String group = "flow-" + run + "-" + i;
@@ -59,13 +83,23 @@ final class Flow {
       readers.add(new Thread(() -> read(group, mine), group));
     }
     readers.forEach(Thread::start);
+  }
+
+  void awaitReaders() throws InterruptedException {
     if (!ready.await(READY_SECONDS, TimeUnit.SECONDS)) {
       System.err.println(ready.getCount() + " groups got no partition");
     }
+  }
+
+  /** The number of records that all groups together have got so far. */
+  long received() {
+    return received.get();
+  }
+
+  /** Stops the readers once they have everything, or after 20 s; returns their latencies. */
+  Latencies drain() throws InterruptedException {
     long begun = System.nanoTime();
-    write(begun);
-    long written = System.nanoTime();
-    while (complete.get() < groups && System.nanoTime() - written < DRAIN_NANOS) {
+    while (complete.get() < groups && System.nanoTime() - begun < DRAIN_NANOS) {
       LockSupport.parkNanos(5_000_000);
     }
     stopped = true;
@@ -74,24 +108,15 @@ final class Flow {
     }
     Latencies all = new Latencies();
     latencies.forEach(all::addAll);
-    double megabytes = size / 1e6;
-    System.out.printf(
-        Locale.ROOT,
-        "RESULT %.2f %.2f %s %d/%d %d%n",
-        total * megabytes / ((written - begun) / 1e9),
-        received.get() * megabytes / ((Math.max(lastReceipt.get(), written) - begun) / 1e9),
-        all.percentiles(),
-        complete.get(),
-        groups,
-        errors.get());
+    return all;
   }
 
   private void read(String group, Latencies latencies) {
     boolean counted = false;
     long mine = 0;
     try (KafkaConsumer<byte[], byte[]> consumer = Load.consumer(bootstrap, group)) {
-      consumer.subscribe(List.of(topic));
-      while (!stopped && mine < total) {
+      consumer.subscribe(topics);
+      while (!stopped && mine < load.total()) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(200));
         if (!counted && !consumer.assignment().isEmpty()) {
           consumer.assignment().forEach(consumer::position);
@@ -103,32 +128,35 @@ final class Flow {
           ByteBuffer value = ByteBuffer.wrap(record.value());
           long due = value.getLong();
           mine++;
-          if (value.getInt() >= uncounted) {
+          if (value.getInt() >= load.uncounted()) {
             latencies.add(now - due);
           }
         }
         received.addAndGet(records.count());
       }
     }
-    if (mine >= total) {
+    if (mine >= load.total()) {
       complete.incrementAndGet();
       lastReceipt.accumulateAndGet(System.nanoTime(), Math::max);
     }
   }
 
-  private void write(long begun) {
-    byte[] padding = new byte[size];
+  /** Sends all records; the first is due at this {@link System#nanoTime}. */
+  void write(long begun) {
+    byte[] padding = new byte[load.size()];
     try (KafkaProducer<byte[], byte[]> producer = Load.producer(bootstrap, 5)) {
-      for (int i = 0; i < total; i++) {
-        long due = begun + (long) (i * (1e9 / rate));
+      for (int i = 0; i < load.total(); i++) {
+        long due = begun + (long) (i * (1e9 / load.rate()));
         // It sleeps rather than spins: the broker needs that processor.
         for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
           LockSupport.parkNanos(Math.max(left, 500_000));
         }
         byte[] value = padding.clone();
         ByteBuffer.wrap(value).putLong(due).putInt(i);
+        byte[] key =
+            load.keys() == 0 ? null : ByteBuffer.allocate(4).putInt(i % load.keys()).array();
         producer.send(
-            new ProducerRecord<>(topic, value),
+            new ProducerRecord<>(topics.get(0), key, value),
             (metadata, failure) -> {
               if (failure != null) {
                 errors.incrementAndGet();

@@ -25,6 +25,7 @@ final class Load {
       acls BOOTSTRAP COUNT USER PASSWORD               a user who may use topics that begin with p or w, among so many ACLs
       ping-pong BOOTSTRAP TOPIC RECORDS SIZE           one record at a time: sent (acks=all) until it is received
       flow BOOTSTRAP TOPIC GROUPS RATE SECONDS SIZE    records at a rate, read by each of the groups
+      paced TOPIC,... RATE WARM_UP SECONDS BOOTSTRAP=PID,... ...  keyed 1 KiB records to the first topic of each cluster at once
       write|read BOOTSTRAP TOPIC PID UNCOUNTED SECONDS  1 KiB records as fast as possible; CPU time of the broker with this pid
       connections BOOTSTRAP COUNT                      opens them, asks one question each, holds them until stdin ends
       ready HOST PORT                                  reads when a broker was started (ms since 1970), waits for it
@@ -33,6 +34,8 @@ final class Load {
       profile FILE...                                  where the time of collapsed stacks went, as Markdown
       table FILE...                                    medians, ranges and ratios of results, as Markdown
       """;
+
+  private static final int FLOW_WARM_UP_SECONDS = 3;
 
   private Load() {}
 
@@ -49,15 +52,14 @@ final class Load {
       case "delete" -> delete(args[1], args[2]);
       case "acls" -> Acls.create(args[1], number(args[2]), args[3], args[4]);
       case "ping-pong" -> PingPong.run(args[1], args[2], number(args[3]), number(args[4]));
-      case "flow" ->
-          new Flow(
-                  args[1],
-                  args[2],
-                  number(args[3]),
-                  number(args[4]),
-                  number(args[5]),
-                  number(args[6]))
-              .run();
+      case "flow" -> flow(args).run();
+      case "paced" ->
+          Paced.run(
+              List.of(args[1].split(",")),
+              number(args[2]),
+              number(args[3]),
+              number(args[4]),
+              List.of(args).subList(5, args.length));
       case "write" -> steady(args).write(args[1], args[2]);
       case "read" -> steady(args).read(args[1], args[2]);
       case "transactions" ->
@@ -72,6 +74,17 @@ final class Load {
         System.exit(2);
       }
     }
+  }
+
+  private static Flow flow(String[] args) {
+    int rate = number(args[4]);
+    int total = rate * number(args[5]);
+    int uncounted = Math.min(rate * FLOW_WARM_UP_SECONDS, total / 3);
+    return new Flow(
+        args[1],
+        List.of(args[2]),
+        number(args[3]),
+        new Flow.Records(rate, total, uncounted, number(args[6]), 0));
   }
 
   private static Steady steady(String[] args) {

@@ -13,12 +13,12 @@ import java.util.TreeMap;
 
 /**
  * Makes Markdown of result files. A line of one: system, round, case, and seven figures, with tabs
- * between them, "-" where a case has no such figure.
+ * between them, "-" where a case has no such figure. A file with other figures names them in a line
+ * before, which begins with "figures".
  */
 final class Table {
-  private static final String[] FIGURES = {
-    "broker CPU s/GB", "records/s", "MB/s", "p50 ms", "p99 ms", "p99.9 ms", "ms or MB"
-  };
+  private List<String> figureNames =
+      List.of("broker CPU s/GB", "records/s", "MB/s", "p50 ms", "p99 ms", "p99.9 ms", "ms or MB");
 
   // Case, figure, system, round.
   private final Map<String, Map<Integer, Map<String, Map<Integer, Double>>>> values =
@@ -40,8 +40,12 @@ final class Table {
   }
 
   private void add(String[] fields) {
+    if (fields[0].equals("figures")) {
+      figureNames = List.of(fields).subList(1, fields.length);
+      return;
+    }
     systems.add(fields[0]);
-    for (int figure = 0; figure < FIGURES.length; figure++) {
+    for (int figure = 0; figure < figureNames.size(); figure++) {
       String field = fields[3 + figure];
       if (!field.equals("-")) {
         values
@@ -55,12 +59,12 @@ final class Table {
 
   private String markdown() {
     StringBuilder text = new StringBuilder();
-    for (int figure = 0; figure < FIGURES.length; figure++) {
+    for (int figure = 0; figure < figureNames.size(); figure++) {
       StringBuilder rows = new StringBuilder();
       int column = figure;
       values.forEach((name, figures) -> rows.append(row(name, figures.get(column))));
       if (rows.length() > 0) {
-        text.append("| ").append(FIGURES[figure]);
+        text.append("| ").append(figureNames.get(figure));
         text.append(heading());
         text.append(rows).append('\n');
       }

@@ -1,0 +1,149 @@
+#!/usr/bin/env bash
+# Compares two builds, or Apache Kafka 4.4.0 and a build, as warm brokers under a paced load: Kafka's Java clients, records of 1 KiB with
+# keys, idempotent, acks=all, read by one group. Writes tables of the brokers' CPU time, latencies and memory, with SECOND divided by FIRST.
+#
+#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; all cases by default, about nine minutes for two jars
+#
+# Cases:        12-partitions        20,000 records/s
+#               12-partitions-tls    the same with TLS
+#               1000-partitions      5,000 records/s
+#               3-replicas           5,000 records/s to 12 partitions on three nodes
+#               10-busy              5,000 records/s to 10 partitions
+#               10-busy-5000-quiet   the same, and the consumer also reads 5,000 partitions without records; after 10-busy, also divided by it
+# Environment:  WARM_UP_SECONDS (40; 70 for three nodes)   MEASURED_SECONDS (20)   RATE (the case's records/s)
+#               TOGETHER (yes: both run at the same time, so that the machine's noise falls on both; no, as always with Kafka: in turn)
+#               ROUNDS (1 together, 3 in turn; the tables show the median and the range)   RESULTS (target/compare/results.tsv)
+#
+# On a machine that is fully busy, clients send larger batches, which cost less: then use TOGETHER=no for figures that are to stand alone.
+set -euo pipefail
+root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
+usage() { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; }
+refuse() { echo "compare.sh: $*" >&2; exit 2; }
+case ${1:-} in -h | --help) usage; exit 0 ;; esac
+[[ $# -ge 2 ]] || { usage >&2; exit 2; }
+
+work=$root/target/compare
+results=${RESULTS:-$work/results.tsv}
+sides=("$1" "$2")
+shift 2
+cases=${*:-12-partitions 12-partitions-tls 1000-partitions 3-replicas 10-busy 10-busy-5000-quiet}
+together=${TOGETHER:-yes}
+[[ ${sides[0]} != kafka && ${sides[1]} != kafka ]] || together=no
+rounds=${ROUNDS:-$([[ $together = yes ]] && echo 1 || echo 3)}
+seconds=${MEASURED_SECONDS:-20}
+
+# choose_case CASE: sets what the brokers and the load read.
+choose_case() {
+  nodes=1 partitions=12 quiet=0 rate=5000 warm_up=40 tls=
+  case $1 in
+    12-partitions) rate=20000 ;;
+    12-partitions-tls) rate=20000 tls=$work ;;
+    1000-partitions) partitions=1000 ;;
+    3-replicas) nodes=3 warm_up=70 ;;
+    10-busy) partitions=10 ;;
+    10-busy-5000-quiet) partitions=10 quiet=5000 ;;
+    *) refuse "there is no case '$1'; --help lists them" ;;
+  esac
+  rate=${RATE:-$rate}
+  warm_up=${WARM_UP_SECONDS:-$warm_up}
+  export CLIENT_CONFIG=${tls:+$tls/client.properties}
+}
+for name in $cases; do choose_case "$name"; done
+
+# Copies, so that a build meanwhile changes nothing, and neither side has a class archive.
+mkdir -p "$work"
+names=()
+for side in 0 1; do
+  names[side]=$(basename "${sides[side]}" .jar)
+  [[ ${sides[side]} != kafka ]] || continue
+  [[ -f ${sides[side]} ]] || refuse "'${sides[side]}' is neither a jar nor \"kafka\""
+  export MILLRACE_JAR=$work/$side.jar
+  cp "${sides[side]}" "$MILLRACE_JAR"
+done
+[[ ${names[0]} != "${names[1]}" ]] || names=(first second)
+
+# shellcheck source=scripts/bench/measure.sh
+source "$root/scripts/bench/measure.sh"
+# A node has a session of its own, and would outlive a script that is killed.
+node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
+
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
+  -keyout "$work/key.pem" -out "$work/certificate.pem" 2>"$work/err" || refuse "openssl made no certificate: $(<"$work/err")"
+printf '%s\n' security.protocol=SSL ssl.truststore.type=PEM "ssl.truststore.location=$work/certificate.pem" >"$work/client.properties"
+
+# start_side SIDE: its brokers and topics; sets pids and bootstrap.
+start_side() {
+  pids=()
+  if [[ ${sides[$1]} = kafka ]]; then
+    start_kafka
+  else
+    MILLRACE_JAR=$work/$1.jar NODES_DIR=$work/millrace-$1 millrace_ports=$((32000 + 100 * $1))
+    start_millrace
+  fi
+  [[ $quiet -eq 0 ]] || create_topic quiet "$quiet"
+  create_topic busy "$partitions"
+}
+
+create_topic() { $client -XX:TieredStopAtLevel=1 Load create "$bootstrap" "$1" "$2" "$nodes"; }
+
+# figures CASE FIGURE...: a line of the results, for the side in $side.
+figures() {
+  local IFS=$'\t'
+  printf '%s\n' "${names[side]}$IFS$round$IFS$*" >>"$results"
+}
+
+declare -A busy_alone
+# report CASE LINE: the figures of the side in $side, whose brokers are in $pids, from its line of the load.
+report() {
+  local cpu without_compiler reached p50 p99 busy memory alone
+  read -r cpu without_compiler reached p50 p99 _ busy <<<"$2"
+  memory=$(broker_mb)
+  figures "$1" "$cpu" "$without_compiler" "$p50" "$p99" "$memory" "$reached"
+  echo "round $round, $1, ${names[side]}: $cpu CPU s/GB, p50 $p50 ms, p99 $p99 ms, $memory MB, $reached records/s; $busy of the machine was busy"
+  if [[ $1 = 10-busy ]]; then
+    busy_alone[$side,$round]="$cpu $without_compiler"
+  elif [[ $1 = 10-busy-5000-quiet && -n ${busy_alone[$side,$round]:-} ]]; then
+    read -ra alone <<<"${busy_alone[$side,$round]}"
+    figures "$1 by 10-busy" "$(calculate "$cpu / ${alone[0]}")" "$(calculate "$without_compiler / ${alone[1]}")" - - - -
+  fi
+}
+
+# run_together CASE SIDE...
+run_together() {
+  local name=$1 side clusters=() brokers=() topics=busy lines line=0
+  shift
+  for side in "$@"; do
+    start_side "$side"
+    brokers[side]=${pids[*]}
+    clusters+=("$bootstrap=${brokers[side]// /,}")
+  done
+  [[ $quiet -eq 0 ]] || topics+=,quiet
+  heat "$(calculate "0.7 + $# * $nodes * $rate * 1024 * ($warm_up + $seconds) / 1e9")"
+  # shellcheck disable=SC2086  # a list of words
+  measured $client_java -Xmx1500m Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
+  cool
+  mapfile -t lines < <(result)
+  for side in "$@"; do
+    read -ra pids <<<"${brokers[side]}"
+    report "$name" "${lines[line++]}"
+    # A clean stop would sync thousands of logs that are deleted next.
+    kill -KILL "${pids[@]}"
+  done
+  read -ra pids <<<"${brokers[*]}"
+  stop_brokers
+  rm -rf "$work"/millrace-[01]/data-*
+}
+
+printf 'figures\tbroker CPU s/GB\tthe same without the JIT compiler\tp50 ms\tp99 ms\tresident MB\trecords/s\n' >"$results"
+for ((round = 1; round <= rounds; round++)); do
+  for name in $cases; do
+    choose_case "$name"
+    if [[ $together = yes ]]; then
+      run_together "$name" 0 1
+    else
+      for side in $(in_turn 0 1); do run_together "$name" "$side"; done
+    fi
+  done
+done
+echo
+$load table "$results"
