@@ -10,9 +10,12 @@ import io.millrace.model.image.StoredSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -26,6 +29,10 @@ public final class EventLog {
 
   private final TimeSource time;
   private final ArrayDeque<ClusterEvent> events = new ArrayDeque<>();
+
+  /** The nodes that were seen to serve; only these can come back. */
+  private final Set<NodeId> served = new HashSet<>();
+
   private ClusterImage image = ClusterImage.empty();
 
   public EventLog(TimeSource time) {
@@ -58,6 +65,11 @@ public final class EventLog {
   public synchronized void onImage(ClusterImage newest) {
     ClusterImage older = image;
     image = newest;
+    older.brokers().stream()
+        .filter(broker -> !broker.fenced())
+        .map(BrokerImage::id)
+        .forEach(served::add);
+    served.removeIf(node -> newest.broker(node).isEmpty());
     if (older.version() == 0 || newest.version() <= older.version()) {
       return; // The first image is not news.
     }
@@ -65,9 +77,11 @@ public final class EventLog {
       change(older.broker(broker.id()), broker)
           .ifPresent(change -> add("node", "node " + broker.id() + " " + change, Resource.CLUSTER));
     }
-    onSettings(older.storedSettings(), newest.storedSettings(), Optional.empty());
-    for (BrokerImage broker : newest.brokers()) {
-      onSettings(older.storedSettings(), newest.storedSettings(), Optional.of(broker.id()));
+    StoredSettings before = older.storedSettings();
+    StoredSettings now = newest.storedSettings();
+    if (!now.equals(before)) {
+      onSettings(before, now, Optional.empty());
+      newest.brokers().forEach(broker -> onSettings(before, now, Optional.of(broker.id())));
     }
     ImageChanges changes = newest.changesSince(older);
     changes.created().forEach(topic -> add(topic, "was created"));
@@ -75,11 +89,12 @@ public final class EventLog {
     changes.changed().forEach(change -> onChange(change.before(), change.now()));
   }
 
-  private static Optional<String> change(Optional<BrokerImage> before, BrokerImage now) {
+  private Optional<String> change(Optional<BrokerImage> before, BrokerImage now) {
     if (before.isEmpty()) {
       return Optional.of("joined the cluster");
     } else if (before.get().fenced() != now.fenced()) {
-      return Optional.of(now.fenced() ? "is away" : "is back");
+      return Optional.of(
+          now.fenced() ? "is away" : served.contains(now.id()) ? "is back" : "is ready");
     } else if (before.get().draining() != now.draining()) {
       return Optional.of(now.draining() ? "is being drained" : "may have replicas again");
     }
@@ -88,18 +103,19 @@ public final class EventLog {
 
   /** Names the settings only: their values need another right than events do. */
   private void onSettings(StoredSettings before, StoredSettings now, Optional<NodeId> node) {
-    TreeSet<String> names = new TreeSet<>(now.of(node).keySet());
-    names.addAll(before.of(node).keySet());
-    for (String name : names) {
-      String value = now.of(node).get(name);
-      if (!Objects.equals(value, before.of(node).get(name))) {
-        String whom = node.map(id -> "node " + id).orElse("the cluster");
-        add(
-            "node",
-            "%s was %s for %s".formatted(name, value == null ? "unset" : "set", whom),
-            Resource.CLUSTER);
-      }
+    String whom = node.map(id -> "node " + id).orElse("the cluster");
+    for (String name : changed(before.of(node), now.of(node))) {
+      String change = now.of(node).containsKey(name) ? "set" : "unset";
+      add("node", "%s was %s for %s".formatted(name, change, whom), Resource.CLUSTER);
     }
+  }
+
+  /** The names of the settings that differ, sorted. */
+  private static Set<String> changed(Map<String, String> before, Map<String, String> now) {
+    Set<String> names = new TreeSet<>(now.keySet());
+    names.addAll(before.keySet());
+    names.removeIf(name -> Objects.equals(before.get(name), now.get(name)));
+    return names;
   }
 
   private void add(TopicImage topic, String change) {
@@ -108,14 +124,10 @@ public final class EventLog {
   }
 
   private void onChange(TopicImage before, TopicImage now) {
-    TreeSet<String> names = new TreeSet<>(now.settings().given().keySet());
-    names.addAll(before.settings().given().keySet());
-    for (String name : names) {
+    for (String name : changed(before.settings().given(), now.settings().given())) {
       String old = before.settings().given().getOrDefault(name, "its default");
       String value = now.settings().given().getOrDefault(name, "its default");
-      if (!old.equals(value)) {
-        add(now, "has %s=%s, before: %s".formatted(name, value, old));
-      }
+      add(now, "has %s=%s, before: %s".formatted(name, value, old));
     }
     if (now.partitions().size() > before.partitions().size()) {
       add(now, "has " + now.partitions().size() + " partitions");

@@ -57,6 +57,20 @@ class EventLogTest {
   }
 
   @Test
+  void shouldSayThatANodeIsBackOnlyIfItWasThereBefore() {
+    // when
+    for (int version = 1; version <= 4; version++) {
+      image(version, version % 2 == 1, Map.of());
+    }
+
+    // then
+    assertThat(log.newest(10))
+        .filteredOn(event -> event.what().equals("node"))
+        .extracting(ClusterEvent::text)
+        .containsExactly("node 2 is back", "node 2 is away", "node 2 is ready");
+  }
+
+  @Test
   void shouldNameBrokerSettingsThatChange() {
     // given
     ClusterImage before = TestImage.of(1, "c", List.of(TestImage.broker(ONE, 1, false)), List.of());
