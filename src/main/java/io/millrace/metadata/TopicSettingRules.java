@@ -70,6 +70,10 @@ final class TopicSettingRules {
     if (!name.isInternal() && changes.containsKey(TopicSettings.MAX_MESSAGE_BYTES.name())) {
       checkMessageSize(now.with(changes).get(TopicSettings.MAX_MESSAGE_BYTES));
     }
+    if (changes.containsKey(TopicSettings.MIN_COMPACTION_LAG_MS.name())
+        || changes.containsKey(TopicSettings.MAX_COMPACTION_LAG_MS.name())) {
+      checkCompactionLags(now.with(changes).orElse(broker.topicDefaults()));
+    }
     if (name.equals(InternalTopics.TRANSACTIONS)
         && now.with(changes).get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)) {
       throw new StreamException(
@@ -125,6 +129,17 @@ final class TopicSettingRules {
           ErrorCode.INVALID_CONFIG,
           "%s, which the server must be able to write; its %s must be at least %s"
               .formatted(StateTopics.describe(name), size, size.defaultValue()));
+    }
+  }
+
+  private static void checkCompactionLags(SettingValues next) {
+    Setting<Long> min = TopicSettings.MIN_COMPACTION_LAG_MS;
+    Setting<Long> max = TopicSettings.MAX_COMPACTION_LAG_MS;
+    if (next.get(min) > next.get(max)) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s would be %s, expected at most %s (%s); change both together"
+              .formatted(min, next.get(min), next.get(max), max));
     }
   }
 

@@ -11,6 +11,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,24 @@ final class TopicSettingRulesTest {
         .hasMessageContaining("upgrade them first");
     assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET.with(changes), Map.of(name, "")))
         .containsEntry(name, "");
+  }
+
+  @Test
+  void shouldRefuseAMinimumCompactionLagAboveTheMaximumUnlessItIsStored() {
+    // given
+    String min = "min.compaction.lag.ms";
+    String max = "max.compaction.lag.ms";
+    SettingValues stored = TopicSettings.of(Map.of(min, "9", max, "5"));
+
+    // when // then
+    assertThatThrownBy(() -> rules.changes(version(7), FLIGHTS, NOTHING_SET, stored.given()))
+        .hasMessageStartingWith(min + " would be 9, expected at most 5 (" + max + ")");
+    assertThatThrownBy(() -> rules.changes(version(7), FLIGHTS, stored, Map.of(max, "8")))
+        .hasMessageContaining("expected at most 8");
+    for (Map<String, String> change :
+        List.of(Map.of(max, "9"), Map.of(min, ""), Map.of("retention.ms", "1"))) {
+      assertThat(rules.changes(version(7), FLIGHTS, stored, change)).isEqualTo(change);
+    }
   }
 
   @Test
