@@ -126,6 +126,7 @@ final class TopicCommand implements Runnable {
           "topic %s, id %s, %s"
               .formatted(details.name(), details.topicId(), counted(details.partitions().size())));
       print("settings: " + settingsText(details));
+      print("replication factor: " + report.replicationFactorText());
       print(
           "%,d bytes in all replicas; written now: %,.1f records/s, %,.0f bytes/s"
               .formatted(

@@ -8,6 +8,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.transaction.BlockingTransaction;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,12 +118,25 @@ record TopicReport(TopicDetails details, TopicLoad load, List<PartitionReport> p
     return partitions.stream().mapToLong(PartitionReport::records).sum();
   }
 
+  private IntSummaryStatistics replicaCounts() {
+    return details.partitions().stream()
+        .mapToInt(each -> each.replicas().size())
+        .summaryStatistics();
+  }
+
+  /** As in Kafka's tools, it is the number of replicas that the partitions have now. */
+  String replicationFactorText() {
+    IntSummaryStatistics counts = replicaCounts();
+    return counts.getMin() + (counts.getMin() == counts.getMax() ? "" : " to " + counts.getMax());
+  }
+
   JsonObject json() {
     JsonArray rows = new JsonArray();
     partitions.forEach(partition -> rows.add(partition.json()));
     return new JsonObject()
         .put("name", details.name())
         .put("id", details.topicId().toString())
+        .put("replicationFactor", replicaCounts().getMin())
         .put("sizeBytes", load.sizeBytes())
         .put("recordsInPerSecond", load.recordsInPerSecond())
         .put("bytesInPerSecond", load.bytesInPerSecond())

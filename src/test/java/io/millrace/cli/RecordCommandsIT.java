@@ -63,6 +63,8 @@ class RecordCommandsIT {
     assertThat(listed.findValuesAsText("name")).contains("orders");
     assertThat(altered).contains("retention.ms=3600000").contains("orders has 4 partitions");
     assertThat(described).contains("4 partitions", "retention.ms=3600000", "PARTITION");
+    assertThat(described).contains("replication factor: 1\n");
+    assertThat(details.get("replicationFactor").asInt()).isOne();
     assertThat(details.get("partitions")).hasSize(4);
     assertThat(details.get("settings").get("retention.ms").asText()).isEqualTo("3600000");
     assertThat(deleted).isEqualTo("deleted: orders\n");
