@@ -27,6 +27,12 @@ function collect(reader) {
   return got;
 }
 
+// Node 20 without its flag.
+const { WebSocket } = globalThis;
+delete globalThis.WebSocket;
+await assert.rejects(new Millrace(url).send('odd', [{ value: '' }]), { name: 'NO_WEBSOCKET', message: /--experimental-websocket/ });
+globalThis.WebSocket = WebSocket;
+
 // Exact numbers, bytes, headers.
 const odd = { key: new Uint8Array([0, 255]), value: null, headers: [{ name: 'h', value: 'ä' }], timestampMs: 9007199254740993n };
 const [{ partition, offset }] = await millrace.send('odd', [odd]);

@@ -135,6 +135,9 @@ export class Millrace {
 
   async #connect() {
     const { ticket, user, clientId, WebSocket = globalThis.WebSocket } = this.#options;
+    if (!WebSocket) {
+      return void this.#end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
+    }
     const url = this.#urls[this.#attempts++ % this.#urls.length];
     const protocols = ['millrace.json.v1'];
     let socket;
