@@ -5,7 +5,7 @@ import {Events} from './events.js';
 import {UNKNOWN, ago, bytes, count, duration, percent, plural, short} from './format.js';
 
 const PERCENT_FULL = 0.85;
-const MOVED_PER_SECOND = 200e6;
+const THROTTLE = 'replication.throttle.bytes.per.sec';
 const drainPath = (node) => `v1/cluster/brokers/${node}/drain`;
 /** @param {number} node */
 const forgetPath = (node) => `v1/cluster/brokers/${node}/forget`;
@@ -40,6 +40,9 @@ function Drain({node, all, close}) {
   const sizes = others.every((n) => n.diskBytes) && node.recordsBytes !== undefined;
   const [full, fullest] = sizes && others.length ? others.map((n) => [(Number(n.usedBytes) + node.recordsBytes / others.length) / n.diskBytes, n.nodeId]).sort((a, b) => b[0] - a[0])[0] : [0];
   const {answer: report, error: refusal} = useAnswer(drainPath(node.nodeId));
+  const {answer: throttle} = useAnswer(`v1/cluster/settings?name=${THROTTLE}`);
+  // Each node copies at its own throttle. The speed is unknown to who may not read settings.
+  const speed = others.reduce((sum, n) => sum + Number(throttle?.settings[0].values.find((each) => each.nodes.includes(n.nodeId))?.value), 0);
   const drops = report?.reducedTopics.length > 0;
   const fits = full < 0.95;
   const {submit, error} = useSubmit(async () => {
@@ -50,7 +53,7 @@ function Drain({node, all, close}) {
   return html`<${Dialog} title=${`Drain node ${node.nodeId}`} close=${close}><form class="stack" onSubmit=${submit}>
     <p>Others would lead its ${plural(node.leads, 'partition')} at once. It would give up its ${plural(node.replicas, 'replica')}${sizes && `, ${bytes(node.recordsBytes)}`}. Then it can be stopped for good.</p>
     <${Consequences} report=${report} />
-    ${sizes && report && !drops && html`<dl class="facts"><div><dt>Time at 200 MB/s</dt><dd>${duration(node.recordsBytes / MOVED_PER_SECOND * 1000)}</dd></div><div><dt>Fullest disk afterwards</dt><dd class=${fits ? '' : 'warn'}>node ${fullest}, ${percent(full)}</dd></div></dl>`}
+    ${sizes && report && !drops && html`<dl class="facts">${speed > 0 && html`<div><dt title=${THROTTLE}>Time at the throttle of ${bytes(speed)}/s</dt><dd>at least ${duration(node.recordsBytes / speed * 1000)}</dd></div>`}<div><dt>Fullest disk afterwards</dt><dd class=${fits ? '' : 'warn'}>node ${fullest}, ${percent(full)}</dd></div></dl>`}
     ${!fits && html`<p class="note">It may not fit: free the disk of node ${fullest} first.</p>`}
     <${Failed} error=${error || refusal} />
     <p class="actions"><button class="main ${report?.warnings.length ? 'danger' : ''}" disabled=${!fits || !report}>Drain node ${node.nodeId}</button></p></form><//>`;
