@@ -33,7 +33,7 @@ public final class BlockingTransactionFinder {
   private final TimeSource time;
 
   /** A partition in which readers wait at {@code end.offset()}. */
-  private record Blocked(PartitionId partition, OffsetResult end) {}
+  public record Blocked(PartitionId partition, OffsetResult end) {}
 
   /**
    * Creates a finder.
@@ -57,25 +57,38 @@ public final class BlockingTransactionFinder {
     if (!image.supports(Feature.TRANSACTIONS)) {
       return Future.succeededFuture(List.of());
     }
+    List<PartitionId> ids =
+        topic.partitions().stream().map(each -> topic.partitionId(each.partition())).toList();
+    return blocked(partitions, image, ids, deadlineNanos)
+        .compose(
+            blocked ->
+                blocked.isEmpty()
+                    ? Future.succeededFuture(List.of())
+                    : transactions(blocked, deadlineNanos));
+  }
+
+  /** Those of these partitions in which readers of committed records wait, in their order. */
+  public static Future<List<Blocked>> blocked(
+      PartitionClient partitions, ClusterImage image, List<PartitionId> ids, long deadlineNanos) {
+    if (ids.isEmpty()) {
+      return Future.succeededFuture(List.of());
+    }
     List<OffsetsRequest.Entry> ends =
-        topic.partitions().stream()
-            .map(partition -> topic.partitionId(partition.partition()))
+        ids.stream()
             .map(id -> new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, Isolation.COMMITTED))
             .toList();
     return partitions
         .offsets(new OffsetsRequest(ends, image.version(), deadlineNanos))
-        .compose(
+        .map(
             offsets -> {
               List<Blocked> blocked = new ArrayList<>();
-              for (int i = 0; i < ends.size(); i++) {
+              for (int i = 0; i < ids.size(); i++) {
                 OffsetResult end = offsets.results().get(i);
                 if (end.error() == ErrorCode.NONE && end.offset() < end.highWatermark()) {
-                  blocked.add(new Blocked(ends.get(i).partition(), end));
+                  blocked.add(new Blocked(ids.get(i), end));
                 }
               }
-              return blocked.isEmpty()
-                  ? Future.succeededFuture(List.of())
-                  : transactions(blocked, deadlineNanos);
+              return blocked;
             });
   }
 

@@ -1,14 +1,12 @@
 package io.millrace.verticle.diagnosis;
 
+import io.millrace.bus.client.BlockingTransactionFinder;
+import io.millrace.bus.client.BlockingTransactionFinder.Blocked;
 import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.diagnosis.Problem;
 import io.millrace.diagnosis.TransactionRules;
-import io.millrace.model.ErrorCode;
-import io.millrace.model.Isolation;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.NodeId;
-import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -25,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The search for transactions that are open in a partition which this node leads, and at no
@@ -32,6 +31,7 @@ import java.util.stream.Collectors;
  *
  * <p>A coordinator knows of a transaction before its first record is written, and until its markers
  * are committed. So one hangs if it is open both before and after all coordinators have denied it.
+ * They are asked only when a transaction has outlasted the time between two searches, as few do.
  *
  * <p>Threading: one event loop.
  */
@@ -41,6 +41,7 @@ final class HangingTransactionFinder {
   private final NodeId self;
   private final PartitionClient partitions;
   private final LongFunction<Future<List<ListedTransaction>>> coordinators;
+  private @Nullable Map<PartitionId, Long> lastSearch;
 
   /**
    * @param coordinators lists the transactions of all coordinators within a deadline, or fails
@@ -56,7 +57,8 @@ final class HangingTransactionFinder {
 
   /** Fails if a transaction is open and a coordinator does not answer. */
   Future<List<Problem>> find(ClusterImage image, long deadlineNanos) {
-    return blocked(image, led(image), deadlineNanos)
+    return BlockingTransactionFinder.blocked(partitions, image, led(image), deadlineNanos)
+        .map(this::unmoved)
         .compose(
             before ->
                 before.isEmpty()
@@ -78,29 +80,16 @@ final class HangingTransactionFinder {
     return led;
   }
 
-  /** The last stable offsets of those partitions in which readers wait. */
-  private Future<Map<PartitionId, Long>> blocked(
-      ClusterImage image, List<PartitionId> ids, long deadlineNanos) {
-    if (ids.isEmpty()) {
-      return Future.succeededFuture(Map.of());
+  /** The last stable offsets that have not moved since the last search; at first, all. */
+  private Map<PartitionId, Long> unmoved(List<Blocked> blocked) {
+    Map<PartitionId, Long> before = lastSearch;
+    Map<PartitionId, Long> now = new HashMap<>();
+    blocked.forEach(each -> now.put(each.partition(), each.end().offset()));
+    lastSearch = Map.copyOf(now);
+    if (before != null) {
+      now.entrySet().retainAll(before.entrySet());
     }
-    List<OffsetsRequest.Entry> ends =
-        ids.stream()
-            .map(id -> new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, Isolation.COMMITTED))
-            .toList();
-    return partitions
-        .offsets(new OffsetsRequest(ends, image.version(), deadlineNanos))
-        .map(
-            reply -> {
-              Map<PartitionId, Long> blocked = new HashMap<>();
-              for (int i = 0; i < ids.size(); i++) {
-                OffsetResult end = reply.results().get(i);
-                if (end.error() == ErrorCode.NONE && end.offset() < end.highWatermark()) {
-                  blocked.put(ids.get(i), end.offset());
-                }
-              }
-              return blocked;
-            });
+    return now;
   }
 
   private Future<List<Problem>> unknown(

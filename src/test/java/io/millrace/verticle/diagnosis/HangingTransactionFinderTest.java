@@ -43,23 +43,28 @@ class HangingTransactionFinderTest {
                   SettingValues.of(List.of(), Map.of()),
                   false));
 
+  private long stable = 5;
   private long laterStart = 5;
 
   private Future<List<Problem>> find(Future<List<ListedTransaction>> listed) {
+    return finder(listed).find(IMAGE, 0);
+  }
+
+  private HangingTransactionFinder finder(Future<List<ListedTransaction>> listed) {
     PartitionClient partitions =
         (PartitionClient)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PartitionClient.class},
                 (self, method, arguments) -> Future.succeededFuture(answer(method.getName())));
-    return new HangingTransactionFinder(SELF, partitions, deadline -> listed).find(IMAGE, 0);
+    return new HangingTransactionFinder(SELF, partitions, deadline -> listed);
   }
 
   private Object answer(String method) {
     ActiveProducer producer = new ActiveProducer(7, (short) 0, 0, -1, -1, laterStart);
     LogDescription log = new LogDescription(100, 0, 9, 0, List.of(producer));
     return method.equals("offsets")
-        ? new OffsetsReply(List.of(new OffsetResult(ErrorCode.NONE, "", 5, -1, 0, 0, 9)))
+        ? new OffsetsReply(List.of(new OffsetResult(ErrorCode.NONE, "", stable, -1, 0, 0, 9)))
         : new LogsReply(List.of(new LogsReply.Result(ErrorCode.NONE, "", log)));
   }
 
@@ -87,6 +92,21 @@ class HangingTransactionFinderTest {
 
     // when // then
     assertThat(find(Future.succeededFuture(List.of())).result()).isEmpty();
+  }
+
+  @Test
+  void shouldAskNoCoordinatorWhileTransactionsEnd() {
+    // given
+    HangingTransactionFinder finder = finder(Future.failedFuture("asked"));
+    Future<List<Problem>> first = finder.find(IMAGE, 0);
+
+    // when
+    stable = 6;
+
+    // then
+    assertThat(first.cause()).hasMessage("asked");
+    assertThat(finder.find(IMAGE, 0).result()).isEmpty();
+    assertThat(finder.find(IMAGE, 0).cause()).hasMessage("asked");
   }
 
   @Test
