@@ -85,6 +85,15 @@
 # Maximum number of topics with metrics of their own; the others share one set. [int, 0 to 1000000]
 #metrics.max.topics: 1000
 
+# Maximum number of counters, gauges and timers, apart from the lags of groups. [int, 1000 to 10000000]
+#metrics.max.meters: 50000
+
+# Maximum number of lags, each of a group in a topic, in a node's metrics; the oldest are kept. With 0 none is looked up. [int, 0 to 100000]
+#metrics.max.group.lags: 2000
+
+# Pause between two look-ups of the groups' lags for the metrics. [int, ms, 100 to 300000]
+#metrics.group.interval.ms: 15000
+
 # Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out. [boolean, true or false]
 #stored.settings.ignore: false
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,15 @@ public final class ClusterTls {
   /** The certificate of this node. */
   public X509Certificate ownCertificate() {
     return own.certificate(ClusterSettings.CLUSTER_TLS_CERTIFICATE.name());
+  }
+
+  /** The PEM text of this node's and the authority's certificates, by their settings. */
+  public Map<String, String> certificates() {
+    return Map.of(
+        ClusterSettings.CLUSTER_TLS_CERTIFICATE.name(),
+        own.certificates(),
+        ClusterSettings.CLUSTER_TLS_CA.name(),
+        authority);
   }
 
   private static String read(SettingValues settings, Setting<String> file, String content) {

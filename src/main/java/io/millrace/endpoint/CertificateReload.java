@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ListenerSettings;
@@ -7,9 +8,14 @@ import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -34,6 +40,7 @@ public final class CertificateReload<T> {
   private final String listener;
   private final Supplier<T> files;
   private final Function<T, Future<?>> use;
+  private final Consumer<T> onUse;
   private T current;
   private String problem = "";
 
@@ -43,12 +50,16 @@ public final class CertificateReload<T> {
    * @param listener its title, for the log
    * @param files reads them; throws StreamException if they cannot be used
    * @param use has new connections get what was read
+   * @param onUse is told what they get, at first and after each change
    */
-  public CertificateReload(String listener, Supplier<T> files, Function<T, Future<?>> use) {
+  public CertificateReload(
+      String listener, Supplier<T> files, Function<T, Future<?>> use, Consumer<T> onUse) {
     this.listener = listener;
     this.files = files;
     this.use = use;
+    this.onUse = onUse;
     this.current = files.get();
+    onUse.accept(current);
   }
 
   /**
@@ -57,7 +68,11 @@ public final class CertificateReload<T> {
    * @param addresses a started instance for each address
    */
   public static CertificateReload<ServerSSLOptions> of(
-      SettingValues settings, Listener listener, List<? extends ListenerVerticle> addresses) {
+      SettingValues settings,
+      Listener listener,
+      List<? extends ListenerVerticle> addresses,
+      Metrics metrics) {
+    CertificateMeters meters = new CertificateMeters(metrics, listener.title(), TimeSource.SYSTEM);
     String setting = ListenerSettings.TLS_CERTIFICATE_FILE.name();
     CertificateExpiry expiry = new CertificateExpiry(setting, TimeSource.SYSTEM);
     return new CertificateReload<>(
@@ -68,7 +83,21 @@ public final class CertificateReload<T> {
           expiry.check(ListenerTls.keyPair(settings, listener.tlsEnable()).certificate(setting));
           return options.getSslOptions();
         },
-        read -> Future.all(addresses.stream().map(address -> address.updateTls(read)).toList()));
+        read -> Future.all(addresses.stream().map(address -> address.updateTls(read)).toList()),
+        used -> meters.onUse(certificates(used)));
+  }
+
+  /** The certificates that {@link ListenerTls} has put into options, by their settings. */
+  private static Map<String, String> certificates(ServerSSLOptions options) {
+    Map<String, String> files = new HashMap<>();
+    if (options.getKeyCertOptions() instanceof PemKeyCertOptions own) {
+      files.put(ListenerSettings.TLS_CERTIFICATE_FILE.name(), own.getCertValue().toString());
+    }
+    if (options.getTrustOptions() instanceof PemTrustOptions trusted) {
+      files.put(
+          ListenerSettings.TLS_CLIENT_CA_FILE.name(), trusted.getCertValues().get(0).toString());
+    }
+    return files;
   }
 
   /** Checks the files from now on; returns the timer. */
@@ -101,7 +130,10 @@ public final class CertificateReload<T> {
     current = read;
     use.apply(read)
         .onSuccess(
-            updated -> LOG.info("new connections get new certificates: listener={}", listener))
+            updated -> {
+              onUse.accept(read);
+              LOG.info("new connections get new certificates: listener={}", listener);
+            })
         .onFailure(cause -> LOG.warn("cannot use new certificates: {}", listener, cause));
   }
 

@@ -7,12 +7,15 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.millrace.model.Metrics;
+import io.prometheus.metrics.model.registry.Collector;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /**
  * The implementation of {@link Metrics} on a Prometheus registry.
@@ -59,6 +62,8 @@ public final class MicrometerMetrics implements Metrics, AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final BoundedValues topics;
   private final Map<Meter.Id, GaugeSum> gauges = new HashMap<>();
+  private final Map<String, GaugeFamily> gaugeFamilies = new ConcurrentHashMap<>();
+  private final Map<String, HistogramFamily> histograms = new ConcurrentHashMap<>();
   private final ProcessMeters processMeters = new ProcessMeters();
 
   /**
@@ -67,7 +72,8 @@ public final class MicrometerMetrics implements Metrics, AutoCloseable {
    */
   public MicrometerMetrics(int maxTopics, int maxMeters) {
     this.topics = new BoundedValues(maxTopics, OTHER_TOPICS);
-    MeterLimit.apply(registry, maxMeters);
+    Collector refusals = MeterLimit.apply(registry, maxMeters)::refusals;
+    registry.getPrometheusRegistry().register(refusals);
     registry
         .config()
         // Vert.x registers these again for each connection; our own meters count the same.
@@ -117,6 +123,26 @@ public final class MicrometerMetrics implements Metrics, AutoCloseable {
       GaugeSum.Part part = sum.add(value);
       return () -> remove(sum, part);
     }
+  }
+
+  @Override
+  public Timer histogram(String name, String description, String... tags) {
+    return histograms
+        .computeIfAbsent(
+            name, missing -> registered(new HistogramFamily(name, description, BUCKETS)))
+        .of(tags);
+  }
+
+  @Override
+  public void gauges(String name, String description, Supplier<List<Sample>> samples) {
+    gaugeFamilies
+        .computeIfAbsent(name, missing -> registered(new GaugeFamily(name, description)))
+        .add(samples);
+  }
+
+  private <C extends Collector> C registered(C collector) {
+    registry.getPrometheusRegistry().register(collector);
+    return collector;
   }
 
   private void remove(GaugeSum sum, GaugeSum.Part part) {

@@ -1,6 +1,8 @@
 package io.millrace.model;
 
+import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /**
  * The interface through which components register and update metrics. Meters are created once, at
@@ -13,6 +15,21 @@ public interface Metrics {
   Timer timer(String name, String description, String... tags);
 
   /**
+   * A timer for hot paths. It only counts into buckets: it reads no clock and keeps no maximum. The
+   * caller bounds the values of its tags.
+   *
+   * @param name ends with {@code .seconds}
+   */
+  Timer histogram(String name, String description, String... tags);
+
+  /**
+   * Registers gauges whose series come and go, so that a value which is not known has none. The
+   * supplier is called like that of a {@link #gauge}, and bounds the number of its samples. All
+   * samples of a name must differ in their tags.
+   */
+  void gauges(String name, String description, Supplier<List<Sample>> samples);
+
+  /**
    * Registers a gauge. Its supplier is called at each scrape on the scraping thread, so it must be
    * thread-safe and fast.
    */
@@ -23,6 +40,13 @@ public interface Metrics {
    * measure nothing from then on.
    */
   void forgetTopic(String topic);
+
+  /** The present value of one series. */
+  record Sample(double value, List<String> tags) {
+    public static Sample of(double value, String... tags) {
+      return new Sample(value, List.of(tags));
+    }
+  }
 
   /** A counter that only grows. */
   interface Counter {
@@ -58,6 +82,14 @@ public interface Metrics {
             String name, String description, DoubleSupplier value, String... tags) {
           return () -> {};
         }
+
+        @Override
+        public Timer histogram(String name, String description, String... tags) {
+          return nanos -> {};
+        }
+
+        @Override
+        public void gauges(String name, String description, Supplier<List<Sample>> samples) {}
 
         @Override
         public void forgetTopic(String topic) {}

@@ -97,7 +97,8 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     }
     boundPort = known;
     if (settings.get(listener.tlsEnable())) {
-      certificateTimer = CertificateReload.of(settings, listener, addresses).start(loops.vertx());
+      certificateTimer =
+          CertificateReload.of(settings, listener, addresses, loops.metrics()).start(loops.vertx());
     }
   }
 

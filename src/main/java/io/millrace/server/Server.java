@@ -287,6 +287,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 problemSources(),
                 data.directory().path(),
                 TimeSource.SYSTEM));
+    diagnosis.measure(loops.metrics(), replication().lease());
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
     reports.put(StartReport.NAME, any -> Future.succeededFuture(startReport().toJson()));

@@ -1,14 +1,20 @@
 package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.millrace.endpoint.http.HttpFixture;
+import io.millrace.metrics.MicrometerMetrics;
 import io.millrace.testing.LogLines;
+import io.millrace.testing.ScrapedMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,20 +41,30 @@ class CertificateReloadIT {
     }
   }
 
+  private static String series(String setting, String who) {
+    return "millrace_certificate_expiry_days{listener=\"http\",setting=\"%s\",subject=\"CN=Millrace test %s (never trust)\"}"
+        .formatted(setting, who);
+  }
+
   @Test
   void shouldUseNewCertificatesOnceTheirKeyIsThere() throws IOException {
     // given
-    try (LogLines lines = new LogLines(CertificateReload.class);
+    try (MicrometerMetrics metrics = new MicrometerMetrics(1, 1_000);
+        LogLines lines = new LogLines(CertificateReload.class);
         HttpFixture server =
             HttpFixture.ready(
                 "http.tls.enable",
                 "true",
                 "tls.certificate.file",
                 put("server", "cert"),
+                "tls.client.auth",
+                "requested",
+                "tls.client.ca.file",
+                TestTls.pem("ca", "cert"),
                 "tls.key.file",
                 put("server", "key"))) {
       CertificateReload<?> reload =
-          CertificateReload.of(server.settings, Listener.HTTP, List.of(server.deployed));
+          CertificateReload.of(server.settings, Listener.HTTP, List.of(server.deployed), metrics);
       String before = owner(server);
 
       // when
@@ -56,12 +72,20 @@ class CertificateReloadIT {
       reload.check();
       reload.check();
       String withoutKey = owner(server);
+      Map<String, Double> measured = ScrapedMetrics.values(metrics.scrape());
       put("client", "key");
       reload.check();
 
       // then
       assertThat(withoutKey).isEqualTo(before).contains("server");
       HttpFixture.until(() -> owner(server).contains("client"));
+      double days =
+          Duration.between(Instant.now(), Instant.parse("2126-10-27T22:42:59Z")).toHours() / 24.0;
+      assertThat(measured.get(series("tls.certificate.file", "server")))
+          .isCloseTo(days, within(0.1));
+      assertThat(measured).containsKey(series("tls.client.ca.file", "authority"));
+      HttpFixture.until(() -> metrics.scrape().contains(series("tls.certificate.file", "client")));
+      assertThat(metrics.scrape()).doesNotContain("test server");
       assertThat(lines.all())
           .filteredOn(line -> line.startsWith("keeping the old certificates"))
           .singleElement()

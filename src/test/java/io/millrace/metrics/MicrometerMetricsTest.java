@@ -58,6 +58,37 @@ class MicrometerMetricsTest {
   }
 
   @Test
+  void shouldAddUpTheHistogramsOfSeveralLoops() {
+    // when
+    for (long millis : new long[] {1, 3, 60_000}) {
+      metrics.histogram("wait.seconds", "Time.", "api", "a").recordNanos(millis * 1_000_000);
+    }
+
+    // then
+    assertThat(metrics.scrape().replace("\"", ""))
+        .contains(
+            "wait_seconds_bucket{api=a,le=0.001} 1",
+            "wait_seconds_bucket{api=a,le=10.0} 2",
+            "wait_seconds_count{api=a} 3",
+            "wait_seconds_sum{api=a} 60.004");
+  }
+
+  @Test
+  void shouldCountTheMetersThatItRefuses() {
+    // given
+    metrics.scrape();
+    int room = 200 - metrics.registry().getMeters().size();
+
+    // when
+    for (int i = 0; i < room + 3; i++) {
+      metrics.counter("many", "Many.", "number", "" + i);
+    }
+
+    // then
+    assertThat(metrics.scrape()).containsPattern("millrace_metrics_refused_total [1-9]");
+  }
+
+  @Test
   void shouldCountTopicsBeyondTheBoundTogether() {
     // given
     for (String topic : new String[] {"a", "b", "c", "d"}) {

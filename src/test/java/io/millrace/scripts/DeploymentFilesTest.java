@@ -61,7 +61,10 @@ class DeploymentFilesTest {
     try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
       for (Path source : sources.filter(Files::isRegularFile).toList()) {
         all(DECLARED_METRIC, Files.readString(source))
-            .forEach(name -> known.add(name.replace('.', '_')));
+            .forEach(
+                name ->
+                    known.addAll(
+                        List.of(name.replace('.', '_'), name.replace('.', '_') + "_total")));
       }
     }
 
@@ -73,7 +76,7 @@ class DeploymentFilesTest {
         .forEach(line -> named.addAll(all(METRIC, line)));
 
     // then
-    assertThat(named.stream().map(name -> name.replaceFirst("_bucket$", "")))
+    assertThat(named.stream().map(name -> name.replaceFirst("_(bucket|count)$", "")))
         .hasSizeGreaterThan(5)
         .isSubsetOf(known);
   }

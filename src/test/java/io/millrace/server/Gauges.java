@@ -2,8 +2,10 @@ package io.millrace.server;
 
 import io.millrace.model.Metrics;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 
 /** The gauges of a simulated process, by name. */
 final class Gauges implements Metrics {
@@ -29,6 +31,14 @@ final class Gauges implements Metrics {
   public Timer timer(String name, String description, String... tags) {
     return NONE.timer(name, description, tags);
   }
+
+  @Override
+  public Timer histogram(String name, String description, String... tags) {
+    return NONE.histogram(name, description, tags);
+  }
+
+  @Override
+  public void gauges(String name, String description, Supplier<List<Sample>> samples) {}
 
   @Override
   public void forgetTopic(String topic) {}

@@ -6,7 +6,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The metrics that Prometheus reads from a node of this machine. */
 public final class ScrapedMetrics {
@@ -14,13 +17,29 @@ public final class ScrapedMetrics {
 
   private ScrapedMetrics() {}
 
+  /** The value of each series, by its name with its labels. */
+  public static Map<String, Double> values(int httpPort) throws IOException, InterruptedException {
+    return values(text(httpPort));
+  }
+
+  public static Map<String, Double> values(String text) {
+    return Stream.of(text.split("\n"))
+        .filter(line -> !line.startsWith("#"))
+        .collect(
+            Collectors.toMap(
+                line -> line.substring(0, line.lastIndexOf(' ')),
+                line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))));
+  }
+
   /** Each metric's name and its type. */
   public static List<String> types(int httpPort) throws IOException, InterruptedException {
+    return TYPE.matcher(text(httpPort)).results().map(found -> found.group(1)).toList();
+  }
+
+  private static String text(int httpPort) throws IOException, InterruptedException {
     URI uri = URI.create("http://127.0.0.1:" + httpPort + "/metrics");
-    String text =
-        HttpClient.newHttpClient()
-            .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
-            .body();
-    return TYPE.matcher(text).results().map(found -> found.group(1)).toList();
+    return HttpClient.newHttpClient()
+        .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
+        .body();
   }
 }

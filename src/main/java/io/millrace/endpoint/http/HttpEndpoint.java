@@ -8,6 +8,7 @@ import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.ListenerVerticle;
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
@@ -101,7 +102,11 @@ public final class HttpEndpoint extends ListenerVerticle {
     connections = book;
     timers.add(vertx.setPeriodic(SWEEP_MS, tick -> book.sweep()));
     SessionServices sessionServices = services.sessions().get();
-    SessionLoop loop = new SessionLoop(sessionServices, new MessageHandlers());
+    SessionLoop loop =
+        new SessionLoop(
+            sessionServices,
+            new MessageHandlers(),
+            new RequestMeters(listener.metrics(), Listener.HTTP));
     sessions = loop;
     timers.add(vertx.setPeriodic(SessionLoop.TICK_MS, tick -> loop.tick()));
     IncomingRequests incomingRequests =

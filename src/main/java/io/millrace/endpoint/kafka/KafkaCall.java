@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka;
 
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.endpoint.access.TransactionAccess;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,7 @@ public final class KafkaCall {
   private @Nullable EncodedResponse response;
   private @Nullable Runnable cancel;
   private Phase phase = Phase.WAITING;
+  private long startedNanos;
   private boolean cancelled;
 
   /** Creates a call; takes ownership of the frame. */
@@ -110,6 +113,7 @@ public final class KafkaCall {
    */
   void start() {
     phase = Phase.STARTED;
+    startedNanos = connection.loop().nowNanos();
     try {
       DecodedRequest decoded =
           connection.loop().decoder().body(head, handler.newRequest(), bytes(frame()));
@@ -188,6 +192,10 @@ public final class KafkaCall {
     toAnswered();
     EncodedResponse encoded;
     try {
+      short error = ErrorFields.firstError(answer);
+      if (error != Errors.NONE.code()) {
+        meters().onError(Errors.forCode(error).name());
+      }
       connection.throttle().onAnswer(this, answer);
       encoded = ResponseEncoder.encode(head, version, answer, connection::newFrame);
     } catch (RuntimeException e) {
@@ -216,6 +224,7 @@ public final class KafkaCall {
    */
   public void close(String reason) {
     toAnswered();
+    meters().onError("CONNECTION_CLOSED");
     connection.close(reason);
   }
 
@@ -248,9 +257,14 @@ public final class KafkaCall {
     if (phase == Phase.ANSWERED) {
       throw new IllegalStateException("a " + head + " request was answered twice");
     }
+    meters().onEnd(phase == Phase.STARTED ? connection.loop().nowNanos() - startedNanos : 0);
     phase = Phase.ANSWERED;
     request = null;
     cancel = null;
+  }
+
+  private RequestMeters.OfApi meters() {
+    return connection.loop().meters().of(head.api().name);
   }
 
   /** Takes the encoded response; null if the client wants none. */

@@ -7,6 +7,8 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.diagnosis.Readers.Reading;
 import io.millrace.endpoint.FrameSocket;
+import io.millrace.endpoint.Listener;
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.model.ErrorCode;
@@ -50,6 +52,7 @@ public final class KafkaLoop {
   private final TransactionClient transactions;
   private final AccessControl access;
   private final FetchSessions fetchSessions;
+  private final RequestMeters meters;
   private final SupportedApis apis;
   private final Set<KafkaConnection> connections = new LinkedHashSet<>();
 
@@ -81,6 +84,7 @@ public final class KafkaLoop {
     this.fetchSessions =
         new FetchSessions(
             services.fetchSessions(), () -> ThreadLocalRandom.current().nextInt(), this::nowNanos);
+    this.meters = new RequestMeters(services.listener().metrics(), Listener.KAFKA);
     this.apis = handlers.apply(this);
   }
 
@@ -124,6 +128,10 @@ public final class KafkaLoop {
 
   KafkaLimits limits() {
     return limits;
+  }
+
+  RequestMeters meters() {
+    return meters;
   }
 
   RequestDecoder decoder() {

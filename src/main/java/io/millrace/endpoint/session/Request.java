@@ -17,12 +17,14 @@ public final class Request {
   private final StreamSession session;
   private final SpecificRecord message;
   private final int sizeBytes;
+  private final long beganNanos;
   private boolean ended;
 
   private Request(StreamSession session, SpecificRecord message, int sizeBytes) {
     this.session = session;
     this.message = message;
     this.sizeBytes = sizeBytes;
+    this.beganNanos = session.loop().nowNanos();
   }
 
   /**
@@ -60,6 +62,7 @@ public final class Request {
   }
 
   void fail(Throwable cause) {
+    session.loop().meters(message).onError(StreamException.of(cause).code().name());
     session.fail(message, cause);
     end();
   }
@@ -111,6 +114,7 @@ public final class Request {
       throw new IllegalStateException("a request was answered twice: " + message.getClass());
     }
     ended = true;
+    session.loop().meters(message).onEnd(session.loop().nowNanos() - beganNanos);
     session.requestEnded(sizeBytes);
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
@@ -11,6 +12,7 @@ import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
@@ -28,6 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.avro.specific.SpecificRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +57,7 @@ public final class SessionLoop implements AutoCloseable {
   private final SessionLimits limits;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
   private final MessageDispatcher messages;
+  private final RequestMeters meters;
   private final LoopTimers timers = new LoopTimers();
   private final Tailers tailers = new Tailers(this);
   private final EndpointProducers producers = new EndpointProducers(this);
@@ -64,9 +68,10 @@ public final class SessionLoop implements AutoCloseable {
   private final MetadataClient.Subscription imageSubscription;
   private byte[] scratch = {};
 
-  public SessionLoop(SessionServices services, MessageDispatcher messages) {
+  public SessionLoop(SessionServices services, MessageDispatcher messages, RequestMeters meters) {
     this.services = services;
-    this.messages = messages;
+    this.meters = meters;
+    this.messages = countingRefusals(messages);
     this.settings =
         NodeSettings.of(
             services.settings(),
@@ -95,6 +100,24 @@ public final class SessionLoop implements AutoCloseable {
             this::after);
     this.isolation = new IsolationDetector(services.lease());
     this.imageSubscription = services.metadata().onImage(this::onImage);
+  }
+
+  /** A message that its handler refuses at once never becomes a {@link Request}. */
+  private MessageDispatcher countingRefusals(MessageDispatcher handlers) {
+    return (session, message, frame) -> {
+      try {
+        handlers.dispatch(session, message, frame);
+      } catch (RuntimeException e) {
+        meters(message).onError(StreamException.of(e).code().name());
+        meters(message).onEnd(0);
+        throw e;
+      }
+    };
+  }
+
+  /** The meters of this message's type. */
+  RequestMeters.OfApi meters(SpecificRecord message) {
+    return meters.of(message.getSchema().getName());
   }
 
   /**

@@ -5,6 +5,7 @@ import io.millrace.endpoint.FrameListener;
 import io.millrace.endpoint.FrameSocket;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReceiveActivity;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpEndpoint extends FrameListener {
   private final Supplier<SessionServices> sessionServices;
+  private final RequestMeters meters;
   private final byte[] pingMessage;
   private final ClientLogins logins;
   private @Nullable SessionLoop loop;
@@ -49,6 +51,7 @@ public final class TcpEndpoint extends FrameListener {
     super(Listener.TCP, services);
     this.sessionServices = sessionServices;
     this.logins = services.logins();
+    this.meters = new RequestMeters(services.metrics(), Listener.TCP);
     ByteBuf ping = Unpooled.buffer();
     new MessageCodec(DecodeLimits.DEFAULT).encode(WireFormat.AVRO, new Ping(0L), ping);
     this.pingMessage = ByteBufUtil.getBytes(ping);
@@ -56,7 +59,7 @@ public final class TcpEndpoint extends FrameListener {
 
   @Override
   protected void open() {
-    loop = new SessionLoop(sessionServices.get(), new MessageHandlers());
+    loop = new SessionLoop(sessionServices.get(), new MessageHandlers(), meters);
   }
 
   private SessionLoop loop() {

@@ -108,6 +108,16 @@ public final class ServerSettings {
   public static final Setting<Integer> METRICS_MAX_TOPICS =
       Setting.integer("metrics.max.topics", 1_000, 0, 1_000_000)
           .doc("Maximum number of topics with metrics of their own; the others share one set.");
+  public static final Setting<Integer> METRICS_MAX_METERS =
+      Setting.integer("metrics.max.meters", 50_000, 1_000, 10_000_000)
+          .doc("Maximum number of counters, gauges and timers, apart from the lags of groups.");
+  public static final Setting<Integer> METRICS_MAX_GROUP_LAGS =
+      Setting.integer("metrics.max.group.lags", 2_000, 0, 100_000)
+          .doc(
+              "Maximum number of lags, each of a group in a topic, in a node's metrics; the oldest are kept. With 0 none is looked up.");
+  public static final Setting<Integer> METRICS_GROUP_INTERVAL_MS =
+      Setting.integer("metrics.group.interval.ms", 15_000, 100, 300_000)
+          .doc("Pause between two look-ups of the groups' lags for the metrics.");
 
   public static final Setting<Boolean> STORED_SETTINGS_IGNORE =
       Setting.bool("stored.settings.ignore", false)

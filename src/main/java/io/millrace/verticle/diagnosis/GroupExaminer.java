@@ -1,6 +1,7 @@
 package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.ProgressFinder;
+import io.millrace.diagnosis.GroupLag;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -42,6 +45,11 @@ final class GroupExaminer {
 
   /** The large lags of a group whose age is looked up in one examination. */
   private static final int TIMED_PARTITIONS = 3;
+
+  /** As many as the description of one group has, so that the metrics agree with it. */
+  private static final int TIMED_PARTITIONS_FOR_LAGS = 64;
+
+  private static final long LAG_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final String OUT_OF_TIME =
       "An examination has less than a second, and that was not enough.";
@@ -78,13 +86,16 @@ final class GroupExaminer {
         : "A coordinator or a partition answered %s.".formatted(code);
   }
 
+  /** Whether this node coordinates the group; for any thread. */
+  boolean isHere(String groupId) {
+    return GroupCoordinators.nodeOf(node.metadata().image(), groupId)
+        .filter(node.self()::equals)
+        .isPresent();
+  }
+
   /** Examines one group, if this node coordinates it; never fails. */
   Future<Examined> examineOne(String groupId, long deadlineNanos) {
-    boolean isHere =
-        GroupCoordinators.nodeOf(node.metadata().image(), groupId)
-            .filter(node.self()::equals)
-            .isPresent();
-    return isHere
+    return isHere(groupId)
         ? examine(groupId, deadlineNanos)
             .map(status -> new Examined(List.of(status), Optional.empty()))
             .otherwise(Examined::failed)
@@ -93,41 +104,104 @@ final class GroupExaminer {
 
   /** Examines as many groups as the time allows; never fails. */
   Future<Examined> examineAll(long deadlineNanos) {
-    return node.groups()
-        .list(Set.of(), Set.of(), deadlineNanos)
-        .compose(
-            listed -> {
-              List<String> all = listed.stream().map(Listed::groupId).toList();
-              times.retainGroups(Set.copyOf(all));
-              return examine(all, new ArrayList<>(), Optional.empty(), deadlineNanos);
-            })
+    List<GroupStatus> done = new ArrayList<>();
+    return groupIds(deadlineNanos)
+        .compose(all -> inBatches(all, group -> examine(group, deadlineNanos), done, deadlineNanos))
+        .map(omission -> new Examined(done, omission))
         .otherwise(Examined::failed);
   }
 
-  private Future<Examined> examine(
-      List<String> left, List<GroupStatus> done, Optional<String> omission, long deadlineNanos) {
-    if (left.isEmpty()) {
-      return Future.succeededFuture(new Examined(done, omission));
-    }
-    if (node.time().monotonicNanos() - deadlineNanos >= 0) {
-      return Future.succeededFuture(new Examined(done, Optional.of(OUT_OF_TIME)));
-    }
-    int end = Math.min(left.size(), GROUPS_AT_ONCE);
-    List<Future<GroupStatus>> some =
-        left.subList(0, end).stream().map(group -> examine(group, deadlineNanos)).toList();
-    return Future.join(some)
-        .transform(
-            joined -> {
-              some.stream().filter(Future::succeeded).map(Future::result).forEach(done::add);
-              return examine(
-                  left.subList(end, left.size()),
-                  done,
-                  joined.failed() ? Optional.of(reason(joined.cause())) : omission,
-                  deadlineNanos);
+  /**
+   * The lags of this node's groups.
+   *
+   * @param unknownGroups the number of groups that were not reached in time, or have a partition
+   *     that did not answer
+   */
+  record Lags(List<GroupLag> known, int unknownGroups) {}
+
+  /**
+   * Finds the lags of as many groups as the time allows. A partition that does not answer uses up
+   * only a part of it. Fails if the groups cannot be listed.
+   */
+  Future<Lags> findLags(long deadlineNanos) {
+    List<List<GroupLag>> done = new ArrayList<>();
+    return groupIds(deadlineNanos)
+        .compose(
+            all ->
+                inBatches(all, this::lags, done, deadlineNanos)
+                    .map(
+                        omission ->
+                            new Lags(
+                                done.stream().flatMap(List::stream).toList(),
+                                all.size() - done.size())));
+  }
+
+  private Future<List<GroupLag>> lags(String groupId) {
+    return find(
+            groupId, TIMED_PARTITIONS_FOR_LAGS, node.time().monotonicNanos() + LAG_TIMEOUT_NANOS)
+        .map(found -> GroupLag.of(groupId, found.partitions(), node.time().wallClockMs()));
+  }
+
+  private Future<List<String>> groupIds(long deadlineNanos) {
+    return node.groups()
+        .list(Set.of(), Set.of(), deadlineNanos)
+        .map(
+            listed -> {
+              List<String> all = listed.stream().map(Listed::groupId).toList();
+              times.retainGroups(Set.copyOf(all));
+              return all;
             });
   }
 
+  /**
+   * Adds what is found of each group to {@code done}.
+   *
+   * @return why some groups were left out
+   */
+  private <T> Future<Optional<String>> inBatches(
+      List<String> groupIds,
+      Function<String, Future<T>> examine,
+      List<T> done,
+      long deadlineNanos) {
+    Future<Optional<String>> all = Future.succeededFuture(Optional.empty());
+    for (int from = 0; from < groupIds.size(); from += GROUPS_AT_ONCE) {
+      List<String> batch = groupIds.subList(from, Math.min(groupIds.size(), from + GROUPS_AT_ONCE));
+      all =
+          all.compose(
+              omission -> {
+                if (node.time().monotonicNanos() - deadlineNanos >= 0) {
+                  return Future.succeededFuture(Optional.of(OUT_OF_TIME));
+                }
+                List<Future<T>> some = batch.stream().map(examine).toList();
+                return Future.join(some)
+                    .transform(
+                        joined -> {
+                          some.stream()
+                              .filter(Future::succeeded)
+                              .map(Future::result)
+                              .forEach(done::add);
+                          return Future.succeededFuture(
+                              joined.failed() ? Optional.of(reason(joined.cause())) : omission);
+                        });
+              });
+    }
+    return all;
+  }
+
   private Future<GroupStatus> examine(String groupId, long deadlineNanos) {
+    return find(groupId, TIMED_PARTITIONS, deadlineNanos)
+        .compose(
+            found ->
+                blocked(found.unread(), deadlineNanos)
+                    .map(
+                        blocked ->
+                            status(found.group(), found.partitions(), found.unread(), blocked)));
+  }
+
+  /** A group with all its partitions, and those in which records wait. */
+  private record Found(Described group, List<PartitionProgress> partitions, List<Unread> unread) {}
+
+  private Future<Found> find(String groupId, int timedPartitions, long deadlineNanos) {
     long nowMs = node.time().wallClockMs();
     Future<OffsetsFetched> offsets =
         node.groups()
@@ -139,17 +213,13 @@ final class GroupExaminer {
     Future<Described> group =
         node.groups().ask(new GroupRequest.Describe(groupId), deadlineNanos).answer();
     return Future.all(offsets, group)
-        .compose(known -> partitions(group.result(), offsets.result(), deadlineNanos))
         .compose(
-            all -> {
-              List<Unread> unread = unread(group.result(), all, nowMs);
-              return blocked(unread, deadlineNanos)
-                  .map(blocked -> status(group.result(), all, unread, blocked));
-            });
+            known -> partitions(group.result(), offsets.result(), timedPartitions, deadlineNanos))
+        .map(all -> new Found(group.result(), all, unread(group.result(), all, nowMs)));
   }
 
   private Future<List<PartitionProgress>> partitions(
-      Described group, OffsetsFetched fetched, long deadlineNanos) {
+      Described group, OffsetsFetched fetched, int timedPartitions, long deadlineNanos) {
     requireNone(fetched.error().code());
     return progress
         .find(group, fetched.offsets(), topic -> true, deadlineNanos)
@@ -160,7 +230,7 @@ final class GroupExaminer {
                   .forEach(each -> requireNone(each.end().error()));
               return progress.withFirstRecords(
                   all.stream().map(each -> times.recall(group.groupId(), each)).toList(),
-                  TIMED_PARTITIONS,
+                  timedPartitions,
                   deadlineNanos);
             });
   }

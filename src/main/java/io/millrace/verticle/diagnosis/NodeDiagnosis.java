@@ -20,6 +20,8 @@ import io.millrace.diagnosis.ReplicationRules;
 import io.millrace.diagnosis.TrafficHistory;
 import io.millrace.diagnosis.TrafficHistory.Counts;
 import io.millrace.diagnosis.TransactionRules;
+import io.millrace.model.Lease;
+import io.millrace.model.Metrics;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.ClusterImage;
@@ -28,6 +30,7 @@ import io.millrace.verticle.NodeReportVerticle.Source;
 import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
 import io.millrace.verticle.shard.TopicMeters.Totals;
 import io.vertx.core.Future;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -38,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +61,9 @@ public final class NodeDiagnosis {
 
   /** Less than endpoints wait for a report. */
   private static final long EXAMINATION_NANOS = TimeUnit.MILLISECONDS.toNanos(800);
+
+  /** Lags that take longer are unknown, so that the metrics never show much older ones. */
+  private static final long LAGS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int GROUP_SECONDS = 60;
 
@@ -102,6 +109,50 @@ public final class NodeDiagnosis {
         .setPeriodic(
             TimeUnit.SECONDS.toMillis(TrafficHistory.SAMPLE_SECONDS), tick -> sampleTraffic());
     node.vertx().setPeriodic(TimeUnit.SECONDS.toMillis(GROUP_SECONDS), tick -> problems(""));
+  }
+
+  /**
+   * Adds the metrics of the disk and of the groups that this node coordinates while it has a lease.
+   */
+  public void measure(Metrics metrics, Lease lease) {
+    metrics.gauges(
+        "millrace.disk.free.bytes",
+        "Space that the node can still use on the file system of its data directory.",
+        () -> ofDisk(File::getUsableSpace));
+    metrics.gauges(
+        "millrace.disk.total.bytes",
+        "Size of the file system of the data directory.",
+        () -> ofDisk(File::getTotalSpace));
+    int maxLags = node.settings().get(ServerSettings.METRICS_MAX_GROUP_LAGS);
+    if (maxLags > 0) {
+      findLagsLater(
+          new GroupLagMeters(
+              metrics, maxLags, group -> lease.lapsedMs() == 0 && groups.isHere(group)));
+    }
+  }
+
+  /** A file system that cannot be asked has the size 0. */
+  private List<Metrics.Sample> ofDisk(ToLongFunction<File> bytes) {
+    File data = node.data().toFile();
+    return data.getTotalSpace() == 0
+        ? List.of()
+        : List.of(Metrics.Sample.of((double) bytes.applyAsLong(data)));
+  }
+
+  private void findLagsLater(GroupLagMeters meters) {
+    node.vertx()
+        .setTimer(
+            node.settings().get(ServerSettings.METRICS_GROUP_INTERVAL_MS),
+            due ->
+                groups
+                    .findLags(node.time().monotonicNanos() + LAGS_NANOS)
+                    .onSuccess(meters::show)
+                    .onFailure(
+                        cause -> {
+                          LOG.debug("cannot list the groups for their metrics", cause);
+                          meters.showNothing();
+                        })
+                    .onComplete(done -> findLagsLater(meters)));
   }
 
   /** The reports by their names. */

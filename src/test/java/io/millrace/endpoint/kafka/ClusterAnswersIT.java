@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,12 +11,15 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.UserName;
@@ -38,7 +42,7 @@ final class ClusterAnswersIT {
 
   @BeforeAll
   static void start() {
-    cluster = new KafkaCluster(folder, NODES);
+    cluster = new KafkaCluster(folder, NODES, "metrics.group.interval.ms", "100");
   }
 
   @AfterAll
@@ -88,6 +92,16 @@ final class ClusterAnswersIT {
                     new NewTopic("pair", Map.of(0, List.of(controller, gone)))))
             .all());
     cluster.partition("pair", partition -> partition.isrNodes().size() == 2);
+    List<String> groups = List.of("a", "b", "c", "d", "e", "f");
+    for (String group : groups) {
+      TopicPartition read = new TopicPartition(group.equals("a") ? "alone" : "pair", 0);
+      KafkaBroker.await(
+          cluster
+              .admin()
+              .alterConsumerGroupOffsets(group, Map.of(read, new OffsetAndMetadata(0)))
+              .all());
+    }
+    KafkaCluster.until("each group has its lag on one node", () -> groupsWithLag(0).equals(groups));
 
     // when
     cluster.stop(gone);
@@ -105,6 +119,9 @@ final class ClusterAnswersIT {
     assertThat(why(controller, "partition+pair+0").getString("cause"))
         .isEqualTo("Its other replica is on node " + gone + ", away now.");
     assertThat(get(controller, "/v1/problems").getJsonArray("missing")).containsExactly(gone);
+    KafkaCluster.until(
+        "the lag in the lost partition is unknown, and the others have moved",
+        () -> groupsWithLag(gone).equals(groups.subList(1, groups.size())));
 
     // when
     Files.writeString(cluster.data(gone).resolve("pair-0/partition.meta"), "of something else");
@@ -117,6 +134,19 @@ final class ClusterAnswersIT {
             why(controller, "partition+pair+0")
                 .getString("text")
                 .equals("Node " + gone + " cannot use its replica of partition pair 0."));
+  }
+
+  /** The groups in the metrics of all nodes but one, each as often as it is there. */
+  private static List<String> groupsWithLag(int without) throws Exception {
+    List<String> groups = new ArrayList<>();
+    for (int node = 1; node <= NODES; node++) {
+      if (node != without) {
+        ScrapedMetrics.values(cluster.httpPort(node)).keySet().stream()
+            .filter(series -> series.startsWith("millrace_group_lag_records{"))
+            .forEach(series -> groups.add(series.split("\"")[1]));
+      }
+    }
+    return groups.stream().sorted().toList();
   }
 
   private static JsonObject why(int node, String about) throws Exception {

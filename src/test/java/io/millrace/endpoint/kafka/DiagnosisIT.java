@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.TerminalRun;
+import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -68,6 +69,8 @@ class DiagnosisIT {
             "0",
             "problem.delay.ms",
             "0",
+            "metrics.group.interval.ms",
+            "100",
             "group.initial.rebalance.delay.ms",
             "0",
             "offsets.topic.num.partitions",
@@ -313,6 +316,50 @@ class DiagnosisIT {
     return found.get(0);
   }
 
+  private static Map<String, Double> metrics() throws Exception {
+    return ScrapedMetrics.values(broker.httpPort());
+  }
+
+  @Test
+  void shouldMeasureRequestsWithTheirErrorsAndTheDisk() throws Exception {
+    // given
+    create("tiny", 1, Map.of("max.message.bytes", "1024"));
+    Map<String, Double> before = metrics();
+    String tcp = " -b 127.0.0.1:" + broker.tcpPort();
+
+    // when
+    try (KafkaProducer<String, String> producer = producer()) {
+      KafkaBroker.await(producer.send(new ProducerRecord<>("tiny", "1")));
+      assertThatThrownBy(producer.send(new ProducerRecord<>("tiny", "x".repeat(2_000)))::get)
+          .hasMessageContaining("RecordTooLarge");
+    }
+    assertThatThrownBy(() -> create("tiny", 1, Map.of())).hasMessageContaining("TopicExists");
+    TerminalRun.run(("topic create counted" + tcp).split(" "));
+    assertThatThrownBy(() -> TerminalRun.run(("topic create tiny" + tcp).split(" ")))
+        .hasMessageContaining("exists");
+
+    // then
+    Map<String, Double> after = metrics();
+    Map<String, Double> grown = new HashMap<>();
+    after.forEach(
+        (series, value) ->
+            grown.put(
+                series.replace("millrace_request_", "").replace("\"", ""),
+                value - before.getOrDefault(series, 0.0)));
+    assertThat(grown)
+        .containsEntry("duration_seconds_count{api=Produce,listener=kafka}", 2.0)
+        .containsEntry("duration_seconds_count{api=CreateTopic,listener=tcp}", 2.0)
+        .containsEntry("errors_total{api=Produce,error=MESSAGE_TOO_LARGE,listener=kafka}", 1.0)
+        .containsEntry(
+            "errors_total{api=CreateTopics,error=TOPIC_ALREADY_EXISTS,listener=kafka}", 1.0)
+        .containsEntry(
+            "errors_total{api=CreateTopic,error=TOPIC_ALREADY_EXISTS,listener=tcp}", 1.0);
+    assertThat(grown.get("duration_seconds_sum{api=Produce,listener=kafka}")).isPositive();
+    assertThat(after.get("millrace_disk_free_bytes"))
+        .isPositive()
+        .isLessThan(after.get("millrace_disk_total_bytes"));
+  }
+
   @Test
   void shouldShowOneLagEverywhere() throws Exception {
     // given
@@ -345,6 +392,17 @@ class DiagnosisIT {
       KafkaCluster.until(
           "the problems have it", () -> get("/v1/problems").encode().contains("of-seats; " + lag));
       assertThat(why).contains(lag);
+      String labels = "{group=\"of-seats\",topic=\"seats\"}";
+      KafkaCluster.until(
+          "the metrics have it",
+          () -> metrics().containsKey("millrace_group_lag_records" + labels));
+      Map<String, Double> metrics = metrics();
+      assertThat(metrics)
+          .containsEntry("millrace_group_lag_records" + labels, 40.0)
+          .containsEntry("millrace_group_behind_transaction_records" + labels, 25.0);
+      assertThat(metrics.get("millrace_group_lag_seconds" + labels) * 1_000)
+          .isPositive()
+          .isLessThan(Long.parseLong(get("/v1/groups/of-seats").getString("behindMs")) + 1);
       open.abortTransaction();
     }
   }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.endpoint.Listener;
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.model.Lease;
+import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Identity;
@@ -112,7 +115,8 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 this,
                 () -> 5,
                 "1.0"),
-            new MessageHandlers());
+            new MessageHandlers(),
+            new RequestMeters(Metrics.NONE, Listener.TCP));
     this.session = loop.open(transport, format, access(), "test");
   }
 

@@ -7,6 +7,7 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.OffsetsReply;
+import io.millrace.diagnosis.GroupLag;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
@@ -35,11 +36,13 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.record.ReadResult;
 import io.millrace.testing.TestImage;
 import io.millrace.verticle.diagnosis.GroupExaminer.Examined;
+import io.millrace.verticle.diagnosis.GroupExaminer.Lags;
 import io.vertx.core.Future;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -230,6 +233,21 @@ class GroupExaminerTest {
     // then
     assertThat(examined.statuses()).isEmpty();
     assertThat(examined.omission().orElseThrow()).contains("LEADER_NOT_AVAILABLE");
+  }
+
+  @Test
+  void shouldCountTheGroupsWhoseLagItDoesNotKnow() {
+    // when
+    Lags some = examinerOn(SELF).findLags(TIME_FOR_A_FIFTH).result();
+    end = OffsetResult.failed(ErrorCode.LEADER_NOT_AVAILABLE, "");
+    Lags none = examinerOn(SELF).findLags(Long.MAX_VALUE / 2).result();
+
+    // then
+    assertThat(some.known())
+        .hasSize(GROUPS / 5)
+        .contains(new GroupLag("g0", "t", 60, OptionalLong.empty(), 0));
+    assertThat(some.unknownGroups()).isEqualTo(GROUPS - GROUPS / 5);
+    assertThat(none).isEqualTo(new Lags(List.of(), GROUPS));
   }
 
   @Test
