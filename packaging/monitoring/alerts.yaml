@@ -77,3 +77,66 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its files open"
           description: "Beyond the limit it accepts no connections. Raise LimitNOFILE of the service, or 'ulimit -n'."
+      - alert: MillraceGroupBehind
+        expr: max by (group, topic) (millrace_group_lag_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
+          description: "'millrace why' names the cause. Delete groups that nobody uses, and exempt those that read only from time to time."
+      - alert: MillraceGroupWaitsForTransaction
+        expr: max by (group, topic) (millrace_group_behind_transaction_records > 0 and resets(millrace_group_behind_transaction_records[5m]) == 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} cannot read {{ $value }} records of {{ $labels.topic }}"
+          description: "A transaction before them does not end. 'millrace why' names it."
+      - alert: MillraceGroupLagsMissing
+        expr: millrace_group_lag_omitted + millrace_group_lag_unknown > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not report the lag of some groups"
+          description: "No alert covers them. Either their partitions do not answer, or there are more than metrics.max.group.lags."
+      - alert: MillraceDiskLow
+        expr: millrace_disk_free_bytes / millrace_disk_total_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
+          description: "Free some space, or shorten the retention of the largest topics in 'millrace topic list'."
+      - alert: MillraceDiskFull
+        expr: millrace_disk_free_bytes / millrace_disk_total_bytes < 0.05
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
+          description: "On a full disk the node takes no more records. 'millrace why' says what fills it."
+      - alert: MillraceSlowWrites
+        expr: histogram_quantile(0.99, sum by (instance, listener, le) (rate(millrace_request_duration_seconds_bucket{api=~"Produce.*"}[5m]))) > 2
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Writes to {{ $labels.instance }} over {{ $labels.listener }} take {{ $value | humanizeDuration }}"
+          description: "That is the 99th percentile. With acks=all it includes the slowest replica in sync."
+      - alert: MillraceRequestErrors
+        expr: sum by (instance, listener, api) (rate(millrace_request_errors_total{api=~"Produce.*|Fetch|OffsetCommit|Commit"}[5m])) / sum by (instance, listener, api) (rate(millrace_request_duration_seconds_count[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of {{ $labels.api }} requests to {{ $labels.instance }} over {{ $labels.listener }} fail"
+          description: "millrace_request_errors_total has the errors, and 'millrace why' names refused clients."
+      - alert: MillraceCertificateExpiresSoon
+        expr: min by (instance, setting, subject) (millrace_certificate_expiry_days) < 21
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.subject }} on {{ $labels.instance }} expires in {{ $value | printf \"%.0f\" }} days"
+          description: "Replace the file in {{ $labels.setting }}; the node needs no restart."
+      - alert: MillraceCertificateExpires
+        expr: min by (instance, setting, subject) (millrace_certificate_expiry_days) < 3
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.subject }} on {{ $labels.instance }} has expired or is about to"
+          description: "Peers refuse an expired certificate. Replace the file in {{ $labels.setting }}; the node needs no restart."
