@@ -56,6 +56,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -384,6 +385,34 @@ class KafkaClusterIT {
     assertThat(elected.filter(e -> !(e instanceof ElectionNotNeededException))).isEmpty();
     cluster.partition("elected", now -> now.leaderId() == reversed.get(0));
     assertThat(again.orElseThrow()).isInstanceOf(ElectionNotNeededException.class);
+  }
+
+  @Test
+  void shouldDisconnectAProducerWithoutAcksThatHasOnePartitionOfAnotherLeader() throws Exception {
+    // given
+    var request = new ProduceRequestData().setAcks((short) 0);
+    for (int node = 1; node <= 2; node++) {
+      int leader = node;
+      String topic = "unacknowledged-" + node;
+      KafkaBroker.await(
+          admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(node))))).all());
+      cluster.partition(topic, now -> now.leaderId() == leader);
+      var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
+      request
+          .topicData()
+          .add(
+              new ProduceRequestData.TopicProduceData()
+                  .setName(topic)
+                  .setPartitionData(
+                      List.of(new ProduceRequestData.PartitionProduceData().setRecords(batch))));
+    }
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", cluster.port(1))) {
+      // when
+      client.send(ApiMessageType.PRODUCE, 9, 1, request);
+
+      // then
+      assertThat(client.isClosedByPeer()).isTrue();
+    }
   }
 
   private static Optional<Throwable> elect(TopicPartition partition) {

@@ -9,11 +9,13 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
+import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicLookup;
 import io.millrace.model.Acks;
 import io.millrace.model.Feature;
+import io.millrace.model.PartitionId;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Appends record batches without copying them: the shard gets views of the frame, checks them and
- * writes them. With acks=0 there is no response; an error then closes the connection, so that the
- * client refreshes its metadata.
+ * writes them. With acks=0 there is no response; an error that shows before the append, such as
+ * another leader, then closes the connection, so that the client refreshes its metadata.
  */
 final class ProduceHandler extends ApiHandler<ProduceRequestData> {
   /** With a higher version librdkafka assumes a broker without record batches (KAFKA-18659). */
@@ -88,6 +90,9 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
         PartitionProduceResponse slot = new PartitionProduceResponse().setIndex(data.index());
         answered.partitionResponses().add(slot);
         Errors error = whole == Errors.NONE ? refusal(topic, missing, data, range, call) : whole;
+        if (error == Errors.NONE && topic != null && request.acks() == 0) {
+          error = unlessLed(topic.partitionId(data.index()), call);
+        }
         if (error == Errors.NONE && topic != null && range != null) {
           answer.expect(
               slot, topic.partitionId(data.index()), batch(call.frame(), range), transaction);
@@ -163,6 +168,16 @@ final class ProduceHandler extends ApiHandler<ProduceRequestData> {
     }
     return call.version() < ZSTD_VERSION && isZstd(call.frame(), range)
         ? Errors.UNSUPPORTED_COMPRESSION_TYPE
+        : Errors.NONE;
+  }
+
+  /**
+   * Without acks, nobody waits for the shard's verdict. A client that is not told of a new leader
+   * would lose all its records until it next refreshes its metadata.
+   */
+  private static Errors unlessLed(PartitionId partition, KafkaCall call) {
+    return Brokers.of(call).ledElsewhere(partition).isPresent()
+        ? Errors.NOT_LEADER_OR_FOLLOWER
         : Errors.NONE;
   }
 
