@@ -150,7 +150,7 @@ final class ClassicGroup implements Group {
 
   @Override
   public boolean isSubscribedTo(TopicName topic) {
-    return topics.contains(topic);
+    return hasMembers() && topics.contains(topic);
   }
 
   @Override

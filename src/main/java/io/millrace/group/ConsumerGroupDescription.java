@@ -21,7 +21,8 @@ final class ConsumerGroupDescription {
         GroupType.CONSUMER,
         state.groupState(),
         state.epoch(),
-        state.targetEpoch(),
+        // Without members there is nothing to assign.
+        group.hasMembers() ? state.targetEpoch() : state.epoch(),
         group.protocolType(),
         group.assignorName(),
         RebalanceReasons.waitingForMembers(state.rebalanceCause(), awaited(state)),

@@ -92,7 +92,13 @@ final class OffsetRequests {
     if (group != null) {
       return group.checkCommit(batch, request);
     }
-    return request.generation() < 0 ? GroupError.NONE : GroupError.of(ErrorCode.GROUP_ID_NOT_FOUND);
+    if (request.generation() < 0) {
+      return GroupError.NONE;
+    }
+    return GroupError.of(
+        offsets.hasAny(request.groupId())
+            ? ErrorCode.UNKNOWN_MEMBER_ID
+            : ErrorCode.GROUP_ID_NOT_FOUND);
   }
 
   private GroupError commitOne(

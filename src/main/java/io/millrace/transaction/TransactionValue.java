@@ -144,7 +144,8 @@ public record TransactionValue(
         timeoutMs,
         partitions,
         lastCommitId,
-        startMs,
+        // An abort without partitions ends a transaction that begins with it.
+        isOngoing() ? startMs : nowMs,
         nowMs);
   }
 

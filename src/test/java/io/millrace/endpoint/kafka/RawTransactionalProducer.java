@@ -39,7 +39,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 final class RawTransactionalProducer implements AutoCloseable {
   static final String TOPIC = "payments";
 
-  private static final String ID = "x";
+  static final String ID = "x";
   private static final byte GROUP = 0;
   private static final byte TRANSACTION = 1;
   private static final SimpleRecord RECORD =

@@ -119,7 +119,7 @@ record DescribedSetting(
     if (synonyms) {
       result.setSynonyms(levels.stream().map(this::synonym).toList());
     }
-    return texts ? result.setDocumentation(documentation) : result;
+    return result.setDocumentation(texts ? documentation : null);
   }
 
   private DescribeConfigsSynonym synonym(Level level) {

@@ -113,8 +113,8 @@ final class StreamsGroupHeartbeatHandler extends ApiHandler<StreamsGroupHeartbea
       return "Streams groups have no static members; remove group.instance.id";
     } else if (request.memberEpoch() < -1) {
       return "member epoch %s is invalid, expected -1 or above".formatted(request.memberEpoch());
-    } else if (joins && (request.processId() == null || request.rebalanceTimeoutMs() < 0)) {
-      return "a client that joins must send its process id and its rebalance timeout";
+    } else if (joins && request.rebalanceTimeoutMs() < 0) {
+      return "a client that joins must send its rebalance timeout";
     }
     return null;
   }
@@ -129,7 +129,8 @@ final class StreamsGroupHeartbeatHandler extends ApiHandler<StreamsGroupHeartbea
     return new StreamsJoin(
         new StreamsClient(
             CoordinatorCalls.origin(call),
-            request.processId(),
+            // Without a process id, the client shares its state with no other.
+            request.processId() == null ? request.memberId() : request.processId(),
             Optional.ofNullable(request.rackId()),
             request.rebalanceTimeoutMs(),
             Optional.ofNullable(endpoint)

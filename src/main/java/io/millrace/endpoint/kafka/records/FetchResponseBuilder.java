@@ -186,6 +186,8 @@ final class FetchResponseBuilder {
     if (asked.entry().isolation() == Isolation.COMMITTED && result.error() == ErrorCode.NONE) {
       slot.setAbortedTransactions(
           result.aborted().stream().map(FetchResponseBuilder::aborted).toList());
+    } else {
+      slot.setAbortedTransactions(null);
     }
   }
 

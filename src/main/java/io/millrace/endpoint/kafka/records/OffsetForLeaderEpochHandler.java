@@ -63,7 +63,8 @@ final class OffsetForLeaderEpochHandler extends ApiHandler<OffsetForLeaderEpochR
         int leaderEpoch = topic.partitions().get(partition.partition()).leaderEpoch();
         Errors error = LeaderEpochs.check(partition.currentLeaderEpoch(), leaderEpoch);
         slot.setErrorCode(error.code());
-        if (error == Errors.NONE) {
+        // An epoch that has not begun has no end.
+        if (error == Errors.NONE && partition.leaderEpoch() <= leaderEpoch) {
           entries.add(
               new OffsetsRequest.Entry(
                   topic.partitionId(partition.partition()),
