@@ -1,6 +1,7 @@
 package io.millrace.schema.format;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.avro.BoundedDecoder;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import org.apache.avro.AvroRuntimeException;
-import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.EncoderFactory;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class AvroSchema implements ParsedSchema {
   private final Schema schema;
-  private final Set<Schema> referenced;
+  private final List<Schema> referenced;
   private final String canonicalText;
   private volatile @Nullable AvroForm form;
 
-  private AvroSchema(Schema schema, Set<Schema> referenced) {
+  private AvroSchema(Schema schema, List<Schema> referenced) {
     this.schema = schema;
     this.referenced = referenced;
     this.canonicalText = text(schema, referenced);
@@ -33,29 +33,15 @@ final class AvroSchema implements ParsedSchema {
 
   static AvroSchema parse(SchemaSource source) throws InvalidSchemaException {
     String text = AvroNames.plain(source.text());
-    Schema.Parser references =
-        new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
-    for (SchemaSource.Reference reference : source.references()) {
-      parse(
-          references,
-          AvroNames.plain(reference.text()),
-          "the referenced schema " + reference.name());
-    }
-    Set<Schema> referenced = Set.copyOf(references.getTypes().values());
-    Schema.Parser parser =
-        source.stored()
-            ? references
-            : new Schema.Parser(NameValidator.STRICT_VALIDATOR).addTypes(referenced);
-    return new AvroSchema(parse(parser, text, "the schema"), referenced);
-  }
-
-  private static Schema parse(Schema.Parser parser, String text, String name)
-      throws InvalidSchemaException {
+    List<Schema> referenced = AvroParser.types(source.references());
     try {
-      return parser.parse(text);
+      return new AvroSchema(AvroParser.parse(text, referenced, !source.stored()), referenced);
     } catch (RuntimeException e) {
-      // Avro's parser answers some faults with exceptions of the JDK.
-      throw new InvalidSchemaException(name + " is not valid: " + e.getMessage(), e);
+      throw new InvalidSchemaException(
+          e.getCause() instanceof StreamConstraintsException
+              ? "the schema's nesting is too deep once each type is defined where it is first used"
+              : "the schema is not valid: " + e.getMessage(),
+          e);
     }
   }
 
@@ -74,13 +60,10 @@ final class AvroSchema implements ParsedSchema {
     return normalized(canonicalText, referenced);
   }
 
-  private static String normalized(String text, Set<Schema> referenced) {
-    Schema.Parser parser =
-        new Schema.Parser(NameValidator.NO_VALIDATION)
-            .setValidateDefaults(false)
-            .addTypes(referenced);
+  private static String normalized(String text, List<Schema> referenced) {
     // Avro writes the members that it knows in an order of its own.
-    return text(parser.parse(JsonTree.sorted(text, Set.of("aliases"))), referenced);
+    return text(
+        AvroParser.parse(JsonTree.sorted(text, Set.of("aliases")), referenced, false), referenced);
   }
 
   /** Generated classes have the types written out that a stored schema refers to. */
@@ -94,23 +77,23 @@ final class AvroSchema implements ParsedSchema {
     if (!schema.equals(other.schema)) {
       return false;
     }
-    String resolved = text(other.schema, Set.of());
+    String resolved = text(other.schema, List.of());
     return normalize
-        ? normalizedText().equals(normalized(resolved, Set.of()))
+        ? normalizedText().equals(normalized(resolved, List.of()))
         : canonicalText.equals(resolved);
   }
 
   @Override
   public String resolvedText() throws InvalidSchemaException {
     try {
-      return text(schema, Set.of());
+      return text(schema, List.of());
     } catch (AvroRuntimeException | StackOverflowError e) {
       throw new InvalidSchemaException("the schema is nested too deeply to be written out", e);
     }
   }
 
   @SuppressWarnings("deprecation") // What replaces it writes out referenced types too.
-  private static String text(Schema schema, Set<Schema> referenced) {
+  private static String text(Schema schema, List<Schema> referenced) {
     return schema.toString(referenced, false);
   }
 
@@ -119,7 +102,7 @@ final class AvroSchema implements ParsedSchema {
     try {
       return new AvroCompatibility().problems(schema, ((AvroSchema) written).schema);
     } catch (StackOverflowError e) {
-      // Avro's own comparison recurses along a chain of types, without a bound.
+      // The comparison recurses along a chain of types, without a bound.
       return List.of(CompatibilityLevel.TOO_DEEP);
     }
   }

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.avro.BoundedDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -31,51 +33,72 @@ import org.jspecify.annotations.Nullable;
 final class AvroTypes {
   private final IdentityHashMap<Schema, RecordForm> records = new IdentityHashMap<>();
 
+  /** Records without their fields: a queue, since a chain of them may be thousands long. */
+  private final Deque<Schema> unfinished = new ArrayDeque<>();
+
   AvroForm of(Schema schema) {
+    AvroForm form = form(schema);
+    while (!unfinished.isEmpty()) {
+      Schema next = unfinished.remove();
+      for (Schema.Field field : next.getFields()) {
+        record(next).fields.add(new FieldForm(field, form(field.schema())));
+      }
+    }
+    return form;
+  }
+
+  private AvroForm form(Schema schema) {
     return switch (schema.getType()) {
       case RECORD -> record(schema);
-      case ARRAY -> new ArrayForm(of(schema.getElementType()));
-      case MAP -> new MapForm(of(schema.getValueType()));
+      case ARRAY -> new ArrayForm(form(schema.getElementType()));
+      case MAP -> new MapForm(form(schema.getValueType()));
       case UNION -> union(schema);
       default -> AvroScalars.of(schema);
     };
   }
 
   private RecordForm record(Schema schema) {
-    RecordForm known = records.get(schema);
-    if (known != null) {
-      return known;
-    }
-    RecordForm form = new RecordForm();
-    // First, because a field may be of this type again.
-    records.put(schema, form);
-    for (Schema.Field field : schema.getFields()) {
-      form.fields.add(new FieldForm(field, of(field.schema())));
-    }
-    return form;
+    return records.computeIfAbsent(
+        schema,
+        first -> {
+          unfinished.add(first);
+          return new RecordForm();
+        });
   }
 
   private AvroForm union(Schema schema) {
     List<AvroForm> branches = new ArrayList<>();
     List<SerializedString> names = new ArrayList<>();
     for (Schema branch : schema.getTypes()) {
-      branches.add(of(branch));
+      branches.add(form(branch));
       names.add(new SerializedString(branch.getFullName()));
     }
     int nullAt = schema.isNullable() ? schema.getIndexNamed("null") : -1;
     return new UnionForm(branches, names, nullAt);
   }
 
-  /** A field, and its default in Avro's binary form, null if it has none. */
+  /** A field of a record. */
   private static final class FieldForm {
     private final SerializedString name;
     private final AvroForm type;
-    private final byte @Nullable [] defaultBytes;
+    private final Schema.Field field;
+    private volatile byte @Nullable [] defaultBytes;
 
     FieldForm(Schema.Field field, AvroForm type) {
       this.name = new SerializedString(field.name());
       this.type = type;
-      this.defaultBytes = defaultOf(field);
+      this.field = field;
+    }
+
+    /**
+     * The default in Avro's binary form, null if there is none. It is made when it is first needed,
+     * since Avro walks all types that the field leads to.
+     */
+    byte @Nullable [] defaultBytes() {
+      if (defaultBytes == null) {
+        defaultBytes = defaultOf(field);
+      }
+      return defaultBytes;
     }
 
     private static byte @Nullable [] defaultOf(Schema.Field field) {
@@ -89,7 +112,7 @@ final class AvroTypes {
             .write(GenericData.get().getDefaultValue(field), encoder);
         encoder.flush();
         return bytes.toByteArray();
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | StackOverflowError e) {
         // Old schemas may have a default of another type, which no reader can use either.
         return null;
       }
@@ -116,11 +139,12 @@ final class AvroTypes {
       for (FieldForm field : fields) {
         String name = field.name.getValue();
         JsonNode value = json.get(name);
+        byte[] otherwise = value == null ? field.defaultBytes() : null;
         if (value != null) {
           found++;
           writeField(field.type, name, value, out);
-        } else if (field.defaultBytes != null) {
-          out.writeFixed(field.defaultBytes);
+        } else if (otherwise != null) {
+          out.writeFixed(otherwise);
         } else {
           throw new InvalidValueException("is missing").within(name);
         }

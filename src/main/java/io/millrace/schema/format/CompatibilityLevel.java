@@ -22,6 +22,9 @@ public enum CompatibilityLevel {
   /** The problem of schemas whose types lead to each other in a chain that is too long. */
   static final String TOO_DEEP = "the schemas are nested too deeply to compare";
 
+  /** The problem of schemas with branches that multiply. */
+  static final String TOO_COMPLEX = "the schemas have too many alternatives to compare";
+
   private static final String NEW = "the new schema";
 
   private final boolean backward;

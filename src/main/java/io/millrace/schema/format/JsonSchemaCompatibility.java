@@ -35,8 +35,7 @@ final class JsonSchemaCompatibility {
 
   private static final List<String> UNEVALUATED =
       List.of("unevaluatedProperties", "unevaluatedItems");
-  private static final List<String> TOO_COMPLEX =
-      List.of("the schemas have too many alternatives to compare");
+  private static final List<String> TOO_COMPLEX = List.of(CompatibilityLevel.TOO_COMPLEX);
 
   private static final List<String> CHOICES = List.of("anyOf", "oneOf");
 

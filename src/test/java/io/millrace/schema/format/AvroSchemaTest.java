@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,28 +120,78 @@ class AvroSchemaTest {
   @Test
   void shouldGiveAVerdictOnAChainOfRecordsThatFillsTheStack() throws Exception {
     // given
-    ParsedSchema reader = chain(1_000);
-    ParsedSchema writer = chain(1_000);
+    ParsedSchema reader = chain(8_000);
+    ParsedSchema writer = chain(8_000);
     // No class is to be loaded first on a full stack.
     assertThat(chain(2).problemsReading(chain(2))).isEmpty();
     FutureTask<List<String>> problems = new FutureTask<>(() -> reader.problemsReading(writer));
 
-    // when: with the smallest stack, since a longer chain takes Avro long to parse
+    // when: with the smallest stack
     new Thread(null, problems, "small stack", 1).start();
 
     // then
     assertThat(problems.get()).containsExactly("the schemas are nested too deeply to compare");
   }
 
+  @Test
+  void shouldReadWriteAndCompareAUnionOfThousandsOfChainedRecords() throws Exception {
+    // given
+    ParsedSchema first = parse(union(8_000, ""));
+    ParsedSchema second = parse(union(8_000, "{'name':'b','type':'int','default':1}"));
+    ParsedSchema broken = parse(union(8_000, "{'name':'b','type':'int'}"));
+
+    // when // then
+    assertThat(second.problemsReading(first)).isEmpty();
+    assertThat(broken.problemsReading(first))
+        .containsExactly("the schemas have too many alternatives to compare");
+    assertThat(second.normalizedText()).isEqualTo(second.canonicalText());
+    assertThat(Schemas.decode(second, Schemas.encode(second, "{'R1':{'a':{}}}")))
+        .isEqualTo("{'R1':{'a':{'b':1}}}");
+    assertThatThrownBy(() -> Schemas.encode(chain(8_000), "{}")).hasMessageContaining("missing");
+  }
+
+  @Test
+  void shouldResolveANameThatIsDefinedLater() throws Exception {
+    // given
+    String text =
+        "{'type':'record','name':'R','fields':[{'name':'a','type':%s},{'name':'b','type':%s}]}";
+    String type = "{'type':'record','name':'S','fields':[{'name':'r','type':['null','R']}]}";
+
+    // when // then
+    assertThat(parse(text.formatted("'S'", type)).canonicalText())
+        .isEqualTo(Schemas.quoted(text.formatted(type, "'S'")));
+  }
+
+  @Test
+  void shouldRefuseAChainOfNamesThatAreDefinedLater() {
+    // given
+    String record = "{'type':'record','name':'R%s','fields':[{'name':'a','type':'R%s'}]}";
+    String chain =
+        IntStream.range(0, 400)
+            .mapToObj(at -> record.formatted(at, (at + 1) % 400))
+            .collect(Collectors.joining(",", "[", "]"));
+
+    // when // then
+    assertThatThrownBy(() -> parse(chain))
+        .isInstanceOf(InvalidSchemaException.class)
+        .hasMessageContaining("nesting is too deep");
+  }
+
   private static ParsedSchema chain(int length) throws InvalidSchemaException {
-    StringBuilder chain = new StringBuilder("[{'type':'record','name':'R0','fields':[]}");
+    return Schemas.parse(
+        SchemaFormat.AVRO, "'R" + length + "'", Schemas.reference("R" + length, union(length, "")));
+  }
+
+  /** Records of which each has the one before, and the first these fields. */
+  private static String union(int length, String fields) {
+    StringBuilder chain =
+        new StringBuilder("[{'type':'record','name':'R0','fields':[" + fields + "]}");
     for (int at = 1; at <= length; at++) {
       chain.append(
           ",{'type':'record','name':'R%s','fields':[{'name':'a','type':'R%s'}]}"
               .formatted(at, at - 1));
     }
-    return Schemas.parse(
-        SchemaFormat.AVRO, "'R" + length + "'", Schemas.reference("R" + length, chain + "]"));
+    return chain + "]";
   }
 
   @Test
