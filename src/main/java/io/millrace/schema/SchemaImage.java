@@ -12,11 +12,14 @@ import io.millrace.model.schema.SubjectName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -108,12 +111,25 @@ public final class SchemaImage {
    * other one. Deserializers name the subject without its context.
    */
   public Optional<String> contextOf(String subjectName, int id) {
-    return Stream.concat(Stream.of(SubjectName.DEFAULT_CONTEXT), contexts().stream())
-        .filter(
-            context ->
-                versions(new SubjectName(context, subjectName).toString()).stream()
-                    .anyMatch(version -> version.id() == id))
-        .findFirst();
+    Predicate<String> hasIt =
+        context ->
+            versions(new SubjectName(context, subjectName).toString()).stream()
+                .anyMatch(version -> version.id() == id);
+    return hasIt.test(SubjectName.DEFAULT_CONTEXT)
+        ? Optional.of(SubjectName.DEFAULT_CONTEXT)
+        : contexts().stream().filter(hasIt).findFirst();
+  }
+
+  /** The schemas that ids in records of a subject mean: {@link #contextOf} for all of them. */
+  public Map<Integer, ContextId> idsOf(String subjectName) {
+    Map<Integer, ContextId> found = new HashMap<>();
+    // The default context is the first.
+    for (String context : contexts()) {
+      for (SchemaVersion version : versions(new SubjectName(context, subjectName).toString())) {
+        found.putIfAbsent(version.id(), new ContextId(context, version.id()));
+      }
+    }
+    return found;
   }
 
   /**

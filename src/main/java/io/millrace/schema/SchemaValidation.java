@@ -54,10 +54,15 @@ public final class SchemaValidation {
 
   /** Where the schema of a key or value must be. */
   private record Subject(SubjectNameStrategy strategy, String topic, String suffix) {
+    private String name() {
+      return topic + suffix;
+    }
+
     private boolean has(SchemaImage image, ContextId schema) {
       return switch (strategy) {
         case TOPIC ->
-            image.versions(topic + suffix).stream().anyMatch(each -> each.id() == schema.id());
+            image.versions(new SubjectName(schema.context(), name()).toString()).stream()
+                .anyMatch(each -> each.id() == schema.id());
         case RECORD -> image.schema(schema.context(), schema.id()).isPresent();
         case TOPIC_RECORD ->
             image
@@ -72,7 +77,9 @@ public final class SchemaValidation {
     private boolean isIn(SchemaImage image) {
       Stream<ContextId> ids =
           guid.isEmpty()
-              ? Stream.of(new ContextId(SubjectName.DEFAULT_CONTEXT, id))
+              ? Stream.of(
+                  new ContextId(
+                      image.contextOf(subject.name(), id).orElse(SubjectName.DEFAULT_CONTEXT), id))
               : image.find(UUID.fromString(guid), SchemaFormat.NAMES).stream();
       return ids.anyMatch(schema -> subject.has(image, schema));
     }

@@ -143,6 +143,21 @@ class SchemaValidationTest {
         .isEqualTo(ErrorCode.NONE);
   }
 
+  @Test
+  void shouldAcceptAnIdThatTheSubjectHasInAnotherContext() {
+    // given
+    for (String type : List.of("int", "long", "bytes")) {
+      log.register(
+          ":.eu:" + (type.equals("long") ? "orders" : "flights") + "-value",
+          avro('"' + type + '"'));
+    }
+    latest.set(log.image(), 5);
+
+    // when // then
+    assertThat(check(value(3))).isEqualTo(ErrorCode.NONE);
+    assertThat(check(value(OF_OTHER_TOPIC))).isNotEqualTo(ErrorCode.NONE);
+  }
+
   private static Map<String, String> with(String name, String value) {
     return Map.of("confluent.value.schema.validation", "true", name, value);
   }

@@ -225,7 +225,8 @@ final class RecordReads {
             + "\",\"endOffset\":\""
             + result.lastStableOffset()
             + "\"");
-    ContentDecoder decoder = query.decodesSchemas() ? sessions.schemas().view(access) : null;
+    ContentDecoder decoder =
+        query.decodesSchemas() ? sessions.schemas().view(access).of(query.topic().name()) : null;
     try (JsonRecords records =
         new JsonRecords(batches, offset, end, DECOMPRESSION_BUDGET_BYTES, decoder)) {
       if (query.reader().isLimitedToKeys()) {

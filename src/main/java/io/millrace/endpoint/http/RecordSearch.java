@@ -204,7 +204,9 @@ final class RecordSearch {
         new BlockSearch(
             query,
             partition.id().partition(),
-            query.decodesSchemas() ? sessions.schemas().viewForWorker(access) : null);
+            query.decodesSchemas()
+                ? sessions.schemas().viewForWorker(access).of(query.topic().name())
+                : null);
     long from = partition.from();
     long to = partition.to();
     vertx

@@ -23,13 +23,14 @@ final class JsonDelivery {
       throws IOException {
     SessionLoop loop = stream.session().loop();
     ByteBuffer batches = read(loop, slice);
+    RecordSchemas.View schemas = stream.session().decoder();
     try (JsonRecords records =
         new JsonRecords(
             batches,
             cursor.position,
             slice.nextOffset(),
             SessionLoop.DECOMPRESSION_BUDGET_BYTES,
-            stream.session().decoder())) {
+            schemas == null ? null : schemas.of(cursor.topic))) {
       Identity reader = stream.session().identity();
       if (reader.isLimitedToKeys()) {
         records.showOnly(reader::maySee);

@@ -4,11 +4,11 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.ContentDecoder.Decoded;
-import io.millrace.record.RecordHeader;
 import io.millrace.schema.ContextId;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaImage;
@@ -169,10 +169,11 @@ public final class RecordSchemas {
    *
    * <p>Threading: one thread at a time.
    */
-  public final class View implements ContentDecoder {
+  public final class View {
     private final @Nullable Predicate<String> mayDescribe;
     private final SchemaSupplier schemas;
     private final Map<ContextId, Boolean> decided = new HashMap<>();
+    private final Map<String, Map<Integer, ContextId>> idsBySubject = new HashMap<>();
 
     /**
      * @param mayDescribe by the name of a topic; null if the client may see all schemas
@@ -182,11 +183,19 @@ public final class RecordSchemas {
       this.schemas = schemas;
     }
 
-    @Override
-    public Optional<Decoded> decode(
-        boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers) {
-      return SchemaPrefix.of(isKey, headers, content)
-          .map(prefix -> decodeIn(this, latest.get(), prefix));
+    /** A decoder for the records of a topic, whose subjects tell the context of an id. */
+    public ContentDecoder of(TopicName topic) {
+      String ofKeys = topic.value() + "-key";
+      String ofValues = topic.value() + "-value";
+      return (isKey, content, headers) ->
+          SchemaPrefix.of(isKey, headers, content)
+              .map(prefix -> decodeIn(this, latest.get(), isKey ? ofKeys : ofValues, prefix));
+    }
+
+    /** The schema that an id means in a subject's records, as for deserializers. */
+    private ContextId meant(SchemaImage image, String subject, int id) {
+      ContextId found = idsBySubject.computeIfAbsent(subject, image::idsOf).get(id);
+      return found == null ? new ContextId(SubjectName.DEFAULT_CONTEXT, id) : found;
     }
 
     /** Whether this view has all schemas that the other one has been asked for. */
@@ -212,8 +221,8 @@ public final class RecordSchemas {
         throws InvalidSchemaException;
   }
 
-  private Decoded decodeIn(View view, SchemaImage image, SchemaPrefix prefix) {
-    ContextId id = new ContextId(SubjectName.DEFAULT_CONTEXT, prefix.id());
+  private Decoded decodeIn(View view, SchemaImage image, String subject, SchemaPrefix prefix) {
+    ContextId id = view.meant(image, subject, prefix.id());
     if (prefix.guid() != null) {
       id =
           image.find(prefix.guid(), SchemaFormat.NAMES).stream()
@@ -265,7 +274,7 @@ public final class RecordSchemas {
           "the subject '" + subject + "' has no schema; register one, or name a schemaId");
     }
     int id = schemaId == 0 ? versions.get(versions.size() - 1).id() : schemaId;
-    ContextId inContext = new ContextId(SubjectName.DEFAULT_CONTEXT, id);
+    ContextId inContext = view.meant(image, subject, id);
     SchemaContent schema =
         view.schema(image, inContext)
             .orElseThrow(

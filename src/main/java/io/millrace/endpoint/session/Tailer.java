@@ -46,8 +46,8 @@ final class Tailer {
   private Isolation readAs;
   private boolean closed;
 
-  /** How records are shown; {@code decoder} is null if their schemas are not used. */
-  private record Form(WireFormat format, @Nullable ContentDecoder decoder) {}
+  /** How records are shown, and whether their schemas are used. */
+  private record Form(WireFormat format, boolean decodes) {}
 
   Tailer(SessionLoop loop, PartitionId partition, Isolation isolation, long position) {
     this.loop = loop;
@@ -177,12 +177,12 @@ final class Tailer {
       return false;
     }
     RecordSchemas.View own = stream.session().decoder();
-    Form form = new Form(stream.session().format(), own == null ? null : schemas);
+    Form form = new Form(stream.session().format(), own != null);
     TailBatch batch = encoded.get(form);
     try {
       if (batch == null) {
-        batch =
-            TailBatch.encode(loop, form.format(), form.decoder(), cursor, from, slice, leaderEpoch);
+        ContentDecoder decoder = form.decodes() ? schemas.of(cursor.topic) : null;
+        batch = TailBatch.encode(loop, form.format(), decoder, cursor, from, slice, leaderEpoch);
         encoded.put(form, batch);
       }
     } catch (IOException | StreamException e) {
