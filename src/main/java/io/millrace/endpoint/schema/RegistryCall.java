@@ -320,6 +320,11 @@ final class RegistryCall {
     return Boolean.parseBoolean(header("Confluent-Accept-Unknown-Properties"));
   }
 
+  /** Whether this is Confluent's client for JavaScript, which skips maps in message indexes. */
+  boolean isFromJavaScript() {
+    return String.valueOf(header("Confluent-Client-Version")).startsWith("javascript/");
+  }
+
   /** The client's address, numeric, as groups name that of their members. */
   String clientHost() {
     return context.request().remoteAddress().hostAddress();

@@ -28,13 +28,24 @@ final class RegistryReads {
 
   /** How a request wants to see schemas. */
   SchemaView view(RegistryCall call) {
-    return new SchemaView(call, (context, content) -> formatted(call.format(), context, content));
+    return view(call, call.format());
   }
 
-  private String formatted(String format, String context, SchemaContent content) {
+  SchemaView view(RegistryCall call, String format) {
+    return new SchemaView(
+        call, format, (context, content) -> formatted(call, format, context, content));
+  }
+
+  private String formatted(
+      RegistryCall call, String format, String context, SchemaContent content) {
     try {
       ParsedSchema schema = services.parser().parseStored(image(), context, content);
-      return format.equals(SchemaView.RESOLVED) ? schema.resolvedText() : schema.serializedText();
+      if (format.equals(SchemaView.RESOLVED)) {
+        return schema.resolvedText();
+      }
+      return call.isFromJavaScript()
+          ? schema.serializedTextForEntriesSkipped()
+          : schema.serializedText();
     } catch (InvalidSchemaException e) {
       throw new SchemaException(SchemaError.INVALID_SCHEMA, String.valueOf(e.getMessage()));
     }

@@ -70,23 +70,38 @@ final class SchemaComparison {
     ParsedSchema schema;
     InvalidSchemaException problem = null;
     try {
-      schema = parser.parse(image, context, given, false);
+      schema = parse(context, given, draft, false);
     } catch (InvalidSchemaException e) {
       problem = e;
-      schema = parsedByOlderRules(context, given, e);
+      schema = parsedByOlderRules(context, given, draft, e);
     }
     this.parsed = schema;
     this.fault = problem;
-    this.sent =
-        new SchemaContent(
-            given.type(), text(parsed), given.references(), given.metadata(), given.ruleSet());
+    this.sent = withText(given, text(parsed));
     this.content = draft.inheriting(sent, image, subject);
   }
 
+  /** Parses the schema as the sender's records mean it. */
+  private ParsedSchema parse(
+      String context, SchemaContent given, SchemaDraft draft, boolean byOlderRules)
+      throws InvalidSchemaException {
+    ParsedSchema schema = parser.parse(image, context, given, byOlderRules);
+    Optional<String> meant =
+        draft.skipsMapEntries() ? schema.textWithEntriesSkipped() : Optional.empty();
+    return meant.isEmpty()
+        ? schema
+        : parser.parse(image, context, withText(given, meant.get()), byOlderRules);
+  }
+
+  private static SchemaContent withText(SchemaContent given, String text) {
+    return new SchemaContent(
+        given.type(), text, given.references(), given.metadata(), given.ruleSet());
+  }
+
   private ParsedSchema parsedByOlderRules(
-      String context, SchemaContent given, InvalidSchemaException fault) {
+      String context, SchemaContent given, SchemaDraft draft, InvalidSchemaException fault) {
     try {
-      return parser.parse(image, context, given, true);
+      return parse(context, given, draft, true);
     } catch (InvalidSchemaException e) {
       throw invalid(fault);
     }
@@ -119,12 +134,41 @@ final class SchemaComparison {
   /**
    * The newest of these versions with the schema as it was sent, or else with the metadata and
    * rules that it would be registered with.
+   *
+   * @throws SchemaException SCHEMA_NOT_FOUND if the only such version would misread its records
    */
   Optional<SchemaVersion> lookUp(List<SchemaVersion> versions) {
-    return newest(versions, sent, this::isSame)
-        .or(() -> match(versions))
-        .or(() -> newest(versions, sent, this::resembles))
-        .or(() -> newest(versions, content, this::resembles));
+    return newestAsSentOrInheriting(versions, this::isSame).or(() -> resembling(versions));
+  }
+
+  /**
+   * A version that differs in the indexes of nested messages. They do not matter in an imported
+   * file, and under normalize Confluent's registry ignores them too.
+   */
+  private Optional<SchemaVersion> resembling(List<SchemaVersion> versions) {
+    Optional<SchemaVersion> found = newestAsSentOrInheriting(versions, this::resembles);
+    if (found.isEmpty() || normalizes || subject.endsWith(".proto")) {
+      return found;
+    }
+    Optional<SchemaVersion> safe =
+        newestAsSentOrInheriting(
+            versions, stored -> resembles(stored) && !parsed.hasOtherIndexes(stored));
+    if (safe.isEmpty()) {
+      throw new SchemaException(
+          SchemaError.SCHEMA_NOT_FOUND,
+          "Schema not found: version "
+              + found.get().version()
+              + " has its declarations, but other indexes for nested messages that follow a map, so"
+              + " one would be read as another. Declare nested messages before maps, or let this"
+              + " client register its schema. If it writes no nested message as a record,"
+              + " normalize.schemas=true finds that version");
+    }
+    return safe;
+  }
+
+  private Optional<SchemaVersion> newestAsSentOrInheriting(
+      List<SchemaVersion> versions, Predicate<ParsedSchema> fits) {
+    return newest(versions, sent, fits).or(() -> newest(versions, content, fits));
   }
 
   /** The newest of these versions that has the same content. */

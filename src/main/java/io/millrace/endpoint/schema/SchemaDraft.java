@@ -9,6 +9,7 @@ import io.millrace.model.schema.SubjectName;
 import io.millrace.schema.CanonicalJson;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaVersion;
+import io.millrace.schema.format.SchemaFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,17 +24,25 @@ import java.util.stream.Stream;
  * @param hasRules whether there is a rule set, perhaps an empty one
  * @param id that it is to get; 0 for a new one
  * @param version that it is to get; 0 or less for the next one
+ * @param skipsMapEntries whether the sender's records name nested Protobuf messages as if maps had
+ *     no entries among them
  */
 record SchemaDraft(
-    SchemaContent content, boolean hasMetadata, boolean hasRules, int id, int version) {
+    SchemaContent content,
+    boolean hasMetadata,
+    boolean hasRules,
+    int id,
+    int version,
+    boolean skipsMapEntries) {
   private static final int LATEST = -1;
 
   /**
-   * Reads a body.
+   * Reads the body of a request.
    *
    * @throws SchemaException INVALID_SCHEMA if it has none, TOO_LARGE
    */
-  static SchemaDraft of(JsonNode body, int maxCharacters) {
+  static SchemaDraft of(RegistryCall call, int maxCharacters) {
+    JsonNode body = call.body();
     boolean hasMetadata = body.hasNonNull("metadata");
     boolean hasRules = body.hasNonNull("ruleSet");
     String text = text(body.path("schema"));
@@ -53,6 +62,10 @@ record SchemaDraft(
               reference.path("subject").asText(""),
               reference.path("version").asInt()));
     }
+    int id = Math.max(0, body.path("id").asInt());
+    // Java's serializer is the one that sends texts with entries. An import has its records
+    // already.
+    boolean isNormalizedText = call.flag("normalize") && text.contains("map_entry");
     return new SchemaDraft(
         new SchemaContent(
             body.path("schemaType").asText(SchemaContent.AVRO),
@@ -62,8 +75,17 @@ record SchemaDraft(
             CanonicalJson.of(body.path("ruleSet"))),
         hasMetadata,
         hasRules,
-        Math.max(0, body.path("id").asInt()),
-        body.path("version").asInt());
+        id,
+        body.path("version").asInt(),
+        id == 0 && !text.isBlank() && (call.isFromJavaScript() || isNormalizedText));
+  }
+
+  /** Whether the text is a Protobuf descriptor. */
+  boolean isCompiled() {
+    return !content.text().isBlank()
+        && SchemaFormat.of(content.type())
+            .filter(one -> one.isCompiled(content.text()))
+            .isPresent();
   }
 
   /**

@@ -15,19 +15,24 @@ import java.util.function.BiFunction;
 /** The JSON form of schemas in the answer to one request. */
 final class SchemaView {
   static final String RESOLVED = "resolved";
+  static final String SERIALIZED = "serialized";
 
   private final RegistryCall call;
+  private final String format;
   private final BiFunction<String, SchemaContent, String> serializer;
   private final boolean all;
 
   /**
    * Creates the view.
    *
-   * @param serializer gives the text in the format that the request names, on a worker; it gets the
-   *     context in which the schema refers to others
+   * @param format of the texts; empty for the stored one
+   * @param serializer gives the text in that format, on a worker; it gets the context in which the
+   *     schema refers to others
    */
-  SchemaView(RegistryCall call, BiFunction<String, SchemaContent, String> serializer) {
+  SchemaView(
+      RegistryCall call, String format, BiFunction<String, SchemaContent, String> serializer) {
     this.call = call;
+    this.format = format;
     this.serializer = serializer;
     // Old clients fail at members that they do not know.
     this.all = call.acceptsUnknownMembers();
@@ -83,9 +88,9 @@ final class SchemaView {
 
   /** Protobuf as base64 of its descriptor, or Avro with its references written out. */
   private boolean hasOtherFormat(SchemaContent content) {
-    return call.format().equals(RESOLVED)
+    return format.equals(RESOLVED)
         ? content.type().equals(SchemaContent.AVRO) && !content.references().isEmpty()
-        : call.format().equals("serialized") && content.type().equals(SchemaFormat.PROTOBUF.name());
+        : format.equals(SERIALIZED) && content.type().equals(SchemaFormat.PROTOBUF.name());
   }
 
   private static void addJson(ObjectNode json, String name, String value) {

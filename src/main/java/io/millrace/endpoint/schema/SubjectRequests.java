@@ -119,8 +119,11 @@ final class SubjectRequests {
 
   Future<JsonNode> register(RegistryCall call) {
     String subject = call.subjectFor(WRITE);
-    SchemaDraft draft = SchemaDraft.of(call.body(), maxCharacters);
+    SchemaDraft draft = SchemaDraft.of(call, maxCharacters);
     call.requireVisibleReferences(draft);
+    // Python's client keeps the answer for its deserializers, which read only descriptors.
+    String format =
+        call.format().isEmpty() && draft.isCompiled() ? SchemaView.SERIALIZED : call.format();
     return writes
         .register(subject, draft, call.flag("normalize"))
         .map(
@@ -130,7 +133,7 @@ final class SubjectRequests {
                   ? reads.image().versions(subject).stream()
                       .filter(version -> version.version() == reply.versions().get(0))
                       .findFirst()
-                      .map(version -> reads.view(call).version(version))
+                      .map(reads.view(call, format)::version)
                       .orElse(id)
                   : id;
             });
@@ -138,7 +141,7 @@ final class SubjectRequests {
 
   /** Finds the version that has a schema. */
   Future<JsonNode> lookUp(RegistryCall call) {
-    SchemaDraft draft = SchemaDraft.of(call.body(), maxCharacters);
+    SchemaDraft draft = SchemaDraft.of(call, maxCharacters);
     return reads.findLater(
         image -> {
           List<SchemaVersion> versions = call.versions(image, call.flag("deleted"));
@@ -178,7 +181,7 @@ final class SubjectRequests {
    * @param one whether it is compared only with the version that the path names
    */
   Future<JsonNode> check(RegistryCall call, boolean one) {
-    SchemaDraft draft = SchemaDraft.of(call.body(), maxCharacters);
+    SchemaDraft draft = SchemaDraft.of(call, maxCharacters);
     return reads
         .newest()
         .compose(

@@ -3,6 +3,7 @@ package io.millrace.schema.format;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A schema, parsed with all that it refers to.
@@ -43,6 +44,22 @@ public interface ParsedSchema {
     return false;
   }
 
+  /**
+   * Whether records written with this schema may be misread with a stored one that it resembles: a
+   * Protobuf descriptor has other indexes for nested messages.
+   */
+  default boolean hasOtherIndexes(ParsedSchema stored) {
+    return false;
+  }
+
+  /**
+   * The text that this schema is for a client that does not count the entries of Protobuf's maps in
+   * message indexes; empty if that makes no difference.
+   */
+  default Optional<String> textWithEntriesSkipped() {
+    return Optional.empty();
+  }
+
   /** The text for {@code format=resolved}: in Avro, with the referenced types written out. */
   default String resolvedText() throws InvalidSchemaException {
     return canonicalText();
@@ -51,6 +68,11 @@ public interface ParsedSchema {
   /** The text for {@code format=serialized}: Protobuf's descriptor as base64. */
   default String serializedText() {
     return canonicalText();
+  }
+
+  /** The same for a client that does not count the entries of maps in message indexes. */
+  default String serializedTextForEntriesSkipped() {
+    return serializedText();
   }
 
   /**

@@ -119,6 +119,14 @@ final class ProtobufCompatibility {
   private void compareRemoved(String path, Descriptor reader, Descriptor writer) {
     Set<String> oneOfs = new HashSet<>();
     reader.getRealOneofs().forEach(oneOf -> oneOfs.add(oneOf.getName()));
+    // One that was renamed is known by its members.
+    for (FieldDescriptor field : reader.getFields()) {
+      FieldDescriptor written = writer.findFieldByNumber(field.getNumber());
+      OneofDescriptor oneOf = written == null ? null : written.getRealContainingOneof();
+      if (oneOf != null && field.getRealContainingOneof() != null) {
+        oneOfs.add(oneOf.getName());
+      }
+    }
     for (FieldDescriptor field : writer.getFields()) {
       OneofDescriptor oneOf = field.getRealContainingOneof();
       boolean isRemoved = reader.findFieldByNumber(field.getNumber()) == null;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -27,14 +28,18 @@ final class ProtobufSchema implements ParsedSchema {
 
   private final MessageTypes types;
 
+  /** The text as it came if that is a descriptor, else empty. */
+  private final String descriptor;
+
   /** Whether it came as a descriptor, whose custom options are not kept. */
   private final boolean wasCompiled;
 
-  private ProtobufSchema(ProtoFileElement source, FileDescriptor file, boolean wasCompiled) {
+  private ProtobufSchema(ProtoFileElement source, FileDescriptor file, String descriptor) {
     this.source = source;
     this.file = file;
     this.types = new MessageTypes(file);
-    this.wasCompiled = wasCompiled;
+    this.descriptor = descriptor;
+    this.wasCompiled = !descriptor.isEmpty();
   }
 
   static ProtobufSchema parse(SchemaSource source) throws InvalidSchemaException {
@@ -44,7 +49,8 @@ final class ProtobufSchema implements ParsedSchema {
       if (ProtobufText.of(file).isEmpty()) {
         throw new InvalidSchemaException("the schema is empty");
       }
-      return new ProtobufSchema(file, compiler.compile(file), !isText(source.text()));
+      return new ProtobufSchema(
+          file, compiler.compile(file), isText(source.text()) ? "" : source.text());
     } catch (RuntimeException | InvalidProtocolBufferException | DescriptorValidationException e) {
       throw new InvalidSchemaException("the schema is not valid: " + e.getMessage(), e);
     }
@@ -56,7 +62,7 @@ final class ProtobufSchema implements ParsedSchema {
     String proto =
         isText(text)
             ? text.lines().map(String::stripTrailing).collect(Collectors.joining("\n"))
-            : decompiled(text);
+            : new DescriptorText().write(decoded(text));
     int depth = 0;
     for (int at = 0; at < proto.length(); at++) {
       depth += proto.charAt(at) == '{' ? 1 : proto.charAt(at) == '}' ? -1 : 0;
@@ -71,13 +77,13 @@ final class ProtobufSchema implements ParsedSchema {
     return text.indexOf('{') >= 0 || text.indexOf(';') >= 0;
   }
 
-  private static String decompiled(String text) {
+  private static FileDescriptorProto decoded(String text) {
     try {
       byte[] descriptor = Base64.getMimeDecoder().decode(text);
       if (descriptor.length == 0) {
         throw new IllegalArgumentException("it is empty");
       }
-      return new DescriptorText().write(FileDescriptorProto.parseFrom(descriptor));
+      return FileDescriptorProto.parseFrom(descriptor);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("neither a .proto file nor base64 of a descriptor", e);
     }
@@ -121,13 +127,46 @@ final class ProtobufSchema implements ParsedSchema {
         && (wasCompiled || (normalize && own.hasCustomOptionsOf(others)));
   }
 
+  /**
+   * Earlier releases stored a descriptor without its entries. Their producers must go on finding
+   * that text.
+   */
+  @Override
+  public boolean hasOtherIndexes(ParsedSchema stored) {
+    return wasCompiled
+        && textWithEntriesSkipped()
+            .map(text -> ProtobufText.of(parseFile("", text)))
+            .filter(stored.canonicalText()::equals)
+            .isEmpty();
+  }
+
+  @Override
+  public Optional<String> textWithEntriesSkipped() {
+    if (!wasCompiled) {
+      ProtoFileElement moved = ProtobufText.withEntriesLast(source);
+      return moved.equals(source) ? Optional.empty() : Optional.of(ProtobufText.of(moved));
+    }
+    FileDescriptorProto sent = decoded(descriptor);
+    FileDescriptorProto moved = MapEntries.asSkipped(sent);
+    return moved.equals(sent) ? Optional.empty() : Optional.of(encoded(moved));
+  }
+
   private ProtobufOutline outline() {
     return new ProtobufOutline(source, file);
   }
 
   @Override
   public String serializedText() {
-    return Base64.getEncoder().encodeToString(file.toProto().toByteArray());
+    return encoded(file.toProto());
+  }
+
+  @Override
+  public String serializedTextForEntriesSkipped() {
+    return encoded(MapEntries.withStandIns(file.toProto()));
+  }
+
+  private static String encoded(FileDescriptorProto file) {
+    return Base64.getEncoder().encodeToString(file.toByteArray());
   }
 
   @Override

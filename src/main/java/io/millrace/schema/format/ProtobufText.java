@@ -42,25 +42,66 @@ final class ProtobufText {
         sorted(file.getOptions()));
   }
 
+  /** The same file with the entries of maps that it lists behind the other nested types. */
+  static ProtoFileElement withEntriesLast(ProtoFileElement file) {
+    return file.copy(
+        file.getLocation(),
+        file.getPackageName(),
+        file.getSyntax(),
+        file.getImports(),
+        file.getPublicImports(),
+        file.getWeakImports(),
+        withEntriesLast(file.getTypes()),
+        file.getServices(),
+        file.getExtendDeclarations(),
+        file.getOptions());
+  }
+
+  private static List<TypeElement> withEntriesLast(List<TypeElement> types) {
+    return MapEntries.last(types).stream()
+        .map(
+            type ->
+                type instanceof MessageElement message
+                    ? copy(
+                        message,
+                        withEntriesLast(message.getNestedTypes()),
+                        message.getOptions(),
+                        message.getFields())
+                    : type)
+        .toList();
+  }
+
   private static List<OptionElement> sorted(List<OptionElement> options) {
     return options.stream().sorted(Comparator.comparing(OptionElement::toSchema)).toList();
   }
 
   private static TypeElement sorted(TypeElement type) {
     return type instanceof MessageElement message
-        ? message.copy(
-            message.getLocation(),
-            message.getName(),
-            message.getDocumentation(),
+        ? copy(
+            message,
             message.getNestedTypes().stream().map(ProtobufText::sorted).toList(),
             sorted(message.getOptions()),
-            message.getReserveds(),
-            message.getFields().stream().map(ProtobufText::sorted).toList(),
-            message.getOneOfs(),
-            message.getExtensions(),
-            message.getGroups(),
-            message.getExtendDeclarations())
+            message.getFields().stream().map(ProtobufText::sorted).toList())
         : type;
+  }
+
+  private static MessageElement copy(
+      MessageElement message,
+      List<TypeElement> nested,
+      List<OptionElement> options,
+      List<FieldElement> fields) {
+    return message.copy(
+        message.getLocation(),
+        message.getName(),
+        message.getDocumentation(),
+        nested,
+        options,
+        message.getReserveds(),
+        fields,
+        message.getOneOfs(),
+        message.getExtensions(),
+        message.getGroups(),
+        message.getExtendDeclarations());
   }
 
   private static FieldElement sorted(FieldElement field) {

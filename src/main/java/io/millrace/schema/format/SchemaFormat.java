@@ -41,6 +41,11 @@ public enum SchemaFormat {
     }
   }
 
+  /** Whether a text of this format is base64 of a Protobuf descriptor. */
+  public boolean isCompiled(String text) {
+    return this == PROTOBUF && !ProtobufSchema.isText(text);
+  }
+
   /**
    * Parses a schema. This takes up to some milliseconds, so it does not belong on an event loop.
    *
@@ -63,7 +68,7 @@ public enum SchemaFormat {
    * follows the punctuation, since comments and descriptions cost little and small parts much.
    */
   public long heapBytes(String text) {
-    if (this == PROTOBUF && !ProtobufSchema.isText(text)) {
+    if (isCompiled(text)) {
       return 150L * text.length();
     }
     int perPart =

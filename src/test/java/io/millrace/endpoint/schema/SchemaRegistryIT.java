@@ -30,6 +30,13 @@ class SchemaRegistryIT {
   private static final Path CONTRACT =
       Path.of("src/test/resources/io/millrace/endpoint/schema/contract.txt");
   private static final String JSON = "application/json";
+  private static final String EVENT =
+      "syntax = 'proto3'; message E { map<int32, int32> m = 1; message N {} N n = 2; }";
+
+  /** As protoc compiles it, with the entry of the map as the first nested message. */
+  private static final String COMPILED_EVENT =
+      "CgdlLnByb3RvIlkKAUUSFAoBbRgBIAMoCzIJLkUuTUVudHJ5Eg8KAW4YAiABKAsyBC5FLk4aKAoGTUVu"
+          + "dHJ5EgsKA2tleRgBIAEoBRINCgV2YWx1ZRgCIAEoBToCOAEaAwoBTmIGcHJvdG8z";
 
   private final HttpClient client = HttpClient.newHttpClient();
   @TempDir private Path data;
@@ -315,6 +322,84 @@ class SchemaRegistryIT {
       assertThat(answer(http, "GET /registry/schemas")).startsWith("422").contains("limit");
       assertThat(answer(http, "GET /registry/schemas?limit=2")).startsWith("200");
     }
+  }
+
+  @Test
+  void shouldReadAndWriteRecordsByTheContextOfTheirSubject() {
+    try (Server server = open()) {
+      // given: both schemas have the id 1
+      int http = server.port(Listener.HTTP);
+      String record = "{'type':'record','name':'R','fields':[{'name':'%s','type':'int'}]}";
+      answer(http, register("prices-value", record.formatted("cents")));
+      answer(http, register(":.eu:people-value", record.formatted("age")));
+      answer(http, "POST /v1/topics/people {}");
+
+      // when
+      String written =
+          answer(http, "POST /v1/topics/people/records?schemaId=1 {\"valueJson\":{\"age\":5}}");
+
+      // then
+      assertThat(written).startsWith("200");
+      assertThat(
+              List.of(
+                  answer(http, "GET /v1/topics/people/records?decode=schema"),
+                  answer(http, "GET /v1/topics/people/find?decode=schema"),
+                  firstEvent(http, "/v1/topics/people?from=earliest&decode=schema")))
+          .allMatch(read -> read.contains("\"valueJson\":{\"age\":5}"));
+    }
+  }
+
+  @Test
+  void shouldGiveEachClientAVersionWithItsIndexesOfNestedMessages() {
+    try (Server server = open()) {
+      // given
+      int port = server.port(Listener.SCHEMA_REGISTRY);
+      for (String subject : List.of("t-value", "event.proto")) {
+        assertThat(sendAs("any", port, "/subjects/" + subject + "/versions", EVENT))
+            .contains("\"id\":1,");
+      }
+
+      // when // then
+      assertThat(sendAs("python", port, "/subjects/t-value", COMPILED_EVENT))
+          .contains("40403", "version 1 has its declarations, but other indexes");
+      assertThat(
+              List.of(
+                  sendAs("python", port, "/subjects/t-value?normalize=true", COMPILED_EVENT),
+                  sendAs("python", port, "/subjects/event.proto", COMPILED_EVENT),
+                  sendAs("javascript", port, "/subjects/t-value", COMPILED_EVENT),
+                  sendAs("javascript", port, "/subjects/t-value/versions", COMPILED_EVENT)))
+          .allMatch(found -> found.contains("\"id\":1,"));
+      JsonObject own =
+          new JsonObject(sendAs("python", port, "/subjects/t-value/versions", COMPILED_EVENT));
+      assertThat(own.getInteger("id")).isEqualTo(2);
+      assertThat(own.getString("schema")).as("a descriptor, as it was sent").isBase64();
+      String listed = new JsonObject(sendAs("any", port, "/schemas/ids/2", "")).getString("schema");
+      assertThat(sendAs("java", port, "/subjects/t-value/versions", listed)).contains("\"id\":2,");
+      assertThat(sendAs("java", port, "/subjects/t-value/versions?normalize=true", listed))
+          .contains("\"id\":1,");
+      String served =
+          new JsonObject(sendAs("javascript", port, "/schemas/ids/2?format=serialized", ""))
+              .getString("schema");
+      assertThat(served).isNotEqualTo(own.getString("schema"));
+      assertThat(sendAs("javascript", port, "/subjects/t-value", served)).contains("\"id\":2,");
+    }
+  }
+
+  /** Posts a Protobuf schema as a client of Confluent's does; without one it is a GET. */
+  private String sendAs(String language, int port, String path, String schema) {
+    String body = new JsonObject().put("schemaType", "PROTOBUF").put("schema", schema).encode();
+    return send(
+            port,
+            schema.isEmpty() ? "GET" : "POST",
+            path,
+            schema.isEmpty() ? "" : body,
+            "Content-Type",
+            JSON,
+            "Confluent-Accept-Unknown-Properties",
+            "true",
+            "Confluent-Client-Version",
+            language + "/1.0")
+        .body();
   }
 
   private static String register(String subject, String schema) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import java.util.Base64;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,11 @@ class ProtobufFilesTest {
 
   /** As protoc compiles it: the entry of the map is the first nested message. */
   private static ParsedSchema compiledTrip() throws Exception {
-    FileDescriptorProto.Builder file = descriptor(proto3(TRIP)).toBuilder();
+    return compiled(TRIP);
+  }
+
+  private static ParsedSchema compiled(String text) throws Exception {
+    FileDescriptorProto.Builder file = descriptor(proto3(text)).toBuilder();
     DescriptorProto.Builder trip = file.getMessageTypeBuilder(0);
     DescriptorProto entry = trip.getNestedType(2);
     trip.removeNestedType(2).addNestedType(0, entry);
@@ -93,6 +98,47 @@ class ProtobufFilesTest {
     assertThat(sent.isSame(stored, false)).isEqualTo(isSame);
     assertThat(sent.isSame(stored, true)).isEqualTo(isSameNormalized);
     assertThat(sent.resembles(stored, true)).isEqualTo(isSameNormalized);
+  }
+
+  @Test
+  void shouldTellOtherIndexesExceptInTheTextThatEarlierReleasesStored() throws Exception {
+    // given
+    String trip = TRIP.replace("seats = 1;", "seats = 1; Booked booked = 2;");
+    ParsedSchema withoutEntries = parse(PROTOBUF, proto3(trip).serializedText());
+
+    // when // then
+    assertThat(compiled(trip).hasOtherIndexes(proto3(trip))).isTrue();
+    assertThat(compiled(trip).hasOtherIndexes(parse(PROTOBUF, withoutEntries.canonicalText())))
+        .isFalse();
+  }
+
+  @Test
+  void shouldNumberDescriptorsAndTextsAsAClientThatSkipsEntries() throws Exception {
+    for (ParsedSchema sent :
+        List.of(compiledTrip(), parse(PROTOBUF, compiledTrip().canonicalText()))) {
+      // when
+      ParsedSchema meant = parse(PROTOBUF, sent.textWithEntriesSkipped().orElseThrow());
+
+      // then
+      assertThat(decode(meant, "040002 0a0178")).isEqualTo("{'cause':'x'}");
+      assertThat(meant.isSame(proto3(TRIP), true)).isTrue();
+      assertThat(meant.textWithEntriesSkipped()).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldGiveAClientThatSkipsEntriesOtherMessagesToCount() throws Exception {
+    // when
+    ParsedSchema served = parse(PROTOBUF, compiledTrip().serializedTextForEntriesSkipped());
+
+    // then
+    assertThat(descriptor(served).getMessageType(0).getNestedTypeList())
+        .extracting(DescriptorProto::getName)
+        .containsExactly("_SeatsEntry", "SeatsEntry", "Booked", "Missed");
+    assertThat(parse(PROTOBUF, served.textWithEntriesSkipped().orElseThrow()).canonicalText())
+        .isEqualTo(compiledTrip().canonicalText());
+    assertThat(proto3(TRIP).serializedTextForEntriesSkipped())
+        .isEqualTo(proto3(TRIP).serializedText());
   }
 
   @Test
@@ -206,6 +252,8 @@ class ProtobufFilesTest {
         "oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; } | 'M.o' lacks b, which"
             + " the records may have",
         "required int32 a = 1; | `` | 'M.a' is missing, but required in the records",
+        "oneof o { int32 a = 1; int32 b = 2; } | oneof p { int32 a = 1; } | 'M.o' lacks b, which"
+            + " the records may have",
         "oneof o { int32 a = 1; int32 b = 2; } | `` | ``",
         "map<string, int32> a = 1; | `` | ``"
       })
