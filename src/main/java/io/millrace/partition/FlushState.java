@@ -13,6 +13,9 @@ final class FlushState {
   /** The delay before a failed flush is tried again. */
   private static final long RETRY_NANOS = 1_000_000_000L;
 
+  /** Decades, and small enough that times can be compared by their difference. */
+  private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
+
   private final PartitionLog log;
   private boolean inFlight;
   private boolean isDirty;
@@ -31,7 +34,8 @@ final class FlushState {
 
   void configure(SettingValues settings) {
     beforeAck = TopicSettings.flushesBeforeAck(settings);
-    longestDelayNanos = TimeUnit.MILLISECONDS.toNanos(settings.get(TopicSettings.FLUSH_MS));
+    longestDelayNanos =
+        Math.min(NEVER_NANOS, TimeUnit.MILLISECONDS.toNanos(settings.get(TopicSettings.FLUSH_MS)));
     mostRecords = settings.get(TopicSettings.FLUSH_MESSAGES);
   }
 
@@ -55,18 +59,23 @@ final class FlushState {
     }
   }
 
-  /**
-   * Whether an fsync must begin now: there are unflushed records, no fsync is running, and the
-   * flush is urgent or its delay is over.
-   */
+  /** Whether an fsync must begin now. */
   boolean isDue(long nowNanos) {
-    return isDirty
-        && !inFlight
-        && !(hasFailed && nowNanos - retryAtNanos < 0)
-        && (isUrgent
-            || beforeAck
-            || nowNanos - dirtySinceNanos >= longestDelayNanos
-            || log.endOffset() - log.durableEndOffset() >= mostRecords);
+    return isDirty && nowNanos - dueNanos() >= 0;
+  }
+
+  /**
+   * The time at which the next fsync must begin unless something changes; only while dirty. That is
+   * at once if it is urgent, and never while one is running.
+   */
+  long dueNanos() {
+    if (inFlight) {
+      return dirtySinceNanos + NEVER_NANOS;
+    }
+    boolean isAtOnce =
+        isUrgent || beforeAck || log.endOffset() - log.durableEndOffset() >= mostRecords;
+    long dueNanos = dirtySinceNanos + (isAtOnce ? 0 : longestDelayNanos);
+    return hasFailed && retryAtNanos - dueNanos > 0 ? retryAtNanos : dueNanos;
   }
 
   boolean isDirty() {

@@ -398,6 +398,11 @@ public final class Partition {
     return offline.isEmpty() && flush.isDue(time.monotonicNanos());
   }
 
+  /** The time at which an fsync must begin unless something changes; only while dirty. */
+  public long flushDueNanos() {
+    return flush.dueNanos();
+  }
+
   /** Whether there are written records that no fsync covers. */
   public boolean isDirty() {
     return flush.isDirty();

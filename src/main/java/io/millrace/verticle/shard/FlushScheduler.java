@@ -4,15 +4,19 @@ import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import java.io.IOException;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The scheduler of fsyncs for a shard's partitions. An fsync starts at once if writes are
- * acknowledged only after it, otherwise when {@code flush.ms} has passed, oldest write first. The
+ * acknowledged only after it, otherwise when {@code flush.ms} has passed, longest due first. The
  * number of concurrent fsyncs is limited; records written meanwhile are covered by the partition's
  * next one.
  *
@@ -29,12 +33,27 @@ final class FlushScheduler {
   private final int maxInFlight;
   private final Metrics.Timer delay;
   private final int maxOpenFiles;
-  private final Set<HostedPartition> dirty = new LinkedHashSet<>();
+
+  /** The partitions with unflushed writes, oldest write first. */
+  private final Map<HostedPartition, Due> dirty = new LinkedHashMap<>();
+
+  private final NavigableSet<Due> schedule = new TreeSet<>();
 
   /** Partitions that are flushed and still have an open file, longest clean first. */
   private final Set<HostedPartition> clean = new LinkedHashSet<>();
 
   private int inFlight;
+  private long lastNumber;
+
+  /** The time of a partition's next fsync; the number keeps equal times in order. */
+  private record Due(long nanos, long number, HostedPartition hosted) implements Comparable<Due> {
+    @Override
+    public int compareTo(Due other) {
+      return nanos == other.nanos
+          ? Long.compare(number, other.number)
+          : Long.signum(nanos - other.nanos);
+    }
+  }
 
   /**
    * @param maxInFlight the most concurrent fsyncs
@@ -50,7 +69,7 @@ final class FlushScheduler {
             "Time from a write to the end of the fsync that covers it.");
   }
 
-  /** Called when the partition may have been written to. */
+  /** Called when the partition may have been written to, or its fsync may be due earlier. */
   void touched(HostedPartition hosted) {
     if (!hosted.partition().isDirty() || hosted.isClosing()) {
       return;
@@ -59,8 +78,28 @@ final class FlushScheduler {
     if (inFlight < maxInFlight && hosted.partition().isFlushDue()) {
       begin(hosted);
     } else {
-      // A partition that is already in the set keeps its place, so that the oldest stays first.
-      dirty.add(hosted);
+      schedule(hosted);
+    }
+  }
+
+  private void schedule(HostedPartition hosted) {
+    long nanos = hosted.partition().flushDueNanos();
+    Due before = dirty.get(hosted);
+    if (before != null && before.nanos() == nanos) {
+      return;
+    }
+    if (before != null) {
+      schedule.remove(before);
+    }
+    Due due = new Due(nanos, ++lastNumber, hosted);
+    dirty.put(hosted, due);
+    schedule.add(due);
+  }
+
+  private void unschedule(HostedPartition hosted) {
+    Due due = dirty.remove(hosted);
+    if (due != null) {
+      schedule.remove(due);
     }
   }
 
@@ -76,7 +115,7 @@ final class FlushScheduler {
   }
 
   void forget(HostedPartition hosted) {
-    dirty.remove(hosted);
+    unschedule(hosted);
     clean.remove(hosted);
   }
 
@@ -92,11 +131,11 @@ final class FlushScheduler {
     }
   }
 
-  /** Starts the fsyncs that are due, oldest write first. */
+  /** Starts the fsyncs that are due. */
   void run() {
     closeLongestClean();
     while (inFlight < maxInFlight) {
-      HostedPartition due = oldestDue();
+      HostedPartition due = tooManyOpen() > 0 ? oldestToClose() : longestDue();
       if (due == null) {
         return;
       }
@@ -104,25 +143,43 @@ final class FlushScheduler {
     }
   }
 
-  /** Null if no fsync is due; forgets the partitions before it that need none any more. */
-  private @Nullable HostedPartition oldestDue() {
-    Iterator<HostedPartition> oldestFirst = dirty.iterator();
-    while (oldestFirst.hasNext()) {
-      HostedPartition hosted = oldestFirst.next();
-      if (tooManyOpen() > 0) {
-        hosted.partition().requestFlush();
-      }
+  /** Null if no fsync is due. Looks at no partition whose time has not come. */
+  private @Nullable HostedPartition longestDue() {
+    while (!schedule.isEmpty() && time.monotonicNanos() - schedule.first().nanos() >= 0) {
+      HostedPartition hosted = schedule.first().hosted();
       if (hosted.partition().isFlushDue()) {
         return hosted;
-      } else if (!hosted.partition().isDirty() || hosted.partition().offline().isPresent()) {
-        oldestFirst.remove();
+      } else if (needsFlush(hosted)) {
+        schedule(hosted);
+      } else {
+        unschedule(hosted);
       }
     }
     return null;
   }
 
+  /** The partition with the oldest write that can be flushed now; null if there is none. */
+  private @Nullable HostedPartition oldestToClose() {
+    Iterator<Due> oldestFirst = dirty.values().iterator();
+    while (oldestFirst.hasNext()) {
+      Due due = oldestFirst.next();
+      due.hosted().partition().requestFlush();
+      if (due.hosted().partition().isFlushDue()) {
+        return due.hosted();
+      } else if (!needsFlush(due.hosted())) {
+        oldestFirst.remove();
+        schedule.remove(due);
+      }
+    }
+    return null;
+  }
+
+  private static boolean needsFlush(HostedPartition hosted) {
+    return hosted.partition().isDirty() && hosted.partition().offline().isEmpty();
+  }
+
   private void begin(HostedPartition hosted) {
-    dirty.remove(hosted);
+    unschedule(hosted);
     inFlight++;
     long writtenNanos = hosted.partition().dirtySinceNanos();
     hosted.flush(

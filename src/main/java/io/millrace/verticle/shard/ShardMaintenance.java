@@ -114,6 +114,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
     repairs.onFollowed(followed, image);
+    flushes.touched(followed); // Its settings may have changed.
     if (followed.partition().log().damage().isEmpty()) {
       scrubber.add(followed.partition().id(), followed.partition().log());
     }

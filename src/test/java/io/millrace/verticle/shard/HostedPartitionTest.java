@@ -31,6 +31,8 @@ import org.junit.jupiter.api.Test;
 /** One partition's tasks, and the scheduler that begins its fsyncs. */
 class HostedPartitionTest {
   private static final NodeId SELF = new NodeId(0);
+  private static final PartitionImage LED =
+      new PartitionImage(0, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF));
 
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
@@ -127,6 +129,34 @@ class HostedPartitionTest {
   }
 
   @Test
+  void shouldFsyncEachPartitionAtItsOwnTimeAlsoAfterThatHasChanged() {
+    // given
+    List<InMemoryLog> logs = List.of(new InMemoryLog(), new InMemoryLog(), new InMemoryLog());
+    List<String> delays = List.of(Long.toString(Long.MAX_VALUE), "500", "100");
+    List<HostedPartition> all = new ArrayList<>();
+    for (int i = 0; i < logs.size(); i++) {
+      all.add(hosted(logs.get(i), Map.of("flush.ms", delays.get(i))));
+      append(all.get(i));
+      flushes.touched(all.get(i));
+    }
+    List<List<Long>> durable = new ArrayList<>();
+
+    // when
+    all.get(2).partition().follow(LED, TopicSettings.of(Map.of("flush.ms", "200")));
+    for (int step = 0; step < 4; step++) {
+      time.advanceMs(150);
+      flushes.run();
+      tasks.runAll();
+      durable.add(logs.stream().map(InMemoryLog::durableEndOffset).toList());
+    }
+
+    // then
+    assertThat(durable)
+        .containsExactly(
+            List.of(0L, 0L, 0L), List.of(0L, 0L, 1L), List.of(0L, 0L, 1L), List.of(0L, 1L, 1L));
+  }
+
+  @Test
   void shouldTakeAPartitionOfflineWhoseFsyncFails() {
     // given
     HostedPartition hosted = hosted(new InMemoryLog(), Map.of("flush.mode", "ack"));
@@ -209,9 +239,7 @@ class HostedPartitionTest {
             PartitionEnvironment.alone(SELF, time, 100),
             new PartitionLogs.OpenedLog(log, 0),
             TopicSettings.of(settings));
-    partition.follow(
-        new PartitionImage(0, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),
-        TopicSettings.of(settings));
+    partition.follow(LED, TopicSettings.of(settings));
     return new HostedPartition(partition, meters.acquire(topic), tasks);
   }
 }
