@@ -1,6 +1,9 @@
 package io.millrace.partition;
 
 import io.millrace.model.Isolation;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The waiting fetches of a partition's consumers. Those of {@link Isolation#COMMITTED} readers get
@@ -12,11 +15,25 @@ import io.millrace.model.Isolation;
 final class ConsumerFetches {
   private final WaitingFetches uncommitted = new WaitingFetches();
   private final WaitingFetches committed = new WaitingFetches();
+  private @Nullable Set<SessionWatch<?>.Place> sessions;
   private long stableOffset;
   private long undecidedBytes; // Between the last stable offset and the high watermark.
 
   WaitingFetches of(Isolation isolation) {
     return isolation == Isolation.COMMITTED ? committed : uncommitted;
+  }
+
+  void add(SessionWatch<?>.Place place) {
+    if (sessions == null) {
+      sessions = new LinkedHashSet<>(2);
+    }
+    sessions.add(place);
+  }
+
+  void remove(SessionWatch<?>.Place place) {
+    if (sessions != null && sessions.remove(place) && sessions.isEmpty()) {
+      sessions = null;
+    }
   }
 
   /**
@@ -27,11 +44,18 @@ final class ConsumerFetches {
   void onCommitted(long bytes, long highWatermark, long lastStableOffset) {
     uncommitted.onCommitted(bytes);
     undecidedBytes += bytes;
+    long readable = 0;
     if (lastStableOffset > stableOffset) {
       long decided = decidedBytes(highWatermark, lastStableOffset);
       undecidedBytes -= decided;
       stableOffset = lastStableOffset;
-      committed.onCommitted(Math.max(1, decided));
+      readable = Math.max(1, decided);
+      committed.onCommitted(readable);
+    }
+    if (sessions != null) {
+      for (SessionWatch<?>.Place place : sessions) {
+        place.onCommitted(bytes, readable);
+      }
     }
   }
 
@@ -50,5 +74,8 @@ final class ConsumerFetches {
     undecidedBytes = 0;
     uncommitted.fireAll();
     committed.fireAll();
+    if (sessions != null) {
+      sessions.forEach(place -> place.onLost());
+    }
   }
 }

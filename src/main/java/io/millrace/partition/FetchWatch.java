@@ -36,6 +36,11 @@ public final class FetchWatch {
     partition.consumerFetches().of(isolation).add(this, entry);
   }
 
+  /** Counts the bytes that its reader can read in all partitions of a session from now on. */
+  public void watch(SessionWatch<?> session) {
+    session.waiting().add(this, 0);
+  }
+
   /**
    * Counts the bytes appended to this partition from now on, and each move of the high watermark as
    * one more.

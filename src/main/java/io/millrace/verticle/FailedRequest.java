@@ -24,6 +24,9 @@ public final class FailedRequest {
           new ShardReply.Appended(
               id, append.entries().stream().map(FailedRequest::appended).toList()));
     }
+    if (request instanceof ShardRequest.SessionRead inSession) {
+      return reply(inSession.read());
+    }
     if (request instanceof ShardRequest.Read read) {
       ReadResult failed = ReadResult.failed(ERROR, ERROR.sentence());
       return Optional.of(

@@ -123,6 +123,17 @@ public final class BusPartitionClient implements PartitionClient {
     return call;
   }
 
+  /** The image version keeps it behind the session's reads that wait for an image. */
+  @Override
+  public void endSession(int id) {
+    ShardRequest end =
+        new ShardRequest.EndSession(
+            id, loop.address(), imageVersion.getAsLong(), loop.nowNanos() + Long.MAX_VALUE / 2);
+    for (int shard = 0; shard < ports.localCount(); shard++) {
+      ports.port(shard).sender().send(end);
+    }
+  }
+
   @Override
   public Future<OffsetsReply> offsets(OffsetsRequest request) {
     RepeatableCall<OffsetsRequest.Entry, OffsetResult> call =

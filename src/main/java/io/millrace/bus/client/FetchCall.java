@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -63,7 +64,11 @@ final class FetchCall implements PartitionClient.Waiting {
 
   private List<ShardSplit<FetchRequest.Entry>> split() {
     splitVersion = ports.version();
-    return ShardSplit.of(request.entries(), this::portOf);
+    List<ShardSplit<FetchRequest.Entry>> listed = ShardSplit.of(request.entries(), this::portOf);
+    // Any shard may have news for a session.
+    return request.session().isEmpty()
+        ? listed
+        : ShardSplit.withAllPorts(listed, ports.localCount());
   }
 
   private int portOf(FetchRequest.Entry entry) {
@@ -175,21 +180,25 @@ final class FetchCall implements PartitionClient.Waiting {
   private void answer() {
     Consumer<FetchReply> callback = whenDone;
     toDone();
-    @Nullable ReadResult[] results = new ReadResult[request.entries().size()];
+    List<FetchRequest.Entry> news = new ArrayList<>();
+    boolean isWatched = request.session().isPresent();
+    List<@Nullable ReadResult> results =
+        new ArrayList<>(Collections.nCopies(request.entries().size(), null));
     for (FetchPart part : parts) {
-      part.handOver(results);
+      part.handOver(results, news);
+      isWatched &= !part.port.remote();
     }
     parts.forEach(FetchPart::drop);
     if (callback != null) {
-      callback.accept(new FetchReply(bounded(results)));
+      callback.accept(new FetchReply(bounded(results), news, isWatched));
     }
   }
 
   /**
    * Keeps the results in order up to {@code maxBytes}; the first one with records is always kept.
    */
-  private List<ReadResult> bounded(@Nullable ReadResult[] results) {
-    List<ReadResult> kept = new ArrayList<>(results.length);
+  private List<ReadResult> bounded(List<@Nullable ReadResult> results) {
+    List<ReadResult> kept = new ArrayList<>(results.size());
     long sum = 0;
     for (ReadResult result : results) {
       ReadResult found = result == null ? unanswered() : result;

@@ -16,6 +16,7 @@ final class FetchPart extends ShardCall {
   private final FetchCall fetch;
   private final ShardSplit<FetchRequest.Entry> split;
   private List<ReadResult> results = List.of();
+  private List<FetchRequest.Entry> sessionNews = List.of();
   private boolean gathered;
   private boolean watching;
   private boolean news;
@@ -33,16 +34,20 @@ final class FetchPart extends ShardCall {
   }
 
   void read(FetchRequest request, ShardRequest.WaitFor waitFor) {
+    FetchRequest.Session session = port.remote() ? null : request.session().orElse(null);
     send(
-        id ->
-            new ShardRequest.Read(
-                id,
-                replyTo(),
-                split.entries(),
-                request.maxBytes(),
-                waitFor,
-                request.imageVersion(),
-                deadlineNanos()));
+        id -> {
+          ShardRequest.Read read =
+              new ShardRequest.Read(
+                  id,
+                  replyTo(),
+                  split.entries(),
+                  request.maxBytes(),
+                  waitFor,
+                  request.imageVersion(),
+                  deadlineNanos());
+          return session == null ? read : new ShardRequest.SessionRead(read, session);
+        });
   }
 
   boolean isWatching() {
@@ -72,10 +77,16 @@ final class FetchPart extends ShardCall {
     moveDeadline(deadlineNanos);
   }
 
-  /** Moves the results into the fetch's reply. */
-  void handOver(@Nullable ReadResult[] all) {
+  /** Moves the results into the fetch's reply: to their entry's position, or news to the end. */
+  void handOver(List<@Nullable ReadResult> all, List<FetchRequest.Entry> allNews) {
+    int listed = split.entries().size();
     for (int i = 0; i < results.size(); i++) {
-      all[split.position(i)] = results.get(i);
+      if (i < listed) {
+        all.set(split.position(i), results.get(i));
+      } else {
+        all.add(results.get(i));
+        allNews.add(sessionNews.get(i - listed));
+      }
     }
     results = List.of();
   }
@@ -113,7 +124,10 @@ final class FetchPart extends ShardCall {
 
   @Override
   void replied(BusReply reply) {
-    if (reply instanceof ShardReply.ReadDone done) {
+    if (reply instanceof ShardReply.SessionReadDone inSession) {
+      sessionNews = inSession.news();
+      replied(inSession.done());
+    } else if (reply instanceof ShardReply.ReadDone done) {
       releaseSlices();
       results = done.results();
       watching = done.watching();
@@ -138,7 +152,8 @@ final class FetchPart extends ShardCall {
   void late(BusReply reply) {
     // A shard that still watches for the fetch must be told to stop; all its other replies are
     // final.
-    if (reply instanceof ShardReply.ReadDone done && done.watching()) {
+    BusReply read = reply instanceof ShardReply.SessionReadDone both ? both.done() : reply;
+    if (read instanceof ShardReply.ReadDone done && done.watching()) {
       forgetAtShard();
     }
     super.late(reply);

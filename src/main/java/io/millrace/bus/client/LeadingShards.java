@@ -54,7 +54,7 @@ final class LeadingShards implements ShardPorts {
     if (self.equals(leader)) {
       return local.portOf(partition);
     }
-    return leader == null || localOnly ? NOBODY : local.count() + leader.value();
+    return leader == null || localOnly ? NOBODY : localCount() + leader.value();
   }
 
   /** The local shard, which refuses the request itself if it has no replica. */
@@ -68,9 +68,9 @@ final class LeadingShards implements ShardPorts {
     if (number == NOBODY) {
       return closed(localOnly ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.LEADER_NOT_AVAILABLE);
     }
-    return number < local.count()
+    return number < localCount()
         ? local.port(number)
-        : nodes.computeIfAbsent(number - local.count(), this::toNode);
+        : nodes.computeIfAbsent(number - localCount(), this::toNode);
   }
 
   private static ShardPort closed(ErrorCode answer) {
@@ -91,6 +91,11 @@ final class LeadingShards implements ShardPorts {
         bus.sender(Addresses.shards(new NodeId(node))),
         new Admission(Integer.MAX_VALUE, Long.MAX_VALUE),
         ErrorCode.LEADER_NOT_AVAILABLE);
+  }
+
+  @Override
+  public int localCount() {
+    return local.localCount();
   }
 
   @Override

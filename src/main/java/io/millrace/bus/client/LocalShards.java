@@ -28,7 +28,8 @@ final class LocalShards implements ShardPorts {
     this.ports = List.copyOf(all);
   }
 
-  int count() {
+  @Override
+  public int localCount() {
     return ports.size();
   }
 

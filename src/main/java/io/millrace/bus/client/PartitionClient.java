@@ -30,6 +30,9 @@ public interface PartitionClient {
   /** Reads records, and waits for more if there are fewer than {@code minBytes}. */
   Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone);
 
+  /** Ends a {@link FetchRequest.Session}; a client that watches no partitions has nothing to do. */
+  default void endSession(int id) {}
+
   /** Looks up offsets; completes with a result for each entry, never fails. */
   Future<OffsetsReply> offsets(OffsetsRequest request);
 

@@ -14,6 +14,9 @@ interface ShardPorts {
 
   ShardPort port(int number);
 
+  /** The number of this node's shards, which have the first ports. */
+  int localCount();
+
   /** A version that changes whenever partitions may have moved to another port. */
   long version();
 }

@@ -3,6 +3,7 @@ package io.millrace.bus.client;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -76,6 +77,16 @@ final class ShardSplit<E> {
       splits.add(splitOf(each, all, owner));
     }
     return splits;
+  }
+
+  /** These splits, and an empty one for each other port below this number. */
+  static <E> List<ShardSplit<E>> withAllPorts(List<ShardSplit<E>> splits, int count) {
+    List<ShardSplit<E>> all = new ArrayList<>(splits);
+    BitSet missing = new BitSet();
+    missing.set(0, count);
+    splits.stream().filter(split -> split.port >= 0).forEach(split -> missing.clear(split.port));
+    missing.stream().forEach(port -> all.add(new ShardSplit<>(port, List.of(), new int[0])));
+    return all;
   }
 
   private static <E> ShardSplit<E> splitOf(int port, List<E> all, int[] owner) {

@@ -3,6 +3,7 @@ package io.millrace.bus.request;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A request to read from partitions in any shards.
@@ -12,9 +13,30 @@ import java.util.List;
  *     least one whole batch
  * @param imageVersion the version of the image in which the sender looked up the partitions
  * @param deadlineNanos monotonic; after it the fetch returns the available records
+ * @param session if present, partitions of earlier fetches are read as well once they change
  */
 public record FetchRequest(
-    List<Entry> entries, int minBytes, int maxBytes, long imageVersion, long deadlineNanos) {
+    List<Entry> entries,
+    int minBytes,
+    int maxBytes,
+    long imageVersion,
+    long deadlineNanos,
+    Optional<Session> session) {
+  /** A fetch of these entries alone. */
+  public FetchRequest(
+      List<Entry> entries, int minBytes, int maxBytes, long imageVersion, long deadlineNanos) {
+    this(entries, minBytes, maxBytes, imageVersion, deadlineNanos, Optional.empty());
+  }
+
+  /**
+   * A series of fetches whose partitions the shards of this node go on watching. One that has
+   * changed is in every reply as {@link FetchReply#news}, until it is an entry again or forgotten.
+   *
+   * @param id unique among the sessions of an event loop
+   * @param forgotten the partitions that are no longer wanted
+   */
+  public record Session(int id, List<PartitionId> forgotten) {}
+
   /**
    * One partition.
    *

@@ -49,6 +49,23 @@ public sealed interface ShardReply extends BusReply {
   }
 
   /**
+   * The results of a read in a session: those of its entries, then one for each of the news.
+   *
+   * @param news the other partitions of the session that have changed
+   */
+  record SessionReadDone(ReadDone done, List<FetchRequest.Entry> news) implements ShardReply {
+    @Override
+    public long correlationId() {
+      return done.correlationId();
+    }
+
+    @Override
+    public void discard() {
+      done.discard();
+    }
+  }
+
+  /**
    * The partitions of a waiting read have new records. The shard has ended the wait; the sender
    * must read again.
    */

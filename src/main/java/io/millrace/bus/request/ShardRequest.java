@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A request to a log shard. Each is answered by one {@link ShardReply} with its correlation id,
- * except {@link Forget}; a {@link Read} that waits gets a second reply.
+ * except {@link Forget} and {@link EndSession}; a {@link Read} that waits gets a second reply.
  */
 public sealed interface ShardRequest extends BusMessage {
   /** Unique among the requests of its reply address. */
@@ -72,6 +72,37 @@ public sealed interface ShardRequest extends BusMessage {
       return entries.stream().anyMatch(entry -> entry.isolation() == Isolation.COMMITTED);
     }
   }
+
+  /**
+   * A {@link Read} in a session; answered by {@link ShardReply.SessionReadDone} instead of {@link
+   * ShardReply.ReadDone}. It never leaves its node.
+   */
+  record SessionRead(Read read, FetchRequest.Session session) implements ShardRequest {
+    @Override
+    public long correlationId() {
+      return read.correlationId();
+    }
+
+    @Override
+    public Address<ReplyBatch> replyTo() {
+      return read.replyTo();
+    }
+
+    @Override
+    public long imageVersion() {
+      return read.imageVersion();
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return read.deadlineNanos();
+    }
+  }
+
+  /** Ends the watch of a session, whose id is the correlation id; not answered, and local. */
+  record EndSession(
+      long correlationId, Address<ReplyBatch> replyTo, long imageVersion, long deadlineNanos)
+      implements ShardRequest {}
 
   /**
    * The condition for which a read waits.

@@ -5,16 +5,23 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.partition.FetchWatch;
+import io.millrace.partition.SessionWatch;
 import io.millrace.record.ReadResult;
 import io.millrace.verticle.Outbox;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handler of read requests to a shard, which also keeps the watches of waiting reads. A watch
@@ -23,6 +30,11 @@ import java.util.concurrent.Executor;
  * <p>Threading: the shard's thread.
  */
 final class ReadHandler {
+  private static final ReadResult THROTTLED =
+      ReadResult.failed(
+          ErrorCode.THROTTLED,
+          "too many fetches are waiting at this log shard (shard.waiting.fetches); retry later");
+
   private final ShardPartitions partitions;
   private final Tasks tasks;
   private final Outbox outbox;
@@ -43,35 +55,40 @@ final class ReadHandler {
     this.maxWaiting = maxWaiting;
   }
 
-  void handle(ShardRequest.Read request) {
-    new ReadPass(
-            partitions, tasks, request.entries(), request.maxBytes(), pass -> done(request, pass))
-        .run();
+  /**
+   * Reads a request's entries.
+   *
+   * @param session the watch of the request's session, whose changed partitions are read as well
+   */
+  void handle(ShardRequest.Read request, @Nullable SessionWatch<FetchRequest.Entry> session) {
+    Round round = new Round(request, session);
+    round.read(pass -> done(round, pass));
   }
 
-  private void done(ShardRequest.Read request, ReadPass pass) {
-    ShardRequest.WaitFor waitFor = request.waitFor();
+  private void done(Round round, ReadPass pass) {
+    ShardRequest.WaitFor waitFor = round.request.waitFor();
     boolean enough = pass.isFailed() || pass.sizeBytes() >= waitFor.minBytes() || pass.isFull();
     if (waitFor.minBytes() <= 0 || enough) {
-      answer(request, pass.results(), false);
-    } else if (pass.isStale()) {
+      round.answer(pass.results(), false);
+    } else if (pass.isStale() || round.isStale()) {
       // More records were committed during the disk read, which a watch would miss: read again.
       pass.release();
-      handle(request);
+      handle(round.request, round.session);
     } else if (waiting.size() >= maxWaiting) {
       pass.release();
-      answer(request, throttled(request), false);
+      round.answer(Collections.nCopies(pass.results().size(), THROTTLED), false);
     } else {
-      watch(request, pass);
+      watch(round, pass);
       if (waitFor.sole()) {
         // No other shard takes part, so the shard reads again itself when there is enough.
         pass.release();
       }
-      answer(request, pass.results(), true);
+      round.answer(pass.results(), true);
     }
   }
 
-  private void watch(ShardRequest.Read request, ReadPass pass) {
+  private void watch(Round round, ReadPass pass) {
+    ShardRequest.Read request = round.request;
     Caller key = Caller.of(request);
     ShardRequest.WaitFor waitFor = request.waitFor();
     long wakeBytes = waitFor.sole() ? waitFor.minBytes() - pass.sizeBytes() : waitFor.wakeBytes();
@@ -82,10 +99,14 @@ final class ReadHandler {
               Waiting woken = waiting.remove(key);
               if (woken != null) {
                 // After the event, so that several appends in one event wake a reader once.
-                afterwards.execute(() -> onNewRecords(request, pass, woken.watch.end()));
+                afterwards.execute(() -> onNewRecords(round, pass, woken.watch.end()));
               }
             });
     waiting.put(key, new Waiting(watch, waitFor.untilNanos()));
+    if (round.session != null) {
+      watch.watch(round.session);
+      return;
+    }
     for (int i = 0; i < request.entries().size(); i++) {
       int entry = i;
       FetchRequest.Entry read = request.entries().get(i);
@@ -95,25 +116,61 @@ final class ReadHandler {
     }
   }
 
-  private void onNewRecords(ShardRequest.Read request, ReadPass before, BitSet changed) {
-    if (request.waitFor().sole()) {
-      before.again(changed, pass -> answer(request, pass.results(), false)).run();
-    } else {
+  private void onNewRecords(Round round, ReadPass before, BitSet changed) {
+    ShardRequest.Read request = round.request;
+    if (!request.waitFor().sole()) {
       outbox.reply(request.replyTo(), new ShardReply.Woken(request.correlationId()));
+    } else if (round.session == null) {
+      before.again(changed, pass -> round.answer(pass.results(), false)).run();
+    } else {
+      Round next = new Round(request, round.session);
+      next.read(pass -> next.answer(pass.results(), false));
     }
   }
 
-  private void answer(ShardRequest.Read request, List<ReadResult> results, boolean watching) {
-    outbox.reply(
-        request.replyTo(), new ShardReply.ReadDone(request.correlationId(), results, watching));
+  /** The partitions that a request reads now: its entries, and the news of its session. */
+  private final class Round {
+    final ShardRequest.Read request;
+    final @Nullable SessionWatch<FetchRequest.Entry> session;
+    private final List<FetchRequest.Entry> news;
+    private final long changes;
+
+    Round(ShardRequest.Read request, @Nullable SessionWatch<FetchRequest.Entry> session) {
+      this.request = request;
+      this.session = session;
+      this.news = session == null ? List.of() : without(session.changed(), request.entries());
+      this.changes = session == null ? 0 : session.changes();
+    }
+
+    void read(Consumer<ReadPass> whenDone) {
+      List<FetchRequest.Entry> entries = request.entries();
+      if (!news.isEmpty()) {
+        entries = new ArrayList<>(entries);
+        entries.addAll(news);
+      }
+      new ReadPass(partitions, tasks, entries, request.maxBytes(), whenDone).run();
+    }
+
+    boolean isStale() {
+      return session != null && session.changes() != changes;
+    }
+
+    void answer(List<ReadResult> results, boolean watching) {
+      ShardReply.ReadDone done =
+          new ShardReply.ReadDone(request.correlationId(), results, watching);
+      outbox.reply(
+          request.replyTo(), session == null ? done : new ShardReply.SessionReadDone(done, news));
+    }
   }
 
-  private static List<ReadResult> throttled(ShardRequest.Read request) {
-    String reason =
-        "too many fetches are waiting at this log shard (shard.waiting.fetches); retry later";
-    return request.entries().stream()
-        .map(e -> ReadResult.failed(ErrorCode.THROTTLED, reason))
-        .toList();
+  private static List<FetchRequest.Entry> without(
+      List<FetchRequest.Entry> all, List<FetchRequest.Entry> others) {
+    if (all.isEmpty() || others.isEmpty()) {
+      return all;
+    }
+    Set<PartitionId> left = new HashSet<>();
+    others.forEach(entry -> left.add(entry.partition()));
+    return all.stream().filter(entry -> !left.contains(entry.partition())).toList();
   }
 
   void forget(ShardRequest.Forget request) {

@@ -44,6 +44,7 @@ final class Shard {
   private final ShardMaintenance upkeep;
   private final AppendHandler appends;
   private final ReadHandler reads;
+  private final WatchedSessions sessions;
   private final OffsetsHandler offsets;
   private final DeletionHandler deletions;
   private final DescriptionHandler descriptions;
@@ -96,6 +97,7 @@ final class Shard {
             outbox,
             afterwards::add,
             environment.settings().get(ServerSettings.SHARD_WAITING_FETCHES));
+    this.sessions = new WatchedSessions(partitions, environment.replication().lease());
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
     this.replicaFetches =
         new ReplicaFetchHandler(
@@ -212,7 +214,11 @@ final class Shard {
     if (request instanceof ShardRequest.Append append) {
       appends.handle(append);
     } else if (request instanceof ShardRequest.Read read) {
-      reads.handle(read);
+      reads.handle(read, null);
+    } else if (request instanceof ShardRequest.SessionRead read) {
+      reads.handle(read.read(), sessions.update(read));
+    } else if (request instanceof ShardRequest.EndSession end) {
+      sessions.end(end);
     } else if (request instanceof ShardRequest.Forget forget) {
       reads.forget(forget);
     } else if (request instanceof ShardRequest.FindOffsets find) {
@@ -261,6 +267,7 @@ final class Shard {
       return;
     }
     reads.expire(time.monotonicNanos());
+    sessions.expire(time.monotonicNanos());
     unpark();
     partitions.countOffline();
     partitions.retryOffline();
