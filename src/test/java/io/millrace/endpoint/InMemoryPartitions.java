@@ -46,6 +46,9 @@ public class InMemoryPartitions implements PartitionClient {
   private final Set<Waiter> waiters = new HashSet<>();
   private final Set<RecordSlice> slices = new HashSet<>();
   private ErrorCode failure = ErrorCode.NONE;
+  private final List<Integer> endedSessions = new ArrayList<>();
+  private FetchRequest lastFetch;
+  private boolean claimsToWatch;
   private boolean isBroken;
   private boolean isUndecided;
   private @Nullable List<Runnable> held;
@@ -207,7 +210,26 @@ public class InMemoryPartitions implements PartitionClient {
       left -= result.slice().map(RecordSlice::sizeBytes).orElse(0);
       results.add(result);
     }
-    return new FetchReply(results);
+    lastFetch = request;
+    return new FetchReply(results, List.of(), claimsToWatch && request.session().isPresent());
+  }
+
+  /** Answers as if it watched the partitions of sessions, but never has news of them. */
+  public synchronized void claimToWatch() {
+    claimsToWatch = true;
+  }
+
+  public synchronized FetchRequest lastFetch() {
+    return lastFetch;
+  }
+
+  @Override
+  public synchronized void endSession(int id) {
+    endedSessions.add(id);
+  }
+
+  public synchronized List<Integer> endedSessions() {
+    return List.copyOf(endedSessions);
   }
 
   private ReadResult read(FetchRequest.Entry entry, int budget) {

@@ -16,7 +16,7 @@ public sealed interface FetchContext {
   }
 
   /**
-   * All partitions of a session.
+   * The partitions of a session that are not quiet.
    *
    * @param isIncremental whether the response has only partitions with changes; otherwise all, as
    *     for the first request

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -31,6 +32,8 @@ public final class FetchSessions {
   private final FetchSessionSlots slots;
   private final IntSupplier randomIds;
   private final LongSupplier nowNanos;
+  private final LongSupplier imageVersion;
+  private final IntConsumer endWatch;
   private final Map<Integer, FetchSession> sessions = new HashMap<>();
 
   /**
@@ -38,8 +41,16 @@ public final class FetchSessions {
    *
    * @param slots shared by all loops
    * @param randomIds random numbers; those that are not usable as a new id are skipped
+   * @param endWatch ends the shards' watch of the session with this id
    */
-  FetchSessions(FetchSessionSlots slots, IntSupplier randomIds, LongSupplier nowNanos) {
+  FetchSessions(
+      FetchSessionSlots slots,
+      IntSupplier randomIds,
+      LongSupplier nowNanos,
+      LongSupplier imageVersion,
+      IntConsumer endWatch) {
+    this.imageVersion = imageVersion;
+    this.endWatch = endWatch;
     this.slots = slots;
     this.randomIds = randomIds;
     this.nowNanos = nowNanos;
@@ -72,7 +83,7 @@ public final class FetchSessions {
       return new FetchContext.Sessionless(named(request, byId));
     }
     sessions.put(session.id(), session);
-    return new FetchContext.InSession(session, false, session.partitions());
+    return inSession(session, false, request);
   }
 
   private FetchContext goOn(FetchRequestData request, boolean byId, FetchSession session) {
@@ -86,13 +97,18 @@ public final class FetchSessions {
     session.update(request);
     session.advance(nowNanos.getAsLong());
     if (session.size() > 0 && slots.tryGrow(session.size() - before)) {
-      return new FetchContext.InSession(session, true, session.partitions());
+      return inSession(session, true, request);
     }
     // Nothing is left to fetch, or there are too many partitions: the response says that there is
     // no session.
-    sessions.remove(session.id());
-    slots.close(before);
+    close(session, before);
     return new FetchContext.Sessionless(session.partitions());
+  }
+
+  private FetchContext inSession(
+      FetchSession session, boolean isIncremental, FetchRequestData request) {
+    return new FetchContext.InSession(
+        session, isIncremental, session.toRead(imageVersion.getAsLong(), request.isolationLevel()));
   }
 
   private boolean makeRoom(int partitionCount) {
@@ -135,7 +151,14 @@ public final class FetchSessions {
   }
 
   public void close(FetchSession session) {
+    close(session, session.size());
+  }
+
+  private void close(FetchSession session, int partitionSlots) {
     sessions.remove(session.id());
-    slots.close(session.size());
+    slots.close(partitionSlots);
+    if (session.isWatched()) {
+      endWatch.accept(session.id());
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
+import io.millrace.model.PartitionId;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.ReadResult;
@@ -51,6 +52,11 @@ public final class FetchedPartition {
 
   public Key key() {
     return key;
+  }
+
+  /** The partition as it was last looked up; empty if it was not found. */
+  Optional<PartitionId> id() {
+    return Optional.ofNullable(entry).map(FetchRequest.Entry::partition);
   }
 
   /** Changes the position or the limits. */
@@ -139,6 +145,23 @@ public final class FetchedPartition {
         || result.highWatermark() != toldHighWatermark
         || result.lastStableOffset() != toldLastStableOffset
         || result.logStartOffset() != toldLogStartOffset;
+  }
+
+  /**
+   * Whether a read needs no repeating until the partition changes: it has found the reader at the
+   * end. Reads of {@code __consumer_offsets} are always repeated, since they limit a fetch's size.
+   */
+  boolean isAtEnd(FetchRequest.Entry read, ReadResult result) {
+    long end =
+        read.isolation() == Isolation.COMMITTED
+            ? result.lastStableOffset()
+            : result.highWatermark();
+    return isReadBy(read) && read.offset() == end && !hasNews(result) && !isOfOffsetsTopic;
+  }
+
+  /** Whether this entry is still what the client asks for, and may read. */
+  boolean isReadBy(FetchRequest.Entry read) {
+    return lookedUpIn >= 0 && read.equals(entry);
   }
 
   public void told(ReadResult result) {

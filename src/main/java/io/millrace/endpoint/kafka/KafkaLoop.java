@@ -83,7 +83,11 @@ public final class KafkaLoop {
             services.listener().time());
     this.fetchSessions =
         new FetchSessions(
-            services.fetchSessions(), () -> ThreadLocalRandom.current().nextInt(), this::nowNanos);
+            services.fetchSessions(),
+            () -> ThreadLocalRandom.current().nextInt(),
+            this::nowNanos,
+            () -> image().version(),
+            partitions::endSession);
     this.meters = new RequestMeters(services.listener().metrics(), Listener.KAFKA);
     this.apis = handlers.apply(this);
   }

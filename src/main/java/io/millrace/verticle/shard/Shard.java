@@ -97,7 +97,10 @@ final class Shard {
             outbox,
             afterwards::add,
             environment.settings().get(ServerSettings.SHARD_WAITING_FETCHES));
-    this.sessions = new WatchedSessions(partitions, environment.replication().lease());
+    this.sessions =
+        new WatchedSessions(
+            id -> partitions.get(id).map(HostedPartition::partition),
+            environment.replication().lease());
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
     this.replicaFetches =
         new ReplicaFetchHandler(

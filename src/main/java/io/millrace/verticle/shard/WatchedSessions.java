@@ -4,11 +4,15 @@ import io.millrace.bus.request.Caller;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.Lease;
+import io.millrace.model.PartitionId;
+import io.millrace.partition.Partition;
 import io.millrace.partition.SessionWatch;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The watches of the fetch sessions that read from a shard. Their number and size are limited by
@@ -20,7 +24,7 @@ final class WatchedSessions {
   /** Far longer than an endpoint relies on a watch: after this it has listed everything again. */
   private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  private final ShardPartitions partitions;
+  private final Function<PartitionId, Optional<Partition>> partitions;
   private final Lease lease;
   private final Map<Caller, Session> sessions = new HashMap<>();
 
@@ -29,7 +33,7 @@ final class WatchedSessions {
     long deadlineNanos;
   }
 
-  WatchedSessions(ShardPartitions partitions, Lease lease) {
+  WatchedSessions(Function<PartitionId, Optional<Partition>> partitions, Lease lease) {
     this.partitions = partitions;
     this.lease = lease;
   }
@@ -43,12 +47,11 @@ final class WatchedSessions {
     SessionWatch<FetchRequest.Entry> watch = session.watch;
     request.session().forgotten().forEach(watch::forget);
     for (FetchRequest.Entry entry : request.read().entries()) {
-      HostedPartition hosted = partitions.get(entry.partition()).orElse(null);
-      if (hosted == null) {
-        watch.forget(entry.partition());
-      } else {
-        watch.watch(hosted.partition(), entry.isolation(), entry);
-      }
+      partitions
+          .apply(entry.partition())
+          .ifPresentOrElse(
+              partition -> watch.watch(partition, entry.isolation(), entry),
+              () -> watch.forget(entry.partition()));
     }
     if (!lease.isValid()) {
       watch.onAllChanged(); // Their readers must hear of it, and look for the new leaders.

@@ -3,12 +3,14 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.millrace.bus.request.FetchRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TopicName;
 import io.millrace.model.image.TopicImage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -314,6 +316,30 @@ final class FetchSessionIT {
     assertThat(full.errorCode()).isZero();
     assertThat(full.sessionId()).isZero();
     assertThat(told(full)).containsExactly(0);
+  }
+
+  @Test
+  void shouldReadOnlyWhatIsNotQuietInALargeSessionAndEndItsWatch() throws Exception {
+    // given
+    KafkaFixture.await(broker.metadata.createPartitions(new TopicName("t"), MANY));
+    broker.partitions.claimToWatch();
+    Map<Integer, Long> starts = new HashMap<>();
+    IntStream.range(0, MANY).forEach(number -> starts.put(number, 0L));
+    produce("t", 1, "a");
+    int session = fetch(0, 0, starts).sessionId();
+
+    // when
+    fetch(17, session, 1, Map.of(2, 0L), List.of(3));
+    FetchRequest read = broker.partitions.lastFetch();
+    fetch(session, -1, Map.of());
+
+    // then
+    assertThat(read.entries())
+        .extracting(entry -> entry.partition().partition())
+        .containsExactly(1, 2);
+    assertThat(read.session().orElseThrow().forgotten())
+        .containsExactly(broker.topic.partitionId(3));
+    assertThat(broker.partitions.endedSessions()).containsExactly(session);
   }
 
   @Test

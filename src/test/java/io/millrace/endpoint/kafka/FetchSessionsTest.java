@@ -20,7 +20,7 @@ final class FetchSessionsTest {
   private final AtomicInteger ids = new AtomicInteger(-3);
   private final AtomicLong now = new AtomicLong();
   private final FetchSessions sessions =
-      new FetchSessions(slots, ids::incrementAndGet, () -> now.get());
+      new FetchSessions(slots, ids::incrementAndGet, now::get, () -> 1, id -> {});
   private final Object client = new Object();
 
   private static FetchRequestData request(int sessionId, int epoch, int... partitions) {

@@ -26,6 +26,7 @@ final class RawKafkaClient implements AutoCloseable {
   private final DataInputStream in;
 
   RawKafkaClient(String host, int port) throws IOException {
+    socket.setTcpNoDelay(true);
     socket.connect(new InetSocketAddress(host, port), (int) KafkaBroker.TIMEOUT_MS);
     socket.setSoTimeout((int) KafkaBroker.TIMEOUT_MS);
     out = new DataOutputStream(socket.getOutputStream());

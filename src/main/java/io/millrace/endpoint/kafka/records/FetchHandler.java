@@ -5,6 +5,7 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.quota.QuotaKey.CONSUMER_BYTE_RATE;
 
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
@@ -22,6 +23,7 @@ import io.millrace.record.ReadResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -112,8 +114,8 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     partitions.forEach(
         partition -> partition.lookUp(image, topics, request.rackId(), isolation, selector));
     List<FetchRequest.Entry> entries = answer.entries();
-    if (entries.isEmpty()) {
-      answer.send(List.of());
+    if (entries.isEmpty() && !answer.hasQuiet()) {
+      answer.send(new FetchReply(List.of()));
       return;
     }
     BitSet toConvert = entriesOfOffsetsTopic(partitions);
@@ -128,13 +130,15 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     boolean isTold = partitions.stream().anyMatch(FetchedPartition::hasPreferredReplica);
     int minBytes = isTold ? 0 : Math.max(0, Math.min(request.minBytes(), Math.max(1, most)));
     long deadlineNanos = loop.inMs(Math.max(0, request.maxWaitMs()));
-    call.connection().fetches().onFetch(call.head().clientId(), partitions, deadlineNanos);
+    Optional<FetchRequest.Session> watch = answer.watch();
+    List<FetchedPartition> all = watch.isPresent() ? List.of() : partitions;
+    call.connection().fetches().onFetch(call.head().clientId(), all, deadlineNanos);
     PartitionClient.Waiting waiting =
         loop.partitions()
             .fetch(
-                new FetchRequest(entries, minBytes, most, loop.image().version(), deadlineNanos),
-                reply ->
-                    call.guarded(() -> answer.send(inKafkaFormat(reply.results(), toConvert))));
+                new FetchRequest(
+                    entries, minBytes, most, loop.image().version(), deadlineNanos, watch),
+                reply -> call.guarded(() -> answer.send(inKafkaFormat(reply, toConvert))));
     if (!call.isAnswered()) {
       call.onCancel(waiting::cancel);
     }
@@ -151,13 +155,13 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     return found;
   }
 
-  private List<ReadResult> inKafkaFormat(List<ReadResult> results, BitSet toConvert) {
+  private FetchReply inKafkaFormat(FetchReply reply, BitSet toConvert) {
     if (toConvert.isEmpty()) {
-      return results;
+      return reply;
     }
-    List<ReadResult> converted = new ArrayList<>(results);
+    List<ReadResult> results = new ArrayList<>(reply.results());
     toConvert.stream()
-        .forEach(i -> converted.set(i, ConvertedRecords.of(results.get(i), loop.offsetsFormat())));
-    return converted;
+        .forEach(i -> results.set(i, ConvertedRecords.of(results.get(i), loop.offsetsFormat())));
+    return new FetchReply(results, reply.news(), reply.isWatched());
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka.records;
 
+import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.ClientAddress;
@@ -17,6 +18,7 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -47,6 +49,7 @@ final class FetchResponseBuilder {
   private final List<FetchedPartition> partitions;
   private final @Nullable FetchSession session;
   private final boolean onlyNews;
+  private final List<FetchRequest.Entry> entries;
   private final FetchResponseData response = new FetchResponseData();
   private @Nullable FetchableTopicResponse last;
 
@@ -60,6 +63,7 @@ final class FetchResponseBuilder {
     this.topics = topics;
     this.accessVersion = topics.access().version();
     this.partitions = partitions;
+    this.entries = new ArrayList<>(partitions.size());
     this.session = session;
     this.onlyNews = onlyNews;
     if (session != null) {
@@ -78,9 +82,8 @@ final class FetchResponseBuilder {
         call, topics, scope.partitions(), scope.session(), scope.isIncremental());
   }
 
-  /** The log reads for the partitions that exist. */
+  /** The log reads for the partitions that exist; called once, after they are looked up. */
   List<FetchRequest.Entry> entries() {
-    List<FetchRequest.Entry> entries = new ArrayList<>(partitions.size());
     for (FetchedPartition partition : partitions) {
       if (partition.refusal().isEmpty()) {
         entries.add(partition.entry());
@@ -89,24 +92,52 @@ final class FetchResponseBuilder {
     return entries;
   }
 
-  /** Sends the results, in the order of the entries; takes ownership of the slices. */
-  void send(List<ReadResult> results) {
-    // The client may have lost its rights while the request waited for records.
-    boolean isRecheck = topics.access().version() != accessVersion;
+  /** See {@link FetchSession#hasQuiet}. */
+  boolean hasQuiet() {
+    return session != null && session.hasQuiet();
+  }
+
+  /** See {@link FetchSession#watch}. */
+  Optional<FetchRequest.Session> watch() {
+    return session == null ? Optional.empty() : session.watch(partitions);
+  }
+
+  /** Sends the results; takes ownership of the slices. */
+  void send(FetchReply reply) {
+    // First, so that news without records come before the partitions that had their turn.
+    List<Optional<FetchedPartition>> news =
+        session == null ? List.of() : reply.news().stream().map(session::onNews).toList();
+    List<ReadResult> results = reply.results();
     int next = 0;
     for (FetchedPartition partition : partitions) {
       if (partition.refusal().isPresent()) {
         refuse(slot(partition), partition.refusal().get());
         partition.onErrorReturned();
-      } else if (isRecheck && !mayRead(partition)) {
-        results.get(next++).slice().ifPresent(RecordSlice::release);
-        refuse(slot(partition), Errors.TOPIC_AUTHORIZATION_FAILED);
-        partition.onErrorReturned();
-      } else {
-        add(partition, results.get(next++));
+        continue;
       }
+      ReadResult result = results.get(next);
+      addIfAllowed(partition, result);
+      if (session != null && reply.isWatched()) {
+        session.onWatched(partition, entries.get(next), result);
+      }
+      next++;
+    }
+    for (Optional<FetchedPartition> partition : news) {
+      ReadResult result = results.get(next++);
+      partition.ifPresentOrElse(found -> addIfAllowed(found, result), result::releaseRecords);
     }
     call.answer(response);
+  }
+
+  /** The client may have lost its rights while the request waited for records. */
+  private void addIfAllowed(FetchedPartition partition, ReadResult result) {
+    if (topics.access().version() != accessVersion && !mayRead(partition)) {
+      result.slice().ifPresent(RecordSlice::release);
+      refuse(slot(partition), Errors.TOPIC_AUTHORIZATION_FAILED);
+      partition.onErrorReturned();
+    } else {
+      add(partition, result);
+    }
   }
 
   private boolean mayRead(FetchedPartition partition) {
