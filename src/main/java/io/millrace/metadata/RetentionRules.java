@@ -69,6 +69,6 @@ final class RetentionRules {
   private static boolean isControllerOfOthers(ClusterImage image, NodeId node) {
     return image.controller().equals(Optional.of(node))
         && image.brokers().stream()
-            .anyMatch(other -> other.isStaying() && !other.id().equals(node));
+            .anyMatch(other -> other.hasRegistered() && !other.id().equals(node));
   }
 }

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionRulesTest {
   private static final NodeId ONE = new NodeId(1);
@@ -130,10 +132,12 @@ class RetentionRulesTest {
     assertThat(retention().clocksAhead()).containsExactly(ONE);
   }
 
-  @Test
-  void shouldDoubtTheClockOfAStartingControllerUntilAnotherNodeConfirmsIt() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldDoubtTheClockOfAStartingControllerUntilAnotherNodeConfirmsIt(boolean isOtherDrained) {
     // given
     rules.brokers(ONE, TWO);
+    rules.decide(brokers -> brokers.drain(TWO, isOtherDrained));
     rules.fence(ONE);
 
     // when
