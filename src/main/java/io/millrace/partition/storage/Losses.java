@@ -52,9 +52,7 @@ final class Losses {
     PartitionCheckpoint known = entry.orElse(PartitionCheckpoint.NONE);
     // Complete checkpoints lack only a partition that is new, and so has deleted nothing.
     boolean isStartKnown = entry.isPresent() || !checkpoints.wasIncomplete();
-    // The leader epochs follow retention with the next flush, and stand in for a lost entry.
-    OptionalLong inEpochs =
-        isStartKnown ? OptionalLong.empty() : LogSurvey.firstInEpochs(disk, partition.path());
+    OptionalLong inEpochs = isStartKnown ? OptionalLong.empty() : lostStart(partition);
     boolean isStartExact = inEpochs.isPresent() || (isStartKnown && directory.areLogStartsExact());
     long knownStart = inEpochs.orElse(known.logStartOffset());
     LogSurvey survey =
@@ -89,6 +87,18 @@ final class Losses {
           entry.isPresent() || isStartExact ? knownStart : Math.max(0, survey.firstOffset());
       checkpoints.note(id, new PartitionCheckpoint(end, known.highWatermark(), start));
     }
+  }
+
+  /**
+   * The start of a log without a checkpoint, if its leader epochs begin before its first segment:
+   * they follow retention with the next flush. A later start proves nothing, since epochs that were
+   * rebuilt leave a damaged segment out.
+   */
+  private OptionalLong lostStart(PartitionDirectory partition) throws IOException {
+    long first = LogSurvey.of(disk, partition.path()).firstOffset();
+    return LogSurvey.firstInEpochs(disk, partition.path()).stream()
+        .filter(start -> start < first)
+        .findFirst();
   }
 
   /** Notes that a partition has no directory, which is a loss unless it never had records. */

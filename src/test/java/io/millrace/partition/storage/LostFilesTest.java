@@ -487,6 +487,24 @@ final class LostFilesTest {
     }
   }
 
+  @Test
+  void shouldNotTakeEpochsThatWereRebuiltBehindDamageForTheLogStart() throws IOException {
+    // given
+    node.kill();
+    node.delete(CHECKPOINTS);
+    node.disk.flipByte(segment(0), 100);
+    node.start(ALONE);
+    node.kill();
+    node.delete(CHECKPOINTS);
+    node.delete(segment(20));
+
+    // when
+    refusal(ALONE);
+
+    // then
+    assertThat(node.directory.checkpointOf(ID).logStartOffset()).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {10, 30})
   void shouldNoticeALostFirstOrLastSegmentWithoutCheckpoints(long lost) throws IOException {
