@@ -229,7 +229,7 @@
 # Gives the user admin a new password at this start, for operators who are locked out. [boolean, true or false]
 #security.admin.reset: false
 
-# Users who may do everything, besides the admins: User:alice;User:bob. [string, any text]
+# Users who may do everything, besides the admins: User:alice;Group:ops. [string, any text]
 #super.users: ""
 
 # Whether everyone may use topics, groups and transactional ids without any ACL. [boolean, true or false]
@@ -244,6 +244,12 @@
 # How often the keys of tokens are fetched again; also when a token has a new one. [long, ms, 10000 or more]
 #sasl.oauthbearer.jwks.endpoint.refresh.ms: 3600000
 
+# PEM file of the authorities that are trusted for that URL; empty for the JDK's. [string, any text]
+#sasl.oauthbearer.jwks.endpoint.ca.file: ""
+
+# File of a bearer token for that URL, which is read for each fetch. [string, any text]
+#sasl.oauthbearer.jwks.endpoint.token.file: ""
+
 # Only tokens of this issuer are accepted (claim iss). [string, any text]
 #sasl.oauthbearer.expected.issuer: ""
 
@@ -255,6 +261,30 @@
 
 # The claim of tokens that has the user's name. [string, any text]
 #sasl.oauthbearer.sub.claim.name: "sub"
+
+# The claim of tokens that has the audience; client_id in Cognito's access tokens. [string, any text]
+#sasl.oauthbearer.aud.claim.name: "aud"
+
+# Put before the user's name in a token, such as sso:, to keep it apart from others. [string, any text]
+#sasl.oauthbearer.user.prefix: ""
+
+# The claims of tokens that have groups or roles, such as realm_access.roles. [list, comma-separated]
+#sasl.oauthbearer.groups.claim.names: ""
+
+# What is between the groups in a claim that is a string and not a list. [choice, one of none, comma, space]
+#sasl.oauthbearer.groups.claim.separator: none
+
+# Whether a token that lacks one of these claims is refused. [boolean, true or false]
+#sasl.oauthbearer.groups.claim.required: false
+
+# Put before each group in a token, to keep it apart from those of other issuers. [string, any text]
+#sasl.oauthbearer.groups.prefix: ""
+
+# Maximum number of groups in a token; one with more is refused. [int, 1 to 2000]
+#sasl.oauthbearer.groups.max: 200
+
+# YAML file of more issuers: for each a name with its sasl.oauthbearer settings. [string, any text]
+#sasl.oauthbearer.issuers.file: ""
 
 # How much the issuer's clock may differ from this node's. [int, 0 to 3600]
 #sasl.oauthbearer.clock.skew.seconds: 30

@@ -15,11 +15,13 @@ import io.millrace.model.access.User;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ public final class Authorizer {
   private final boolean allowedWithoutAcl;
   private final Map<ResourceType, TypeIndex> types = new EnumMap<>(ResourceType.class);
   private final Map<String, Optional<AddressRange>> ranges = new HashMap<>();
+  private final Set<Principal> named = new HashSet<>();
 
   /**
    * Indexes the ACLs of an image.
@@ -50,7 +53,14 @@ public final class Authorizer {
     for (Acl acl : image.acls()) {
       types.computeIfAbsent(acl.pattern().type(), type -> new TypeIndex()).add(acl);
       ranges.computeIfAbsent(acl.host(), AddressRange::parse);
+      named.add(acl.principal());
     }
+    named.addAll(superUsers);
+  }
+
+  /** Those of the groups that an ACL or {@code super.users} names; the others decide nothing. */
+  public Set<Principal> relevant(Set<Principal> groups) {
+    return groups.stream().filter(named::contains).collect(Collectors.toUnmodifiableSet());
   }
 
   /** Whether these are the users and ACLs by which this decides. */
@@ -97,12 +107,18 @@ public final class Authorizer {
   /**
    * Decides whether a principal may do something with a resource.
    *
+   * @param groups of the user; their ACLs count as its own
    * @param address the client's IP address, as {@link java.net.InetAddress#getHostAddress()} writes
    *     it
    */
   public AccessDecision decide(
-      Principal principal, String address, Operation operation, ResourceType type, String name) {
-    if (isSuperUser(principal)) {
+      Principal principal,
+      Set<Principal> groups,
+      String address,
+      Operation operation,
+      ResourceType type,
+      String name) {
+    if (isSuperUser(principal, groups)) {
       return AccessDecision.by(Rule.SUPER_USER, true);
     }
     TypeIndex index = types.get(type);
@@ -112,7 +128,7 @@ public final class Authorizer {
     }
     @Nullable Acl allowing = null;
     for (Acl acl : acls) {
-      if (isAbout(acl, principal, address) && isAbout(acl, operation)) {
+      if (isAbout(acl, principal, groups, address) && isAbout(acl, operation)) {
         if (acl.permission() == Permission.DENY) {
           return AccessDecision.by(acl);
         }
@@ -129,9 +145,13 @@ public final class Authorizer {
    * as those who write with idempotence need (KIP-679).
    */
   public AccessDecision decideAny(
-      Principal principal, String address, Operation operation, ResourceType type) {
+      Principal principal,
+      Set<Principal> groups,
+      String address,
+      Operation operation,
+      ResourceType type) {
     // No pattern but the wildcard matches the empty name, so this is a resource without ACLs.
-    AccessDecision withoutAcls = decide(principal, address, operation, type, "");
+    AccessDecision withoutAcls = decide(principal, groups, address, operation, type, "");
     TypeIndex index = types.get(type);
     if (withoutAcls.allowed() || index == null) {
       return withoutAcls;
@@ -139,7 +159,7 @@ public final class Authorizer {
     List<Acl> acls =
         index
             .all()
-            .filter(acl -> isAbout(acl, principal, address) && isAbout(acl, operation))
+            .filter(acl -> isAbout(acl, principal, groups, address) && isAbout(acl, operation))
             .toList();
     List<ResourcePattern> denied =
         acls.stream().filter(acl -> acl.permission() == Permission.DENY).map(Acl::pattern).toList();
@@ -151,13 +171,17 @@ public final class Authorizer {
         .orElse(withoutAcls);
   }
 
-  private boolean isSuperUser(Principal principal) {
+  /** Whether a user with these groups may do everything. */
+  public boolean isSuperUser(Principal principal, Set<Principal> groups) {
     return superUsers.contains(principal)
+        || superUsers.stream().anyMatch(groups::contains)
         || image.user(principal.name()).filter(User::admin).isPresent();
   }
 
-  private boolean isAbout(Acl acl, Principal principal, String address) {
-    return (acl.principal().equals(principal) || acl.principal().equals(Principal.EVERYONE))
+  private boolean isAbout(Acl acl, Principal principal, Set<Principal> groups, String address) {
+    return (acl.principal().equals(principal)
+            || groups.contains(acl.principal())
+            || acl.principal().equals(Principal.EVERYONE))
         && (acl.host().equals(address)
             || acl.host().equals(Acl.ANY_HOST)
             || isInRange(acl.host(), address));

@@ -24,7 +24,7 @@ public final class CurrentAuthorizer {
     this.current = new Authorizer(AccessImage.EMPTY, superUsers, allowedWithoutAcl);
   }
 
-  /** The principals in a text such as {@code User:alice;User:bob}; names may have commas. */
+  /** The principals in a text such as {@code User:alice;Group:ops}; names may have commas. */
   private static Set<Principal> superUsers(String text) {
     return Arrays.stream(text.split(";"))
         .map(String::trim)

@@ -7,6 +7,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.LoginDetails;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.SettingValues;
@@ -482,6 +483,11 @@ public final class Admin {
   public Future<AccessDecision> explainAccess(
       String user, String host, Operation operation, ResourceType type, String name) {
     return access.explain(user, host, operation, type, name);
+  }
+
+  /** The user and the groups that the broker knows this client by. */
+  public Future<LoginDetails> whoami() {
+    return access.whoami();
   }
 
   /** Closes the connection; requests that are not answered fail with CLOSED. */

@@ -4,6 +4,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.LoginDetails;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.ScramMechanism;
@@ -19,8 +20,10 @@ import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
+import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.ExplainAccess;
+import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.StoreUser;
@@ -47,9 +50,27 @@ final class AdminAccessRequests {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature newer;
 
   AdminAccessRequests(AdminRequests requests) {
     this.requests = requests.requiring(Features.ACCESS, "users and ACLs");
+    this.newer =
+        requests.requiring(
+            Features.GROUP_PRINCIPALS, "whoami, and groups and address ranges in ACLs");
+  }
+
+  Future<LoginDetails> whoami() {
+    return newer.ask(
+        DescribeLogin::new,
+        true,
+        LoginDescribed.class,
+        login ->
+            new LoginDetails(
+                login.getUser(),
+                login.getGroups(),
+                login.getSuperUser(),
+                login.getTicket(),
+                login.getExpiresInMs()));
   }
 
   Future<List<UserDetails>> users() {
@@ -109,8 +130,14 @@ final class AdminAccessRequests {
   }
 
   Future<Integer> changeAcls(Collection<Acl> acls, boolean delete) {
-    return change(
-        id -> new ChangeAcls(id, acls.stream().map(AclEntries::of).toList(), delete), true);
+    // An earlier release would store such an ACL, and match it with no client.
+    boolean isNewer = !delete && acls.stream().anyMatch(Acl::hasGroupOrRange);
+    return (isNewer ? newer : requests)
+        .ask(
+            id -> new ChangeAcls(id, acls.stream().map(AclEntries::of).toList(), delete),
+            true,
+            AccessChanged.class,
+            AccessChanged::getChanges);
   }
 
   private Future<Integer> change(LongFunction<SpecificRecord> message, boolean repeatable) {

@@ -127,7 +127,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       classicRequests.leave(batch, requestId, leave);
     } else if (request instanceof GroupRequest.ConsumerHeartbeat heartbeat) {
       consumerRequests.heartbeat(batch, requestId, heartbeat, Optional.empty());
-    } else if (request instanceof GroupRequest.ReaderHeartbeat of) {
+    } else if (request instanceof GroupRequest.BoundHeartbeat of) {
       consumerRequests.heartbeat(batch, requestId, of.heartbeat(), Optional.of(of.reader()));
     } else if (request instanceof GroupRequest.StreamsHeartbeat heartbeat) {
       streamsRequests.heartbeat(batch, requestId, heartbeat);

@@ -13,10 +13,10 @@ import io.millrace.model.group.GroupReply.Joined;
 import io.millrace.model.group.GroupReply.StreamsHeartbeatDone;
 import io.millrace.model.group.GroupReply.Synced;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupRequest.BoundHeartbeat;
 import io.millrace.model.group.GroupRequest.ConsumerHeartbeat;
 import io.millrace.model.group.GroupRequest.Join;
 import io.millrace.model.group.GroupRequest.Member;
-import io.millrace.model.group.GroupRequest.ReaderHeartbeat;
 import io.millrace.model.group.GroupRequest.StreamsHeartbeat;
 import io.millrace.model.group.GroupRequest.StreamsJoin;
 import io.millrace.model.group.GroupRequest.Sync;
@@ -47,16 +47,21 @@ final class GroupGrowth {
     } else if (request instanceof Sync sync) {
       GroupError error = check(sync.groupId(), bytesOf(sync));
       return error.isError() ? Synced.refused(error) : null;
-    } else if (request instanceof ReaderHeartbeat of) {
-      return refuse(of.heartbeat());
+    } else if (request instanceof BoundHeartbeat of) {
+      boolean joins = of.heartbeat().memberEpoch() == MemberProgress.JOINING;
+      return refuse(of.heartbeat(), joins ? GroupSizes.ofNames(of.reader().groups()) : 0);
     } else if (request instanceof ConsumerHeartbeat heartbeat) {
-      GroupError error = check(heartbeat.groupId(), bytesOf(heartbeat));
-      return error.isError() ? ConsumerHeartbeatDone.refused(error) : null;
+      return refuse(heartbeat, 0);
     } else if (request instanceof StreamsHeartbeat heartbeat) {
       GroupError error = check(heartbeat.groupId(), bytesOf(heartbeat));
       return error.isError() ? StreamsHeartbeatDone.refused(error) : null;
     }
     return null;
+  }
+
+  private @Nullable GroupReply refuse(ConsumerHeartbeat heartbeat, long readerBytes) {
+    GroupError error = check(heartbeat.groupId(), bytesOf(heartbeat) + readerBytes);
+    return error.isError() ? ConsumerHeartbeatDone.refused(error) : null;
   }
 
   private GroupError check(String groupId, long bytes) {

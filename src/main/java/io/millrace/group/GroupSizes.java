@@ -69,8 +69,11 @@ final class GroupSizes {
    * @param regex empty for none; compiled, it takes far more than its text
    */
   static long ofSubscription(List<String> topics, String regex) {
-    return topics.stream().mapToLong(topic -> ENTRY_BYTES / 2 + bytesOf(topic)).sum()
-        + (regex.isEmpty() ? 0 : GROUP_BYTES + ENTRY_BYTES * regex.length());
+    return ofNames(topics) + (regex.isEmpty() ? 0 : GROUP_BYTES + ENTRY_BYTES * regex.length());
+  }
+
+  static long ofNames(List<String> names) {
+    return names.stream().mapToLong(name -> ENTRY_BYTES / 2 + bytesOf(name)).sum();
   }
 
   static long of(String memberId, @Nullable ConsumerMemberValue member) {
@@ -80,6 +83,7 @@ final class GroupSizes {
     return ofMember(memberId, member.instanceId(), member.origin())
         + bytesOf(member.rackId().orElse(""))
         + ofSubscription(member.subscribedTopicNames(), member.subscribedTopicRegex())
+        + member.reader().map(reader -> ofNames(reader.groups())).orElse(0L)
         + ofProtocols(member.classic().map(ClassicPart::protocols).orElse(List.of()));
   }
 

@@ -103,7 +103,8 @@ final class MemberUpdate {
     }
     if (!now.subscribedTopicNames().equals(before.subscribedTopicNames())
         || !now.subscribedTopicRegex().equals(before.subscribedTopicRegex())
-        || !now.reader().map(Reader::user).equals(before.reader().map(Reader::user))) {
+        || !now.reader().map(Reader::user).equals(before.reader().map(Reader::user))
+        || !now.reader().map(Reader::groups).equals(before.reader().map(Reader::groups))) {
       return RebalanceReasons.subscribed(request.memberId(), now.origin());
     }
     if (!now.serverAssignor().equals(before.serverAssignor())) {

@@ -31,7 +31,10 @@ public enum Feature {
   /** Topics and groups keep all those settings of Kafka that are only hints here. */
   SETTING_HINTS(7),
   /** The host of an ACL may be a range of addresses, or an address in any spelling. */
-  ADDRESS_RANGES(7);
+  ADDRESS_RANGES(7),
+
+  /** ACLs, tickets and group members have the groups that tokens name. */
+  GROUP_PRINCIPALS(7);
 
   private final int version;
 

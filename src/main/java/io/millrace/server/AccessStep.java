@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.access.login.TokenIssuers;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
@@ -84,15 +85,29 @@ final class AccessStep implements StartStep {
         storeAdministratorLater(reset);
       }
     }
+    TokenIssuers issuers = IssuersFile.issuers(settings);
+    warnOfRules(new AccessWarnings(issuers.names()));
     logins =
         new ClientLogins(
             loops.vertx(),
             this::users,
             settings,
+            issuers,
             TimeSource.SYSTEM,
             new AccessJournal(auditTrail()));
     quotas =
         new NodeQuotas(() -> metadata.latest().get().quotas(), TimeSource.SYSTEM, loops.metrics());
+  }
+
+  private void warnOfRules(AccessWarnings warnings) {
+    loops
+        .call(
+            context -> {
+              clients.current().metadata().onImage(warnings::onImage);
+              return Future.succeededFuture(true);
+            })
+        .onFailure(
+            cause -> LOG.warn("cannot watch users and ACLs for rules without effect", cause));
   }
 
   private AuditTrail auditTrail() {

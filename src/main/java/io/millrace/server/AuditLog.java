@@ -5,6 +5,7 @@ import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SettingValues;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -84,6 +85,9 @@ final class AuditLog implements AuditTrail, AutoCloseable {
   public void add(AuditEvent event) {
     JsonObject line = line(event.kind().name().toLowerCase(Locale.ROOT));
     put(line, "principal", event.principal());
+    if (!event.groups().isEmpty()) {
+      line.put("groups", new JsonArray(event.groups()));
+    }
     put(line, "address", event.address());
     put(line, "request", event.request());
     put(line, "operation", event.operation());

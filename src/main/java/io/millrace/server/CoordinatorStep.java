@@ -21,6 +21,7 @@ import io.vertx.core.Deployable;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,7 @@ final class CoordinatorStep implements StartStep {
                     .of(access)
                     .decide(
                         new Principal(reader.user()),
+                        reader.groups().stream().map(Principal::new).collect(Collectors.toSet()),
                         reader.address(),
                         Operation.READ,
                         ResourceType.TOPIC,

@@ -170,6 +170,7 @@ final class Endpoints {
         access.logins(),
         access.quotas(),
         access.logins().journal(),
+        access.logins().tokenNames(),
         metadata.replication().lease(),
         TimeSource.SYSTEM,
         this::nodeId,

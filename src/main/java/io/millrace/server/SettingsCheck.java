@@ -1,12 +1,11 @@
 package io.millrace.server;
 
 import io.millrace.access.login.CertificatePrincipals;
-import io.millrace.access.login.TokenValidator;
+import io.millrace.access.login.TokenNames;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.http.AllowedNames;
 import io.millrace.model.StreamException;
-import io.millrace.model.TimeSource;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
@@ -61,8 +60,8 @@ final class SettingsCheck {
     atMost(
         settings, ServerSettings.NUM_PARTITIONS, ServerSettings.MAX_PARTITIONS_PER_TOPIC, problems);
     replicaSelector(settings.get(KafkaSettings.REPLICA_SELECTOR_CLASS), problems);
-    read(() -> new CertificatePrincipals(settings), problems);
-    read(() -> new TokenValidator(settings, TimeSource.SYSTEM), problems);
+    read(() -> new CertificatePrincipals(settings, TokenNames.NONE), problems);
+    read(() -> IssuersFile.issuers(settings), problems);
     read(() -> AllowedNames.hosts(settings, ListenerSettings.HTTP_ALLOWED_HOSTS), problems);
     read(() -> AllowedNames.origins(settings, ListenerSettings.HTTP_ALLOWED_ORIGINS), problems);
     settings

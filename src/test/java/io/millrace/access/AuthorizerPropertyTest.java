@@ -13,6 +13,7 @@ import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,11 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 class AuthorizerPropertyTest {
   private static final Principal SUPER_USER = new Principal("root");
 
+  private static final Principal ANN = new Principal("ann");
+
+  /** Ann is its only member, so to Kafka, which has no groups, its ACLs are hers. */
+  private static final Principal OPS = Principal.group("ops");
+
   private record Question(
       Principal principal, String address, Operation operation, ResourceType type, String name) {}
 
@@ -56,7 +62,8 @@ class AuthorizerPropertyTest {
             .as(ResourcePattern::new);
     return Combinators.combine(
             patterns,
-            Arbitraries.of(new Principal("ann"), new Principal("bob"), Principal.EVERYONE),
+            Arbitraries.of(
+                ANN, new Principal("bob"), OPS, Principal.group("bob"), Principal.EVERYONE),
             Arbitraries.of(
                 "10.0.0.1",
                 "10.0.0.2",
@@ -75,7 +82,7 @@ class AuthorizerPropertyTest {
   @Provide
   Arbitrary<List<Question>> questions() {
     return Combinators.combine(
-            Arbitraries.of(new Principal("ann"), new Principal("bob"), SUPER_USER),
+            Arbitraries.of(ANN, new Principal("bob"), SUPER_USER),
             Arbitraries.of("10.0.0.1", "10.0.0.2", "2001:db8:0:0:0:0:0:1"),
             Arbitraries.of(Operation.class).filter(operation -> operation != Operation.ALL),
             types(),
@@ -105,17 +112,22 @@ class AuthorizerPropertyTest {
         new Authorizer(AccessImage.EMPTY.withAcls(acls), Set.of(SUPER_USER), allowedWithoutAcl);
     try (StandardAuthorizer kafka = kafka(acls, allowedWithoutAcl)) {
       for (Question question : questions) {
+        Set<Principal> groups =
+            authorizer.relevant(
+                question.principal.equals(ANN) ? Set.of(OPS, Principal.group("other")) : Set.of());
+
         // when
         AccessDecision decision =
             authorizer.decide(
                 question.principal,
+                groups,
                 question.address,
                 question.operation,
                 question.type,
                 question.name);
         AccessDecision any =
             authorizer.decideAny(
-                question.principal, question.address, Operation.WRITE, question.type);
+                question.principal, groups, question.address, Operation.WRITE, question.type);
 
         // then
         assertThat(decision.allowed()).as("%s", question).isEqualTo(isAllowed(kafka, question));
@@ -134,18 +146,21 @@ class AuthorizerPropertyTest {
             allowedWithoutAcl));
     kafka.withPluginMetrics(new PluginMetricsImpl(new Metrics(), Map.of()));
     long id = 0;
+    Set<StandardAcl> distinct = new HashSet<>();
     for (Acl acl : acls) {
-      kafka.addAcl(
-          new Uuid(0, ++id),
+      distinct.add(
           new StandardAcl(
               kafkaType(acl.pattern().type()),
               acl.pattern().name(),
               org.apache.kafka.common.resource.PatternType.fromCode(
                   acl.pattern().patternType().code()),
-              acl.principal().toString(),
+              (acl.principal().equals(OPS) ? ANN : acl.principal()).toString(),
               acl.host(),
               AclOperation.fromCode(acl.operation().code()),
               AclPermissionType.fromCode(acl.permission().code())));
+    }
+    for (StandardAcl acl : distinct) {
+      kafka.addAcl(new Uuid(0, ++id), acl);
     }
     kafka.completeInitialLoad();
     return kafka;

@@ -58,7 +58,7 @@ class AuthorizerTest {
 
   private static AccessDecision decide(AccessImage image, String topic) {
     return new Authorizer(image, Set.of(), false)
-        .decide(ANN, "127.0.0.1", Operation.READ, ResourceType.TOPIC, topic);
+        .decide(ANN, Set.of(), "127.0.0.1", Operation.READ, ResourceType.TOPIC, topic);
   }
 
   private static Acl acl(PatternType patternType, Permission permission) {

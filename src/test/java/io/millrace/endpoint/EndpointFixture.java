@@ -2,6 +2,7 @@ package io.millrace.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.access.login.TestIssuer;
 import io.millrace.access.login.TestUsers;
 import io.millrace.bus.MemoryBudget;
 import io.millrace.bus.client.BlockingTransactionFinder;
@@ -62,7 +63,13 @@ public abstract class EndpointFixture implements AutoCloseable {
     memory = connections.incoming();
     outgoing = connections.outgoing();
     ClientLogins logins =
-        new ClientLogins(vertx, users, settings, TimeSource.SYSTEM, new AccessJournal(events::add));
+        new ClientLogins(
+            vertx,
+            users,
+            settings,
+            TestIssuer.issuers(settings, TimeSource.SYSTEM),
+            TimeSource.SYSTEM,
+            new AccessJournal(events::add));
     listener =
         new ListenerServices(
             settings,
@@ -96,6 +103,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         listener.logins(),
         listener.quotas(),
         listener.logins().journal(),
+        listener.logins().tokenNames(),
         Lease.ALWAYS,
         TimeSource.SYSTEM,
         () -> 0,

@@ -81,7 +81,7 @@ final class ConsumerClient implements TestMember {
 
   /** ACLs bind it from now on. */
   void logIn(String user) {
-    reader = new Reader(user, "127.0.0.1");
+    reader = new Reader(user, List.of(), "127.0.0.1");
   }
 
   void choose(String newAssignor) {

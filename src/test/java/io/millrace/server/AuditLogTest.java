@@ -36,7 +36,15 @@ class AuditLogTest {
 
   private static AuditEvent event(int number) {
     return new AuditEvent(
-        Kind.ACCESS, "User:ann", "10.0.0.1", "Fetch", "READ", "topic:" + number, true, "");
+        Kind.ACCESS,
+        "User:ann",
+        List.of(),
+        "10.0.0.1",
+        "Fetch",
+        "READ",
+        "topic:" + number,
+        true,
+        "");
   }
 
   private List<JsonObject> lines(String file) throws IOException {

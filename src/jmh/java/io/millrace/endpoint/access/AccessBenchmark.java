@@ -1,6 +1,7 @@
 package io.millrace.endpoint.access;
 
 import io.millrace.access.Authorizer;
+import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
@@ -78,6 +79,7 @@ public class AccessBenchmark {
                 new Metadata(ClusterImage.empty().withAccess(acls)),
                 new NodeQuotas(() -> QuotaImage.EMPTY, TimeSource.SYSTEM, Metrics.NONE),
                 new AccessJournal(AuditTrail.NONE),
+                TokenNames.NONE,
                 TimeSource.SYSTEM)
             .of(Identity.of(USER), ADDRESS, Needs.to(Operation.WRITE, ResourceType.TOPIC));
   }

@@ -6,7 +6,6 @@ import io.millrace.model.access.Identity;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
-import io.millrace.model.config.SettingValues;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
@@ -40,20 +39,18 @@ public final class Authenticator {
   private final Supplier<AccessImage> access;
   private final Verifiers verifiers;
   private final PasswordCheck passwords;
-  private final TokenValidator tokens;
+  private final TokenIssuers tokens;
   private final Tickets tickets;
 
   /**
    * @param access the newest image
-   * @throws io.millrace.model.StreamException INVALID_CONFIG if the settings for tokens contradict
-   *     themselves
    */
-  public Authenticator(Supplier<AccessImage> access, SettingValues settings, TimeSource time) {
+  public Authenticator(Supplier<AccessImage> access, TokenIssuers tokens, TimeSource time) {
     this.access = access;
     this.verifiers = new Verifiers(access);
     this.passwords = new PasswordCheck(verifiers);
-    this.tokens = new TokenValidator(settings, time);
-    this.tickets = new Tickets(access, time);
+    this.tokens = tokens;
+    this.tickets = new Tickets(access, tokens.names().hasGroups(), time);
   }
 
   /**
@@ -72,7 +69,7 @@ public final class Authenticator {
    */
   public LoginExchange begin(String mechanism) {
     if (mechanism.equals(TokenExchange.MECHANISM)) {
-      return new TokenExchange(this::check);
+      return new TokenExchange(this::check, tokens.names());
     }
     ClaimedUser claimed = new ClaimedUser(access);
     if (mechanism.equals(PlainSaslServer.PLAIN_MECHANISM)) {
@@ -133,11 +130,6 @@ public final class Authenticator {
   /** Whether the password is the user's; may take milliseconds of CPU. */
   public boolean isRight(String user, String password) {
     return passwords.isRight(user, password);
-  }
-
-  /** The check of the issuer's tokens, which needs its keys. */
-  public TokenValidator tokens() {
-    return tokens;
   }
 
   public Tickets tickets() {

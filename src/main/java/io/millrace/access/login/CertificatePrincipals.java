@@ -30,12 +30,14 @@ public final class CertificatePrincipals {
   private static final int MAX_LOGGED = 1_000;
 
   private final SslPrincipalMapper mapper;
+  private final TokenNames tokenNames;
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
   /**
    * @throws StreamException INVALID_CONFIG if the rules cannot be read
    */
-  public CertificatePrincipals(SettingValues settings) {
+  public CertificatePrincipals(SettingValues settings, TokenNames tokenNames) {
+    this.tokenNames = tokenNames;
     String rules = settings.get(SecuritySettings.SSL_PRINCIPAL_MAPPING_RULES);
     try {
       this.mapper = SslPrincipalMapper.fromRules(rules);
@@ -68,7 +70,7 @@ public final class CertificatePrincipals {
   Principal of(String subject) {
     try {
       String name = mapper.getName(subject);
-      return User.isReserved(name)
+      return User.isReserved(name) || tokenNames.isOnlyForTokens(name)
           ? anonymous(subject, "no certificate proves that its owner is '" + name + "'")
           : new Principal(name);
     } catch (IOException e) {

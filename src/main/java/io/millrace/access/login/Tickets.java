@@ -50,14 +50,18 @@ public final class Tickets {
   private static final String STORED = "stored";
   private static final String PASSWORD = "password";
   private static final String LABEL = "label";
+  private static final String GROUPS = "groups";
 
   private final Supplier<AccessImage> access;
+  private final boolean readsGroups;
   private final TimeSource time;
 
   /**
    * @param access the newest image
+   * @param readsGroups whether this node reads groups from tokens
    */
-  public Tickets(Supplier<AccessImage> access, TimeSource time) {
+  public Tickets(Supplier<AccessImage> access, boolean readsGroups, TimeSource time) {
+    this.readsGroups = readsGroups;
     this.access = access;
     this.time = time;
   }
@@ -82,6 +86,10 @@ public final class Tickets {
     claims.setStringListClaim(OPERATIONS, scope.operations().stream().map(Enum::name).toList());
     claims.setStringListClaim(KEYS, List.copyOf(scope.keyPrefixes()));
     claims.setClaim(LABEL, label);
+    // Without the claim the groups are unknown. Who has logged in with a password has none.
+    if (readsGroups || issuer.user() != null) {
+      claims.setStringListClaim(GROUPS, issuer.groupNames());
+    }
     Optional<User> stored = Optional.ofNullable(issuer.user()).or(() -> access.get().user(user));
     claims.setClaim(STORED, stored.isPresent());
     return access.get().keys(KeyPurpose.TICKETS).stream()
@@ -134,8 +142,12 @@ public final class Tickets {
   LoginReply check(String ticket) {
     for (ClusterKey key : keys()) {
       try {
-        return new LoginReply.LoggedIn(
-            identity(claims(ticket, key.value()), key), OpaqueBytes.EMPTY);
+        JwtClaims claims = claims(ticket, key.value());
+        return readsGroups && !claims.hasClaim(GROUPS)
+            ? new LoginReply.Refused(
+                ErrorCode.CREDENTIAL_EXPIRED,
+                "the ticket is from a node that did not read its user's groups; get a new one")
+            : new LoginReply.LoggedIn(identity(claims, key), OpaqueBytes.EMPTY);
       } catch (InvalidJwtException e) {
         if (e.hasExpired()) {
           return new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, "the ticket has expired");
@@ -178,6 +190,13 @@ public final class Tickets {
                 .collect(Collectors.toSet()),
             Set.copyOf(claims.getStringListClaimValue(KEYS)));
     return new Identity(
-        new Principal(name), claims.getExpirationTime().getValueInMillis(), scope, issuer, key);
+        new Principal(name),
+        claims.getExpirationTime().getValueInMillis(),
+        scope,
+        issuer,
+        key,
+        claims.getStringListClaimValue(GROUPS).stream()
+            .map(Principal::new)
+            .collect(Collectors.toUnmodifiableSet()));
   }
 }

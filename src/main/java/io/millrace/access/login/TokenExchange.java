@@ -20,9 +20,11 @@ public final class TokenExchange implements LoginExchange {
   private static final String USER = "n,a=";
 
   private final Function<String, LoginReply> check;
+  private final TokenNames names;
   private String user = "";
 
-  TokenExchange(Function<String, LoginReply> check) {
+  TokenExchange(Function<String, LoginReply> check, TokenNames names) {
+    this.names = names;
     this.check = check;
   }
 
@@ -64,9 +66,14 @@ public final class TokenExchange implements LoginExchange {
     LoginReply reply = check.apply(token(message));
     return reply instanceof LoginReply.LoggedIn done
             && !user.isEmpty()
-            && !user.equals(done.identity().principal().name())
+            && !isClaimed(done.identity().principal().name())
         ? new LoginReply.Refused(ErrorCode.AUTHENTICATION_FAILED, "the token is another user's")
         : reply;
+  }
+
+  /** Clients know the name in their token, which lacks the prefix. */
+  private boolean isClaimed(String name) {
+    return name.equals(user) || name.equals(names.prefixOfUser(name) + user);
   }
 
   /** The user that the client says it is; empty if it leaves that to the token. */

@@ -5,7 +5,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
-import io.millrace.model.access.User;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
@@ -17,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -31,39 +32,68 @@ import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 import org.jose4j.lang.JoseException;
 
 /**
- * A check of the tokens that an OAuth 2.0 server issues to clients: signed JWTs (RFC 7519). Issuer,
- * audience and the algorithms, none of which uses a shared secret, are fixed by settings. Tokens
- * that were right are kept until they expire, since HTTP clients send theirs with each request.
+ * A check of the tokens that one OAuth 2.0 server issues to clients: signed JWTs (RFC 7519).
+ * Issuer, audience and the algorithms, none of which uses a shared secret, are fixed by settings.
+ * Tokens that were right are kept until they expire, since HTTP clients send theirs with each
+ * request.
  *
  * <p>Threading: thread-safe.
  */
 public final class TokenValidator {
   private static final Set<String> ASYMMETRIC =
       Set.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512");
-  private static final int MAX_KEPT = 10_000;
+
+  /** The length of all tokens that are kept; their groups take a few times as much heap. */
+  private static final int MAX_KEPT_CHARACTERS = 4_000_000;
+
+  private static final Pattern CONFIDENTIAL_URL =
+      Pattern.compile("(?i)https://.*|http://(localhost|127(\\.[0-9]+){3}|\\[::1])(:[0-9]+)?/.*");
 
   /** A token that expires later counts as one that never does: clients cannot count that far. */
   private static final long MAX_VALID_SECONDS = TimeUnit.DAYS.toSeconds(36_500);
 
-  private static final LoginReply NOT_SIGNED =
+  static final LoginReply NOT_SIGNED =
       refused("the token is not a JWT that its issuer has signed, with an expiration time");
+  static final LoginReply ANOTHER_ISSUER = refused("the token is from another issuer");
 
   private final SettingValues settings;
+  private final TokenClaims claims;
   private final TimeSource time;
-  private volatile Keys keys = new Keys(List.of(), Map.of());
+  private volatile Keys keys = new Keys(List.of());
 
   /** The issuer's keys, and the tokens that were right with them. */
-  private record Keys(List<JsonWebKey> all, Map<String, Identity> right) {}
+  private record Keys(List<JsonWebKey> all, Map<String, Identity> right, AtomicInteger characters) {
+    Keys(List<JsonWebKey> all) {
+      this(all, new ConcurrentHashMap<>(), new AtomicInteger());
+    }
+
+    void keep(String token, Identity identity) {
+      if (characters.addAndGet(token.length()) > MAX_KEPT_CHARACTERS) {
+        characters.set(token.length());
+        right.clear();
+      }
+      right.put(token, identity);
+    }
+  }
 
   /**
-   * @throws StreamException INVALID_CONFIG if tokens are accepted, but not only from one issuer for
-   *     one audience and with algorithms that are safe
+   * @param names of all issuers of this node
+   * @throws StreamException INVALID_CONFIG unless the settings accept tokens only from one issuer
+   *     for one audience and with algorithms that are safe
    */
-  public TokenValidator(SettingValues settings, TimeSource time) {
+  TokenValidator(SettingValues settings, TokenNames names, TimeSource time) {
     this.settings = settings;
+    this.claims = new TokenClaims(settings, names);
     this.time = time;
-    if (!isConfigured()) {
-      return;
+    String url = settings.get(SecuritySettings.OAUTH_JWKS_URL);
+    requireUrl(SecuritySettings.OAUTH_JWKS_CA_FILE, url.regionMatches(true, 0, "https:", 0, 6));
+    requireUrl(SecuritySettings.OAUTH_JWKS_TOKEN_FILE, CONFIDENTIAL_URL.matcher(url).matches());
+    String prefix = settings.get(SecuritySettings.OAUTH_USER_PREFIX);
+    if (prefix.startsWith("User:") || new Principal(prefix).isGroup()) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s is '%s', which has a meaning in ACLs; use one such as sso:"
+              .formatted(SecuritySettings.OAUTH_USER_PREFIX, prefix));
     }
     require(SecuritySettings.OAUTH_ISSUER, !settings.get(SecuritySettings.OAUTH_ISSUER).isBlank());
     require(
@@ -89,9 +119,18 @@ public final class TokenValidator {
     }
   }
 
-  /** Whether this server accepts tokens. */
-  public boolean isConfigured() {
-    return !settings.get(SecuritySettings.OAUTH_JWKS_URL).isEmpty();
+  private void requireUrl(Setting<String> file, boolean isProtected) {
+    if (!settings.get(file).isEmpty() && !isProtected) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s is set, so %s must begin with https://"
+              .formatted(file, SecuritySettings.OAUTH_JWKS_URL));
+    }
+  }
+
+  /** The settings of this issuer. */
+  public SettingValues settings() {
+    return settings;
   }
 
   /** Whether the issuer's keys are known. */
@@ -109,7 +148,7 @@ public final class TokenValidator {
     try {
       List<JsonWebKey> read = new JsonWebKeySet(jwks).getJsonWebKeys();
       if (!read.isEmpty()) {
-        keys = new Keys(read, new ConcurrentHashMap<>());
+        keys = new Keys(read);
         return;
       }
     } catch (JoseException e) {
@@ -120,9 +159,7 @@ public final class TokenValidator {
 
   /** Whether the token names a key that is not known. */
   public boolean lacksKeyOf(String token) {
-    if (!isConfigured() || token.isEmpty() || Tickets.isTicket(token)) {
-      return false;
-    }
+
     return keyId(token)
         .filter(
             id ->
@@ -165,18 +202,9 @@ public final class TokenValidator {
     if (known != null && !known.isExpired(nowMs)) {
       return new LoginReply.LoggedIn(known, OpaqueBytes.EMPTY);
     }
-    if (!isConfigured()) {
-      return refused("this server accepts no tokens (" + SecuritySettings.OAUTH_JWKS_URL + ")");
-    }
     try {
-      Identity identity = identity(claims(token, current.all(), nowMs), nowMs);
-      if (User.isReserved(identity.principal().name())) {
-        return refused("a token does not prove that its owner is " + identity.principal());
-      }
-      if (current.right().size() >= MAX_KEPT) {
-        current.right().clear();
-      }
-      current.right().put(token, identity);
+      Identity identity = identity(verified(token, current.all(), nowMs), nowMs);
+      current.keep(token, identity);
       return new LoginReply.LoggedIn(identity, OpaqueBytes.EMPTY);
     } catch (InvalidJwtException e) {
       // Its message has the token.
@@ -184,11 +212,13 @@ public final class TokenValidator {
           ? new LoginReply.Refused(ErrorCode.CREDENTIAL_EXPIRED, "the token has expired")
           : refusal(e);
     } catch (MalformedClaimException e) {
-      return refused("the token names no user (" + SecuritySettings.OAUTH_SUBJECT_CLAIM + ")");
+      return NOT_SIGNED;
+    } catch (StreamException e) {
+      return refused(String.valueOf(e.getMessage()));
     }
   }
 
-  private JwtClaims claims(String token, List<JsonWebKey> issuers, long nowMs)
+  private JwtClaims verified(String token, List<JsonWebKey> issuers, long nowMs)
       throws InvalidJwtException {
     JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(issuers);
     // A token that names no key may be of any.
@@ -199,8 +229,8 @@ public final class TokenValidator {
             settings.get(SecuritySettings.OAUTH_ALGORITHMS).toArray(String[]::new))
         .setVerificationKeyResolver(resolver)
         .setExpectedIssuer(true, settings.get(SecuritySettings.OAUTH_ISSUER))
-        .setExpectedAudience(
-            true, settings.get(SecuritySettings.OAUTH_AUDIENCE).toArray(String[]::new))
+        // The audience may be in another claim than aud.
+        .setSkipDefaultAudienceValidation()
         .setRequireExpirationTime()
         .setEvaluationTime(NumericDate.fromMilliseconds(nowMs))
         .setAllowedClockSkewInSeconds(settings.get(SecuritySettings.OAUTH_CLOCK_SKEW_SECONDS))
@@ -208,29 +238,25 @@ public final class TokenValidator {
         .processToClaims(token);
   }
 
-  private Identity identity(JwtClaims claims, long nowMs) throws MalformedClaimException {
-    String claim = settings.get(SecuritySettings.OAUTH_SUBJECT_CLAIM);
-    String name = claims.getStringClaimValue(claim);
-    if (name == null || name.isBlank()) {
-      throw new MalformedClaimException("no " + claim);
+  private Identity identity(JwtClaims signed, long nowMs) throws MalformedClaimException {
+    Map<String, Object> all = signed.getClaimsMap();
+    if (!claims.isForThisServer(all)) {
+      throw new StreamException(
+          ErrorCode.AUTHENTICATION_FAILED, "the token is for another audience");
     }
     long skewMs =
         TimeUnit.SECONDS.toMillis(settings.get(SecuritySettings.OAUTH_CLOCK_SKEW_SECONDS));
-    long expirySeconds = claims.getExpirationTime().getValue();
+    long expirySeconds = signed.getExpirationTime().getValue();
     long expiresAtMs =
         expirySeconds > TimeUnit.MILLISECONDS.toSeconds(nowMs) + MAX_VALID_SECONDS
             ? Identity.NEVER
             : TimeUnit.SECONDS.toMillis(expirySeconds) + skewMs;
-    return new Identity(new Principal(name), expiresAtMs, null, null);
+    return new Identity(claims.user(all), expiresAtMs, null, null, null, claims.groups(all));
   }
 
   private static LoginReply refusal(InvalidJwtException e) {
-    if (e.hasErrorCode(ErrorCodes.AUDIENCE_INVALID)
-        || e.hasErrorCode(ErrorCodes.AUDIENCE_MISSING)) {
-      return refused("the token is for another audience");
-    } else if (e.hasErrorCode(ErrorCodes.ISSUER_INVALID)
-        || e.hasErrorCode(ErrorCodes.ISSUER_MISSING)) {
-      return refused("the token is from another issuer");
+    if (e.hasErrorCode(ErrorCodes.ISSUER_INVALID) || e.hasErrorCode(ErrorCodes.ISSUER_MISSING)) {
+      return ANOTHER_ISSUER;
     } else if (e.hasErrorCode(ErrorCodes.NOT_YET_VALID)) {
       return refused(
           "the token is not valid yet (nbf); compare the clocks of issuer and broker, or raise "
@@ -239,7 +265,7 @@ public final class TokenValidator {
     return NOT_SIGNED;
   }
 
-  private static LoginReply refused(String reason) {
+  static LoginReply refused(String reason) {
     return new LoginReply.Refused(ErrorCode.AUTHENTICATION_FAILED, reason);
   }
 }

@@ -27,7 +27,7 @@ public final class GroupRequestSize {
       size += OBJECT_BYTES * leave.members().size();
     } else if (request instanceof GroupRequest.ConsumerHeartbeat heartbeat) {
       size += heartbeatBytes(heartbeat);
-    } else if (request instanceof GroupRequest.ReaderHeartbeat heartbeat) {
+    } else if (request instanceof GroupRequest.BoundHeartbeat heartbeat) {
       size += OBJECT_BYTES + heartbeatBytes(heartbeat.heartbeat());
     } else if (request instanceof GroupRequest.StreamsHeartbeat heartbeat) {
       size += streamsBytes(heartbeat);

@@ -28,7 +28,8 @@ final class GroupShapes {
               GroupRequest.WriteMarker.class,
               GroupRequest.ReaderHeartbeat.class,
               GroupRequest.StreamsHeartbeat.class,
-              GroupRequest.DescribeStreams.class));
+              GroupRequest.DescribeStreams.class,
+              GroupRequest.ReaderGroupsHeartbeat.class));
   static final RecordShape REPLIES =
       ShapeFactory.body(
           GroupReply.class,

@@ -18,12 +18,14 @@ import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaImage;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A client's access to users, ACLs and quotas. Each method throws CLUSTER_AUTHORIZATION_FAILED if
@@ -50,7 +52,7 @@ public final class AccessAdministration {
   public AccessDecision explain(
       Principal user, String host, Operation operation, ResourceType type, String name) {
     access.require(DESCRIBE);
-    return control.authorizer().decide(user, host, operation, type, name);
+    return control.authorizer().decide(user, Set.of(), host, operation, type, name);
   }
 
   /** The ACLs that clients of this node would have needed but do not have. */
@@ -64,6 +66,7 @@ public final class AccessAdministration {
         .authorizer()
         .decide(
             acl.principal(),
+            control.journal().groupsOf(acl.principal()),
             acl.host(),
             acl.operation(),
             acl.pattern().type(),
@@ -79,7 +82,7 @@ public final class AccessAdministration {
    */
   public Future<Integer> changeUsers(AccessChange change) {
     if (!access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME)
-        || !control.allowsChange(access.identity().principal(), access.address(), change)) {
+        || !control.allowsChange(access.identity(), access.address(), change)) {
       access.auditChange(change, false);
       return Future.failedFuture(access.refusal(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME));
     }
@@ -87,7 +90,7 @@ public final class AccessAdministration {
       if (change instanceof AccessChange.AddAcls add) {
         add.acls().forEach(this::requireEffective);
       } else if (change instanceof AccessChange.StoreUser store) {
-        requireScramName(store.user().name());
+        requireUsableName(store.user().name());
       }
     } catch (StreamException e) {
       return Future.failedFuture(e);
@@ -102,9 +105,40 @@ public final class AccessAdministration {
    * @throws StreamException INVALID_REQUEST, or UNSUPPORTED_VERSION during an upgrade
    */
   public void requireEffective(Acl acl) {
-    if (acl.hasPlainHost() || control.image().access().acls().contains(acl)) {
+    if (control.image().access().acls().contains(acl)) {
       return;
     }
+    if (isGroup(acl.principal())) {
+      requireEffectiveGroup(acl);
+    }
+    if (!acl.hasPlainHost()) {
+      requireEffectiveHost(acl);
+    }
+  }
+
+  /** Releases before groups let users have such names. */
+  private boolean isGroup(Principal principal) {
+    return principal.isGroup() && control.image().access().user(principal.name()).isEmpty();
+  }
+
+  private void requireEffectiveGroup(Acl acl) {
+    Principal group = acl.principal();
+    if (group.equals(Principal.group("")) || group.equals(Principal.group("*"))) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the principal is '%s', expected the name of one group; the user '*' stands for everybody"
+              .formatted(group));
+    }
+    control.image().require(Feature.GROUP_PRINCIPALS, "match '" + group + "' in an ACL");
+    if (acl.permission() == Permission.DENY && !control.tokenNames().hasGroups()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "denying '%s' would stop no client, since this node reads no groups from tokens; set %s first"
+              .formatted(group, SecuritySettings.OAUTH_GROUPS_CLAIMS));
+    }
+  }
+
+  private void requireEffectiveHost(Acl acl) {
     if (acl.hasValidHost()) {
       control
           .image()
@@ -118,12 +152,20 @@ public final class AccessAdministration {
   }
 
   /** Users who exist keep their names, with which they log in by PLAIN and over HTTP. */
-  private void requireScramName(String name) {
-    if (!name.chars().allMatch(c -> c > 0 && c < 128)
-        && control.image().access().user(name).isEmpty()) {
+  private void requireUsableName(String name) {
+    if (control.image().access().user(name).isPresent()) {
+      return;
+    }
+    if (!name.chars().allMatch(c -> c > 0 && c < 128)) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "the user '%s' could not log in by SCRAM; use a name of ASCII characters"
+              .formatted(name));
+    }
+    if (new Principal(name).isGroup() || control.tokenNames().isOnlyForTokens(name)) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "'%s' begins as the names of groups or of users with tokens do; use another name"
               .formatted(name));
     }
   }
@@ -165,6 +207,14 @@ public final class AccessAdministration {
   /** Changes quotas; returns how many changed. */
   public Future<Integer> changeQuotas(List<Quota> quotas) {
     access.require(ALTER_CONFIGS);
+    for (Quota quota : quotas) {
+      if (quota.value() != 0
+          && quota.entity().user().map(Principal::new).filter(this::isGroup).isPresent()) {
+        return Future.failedFuture(
+            new StreamException(
+                ErrorCode.INVALID_REQUEST, "groups have no quotas; name a user or a client id"));
+      }
+    }
     return change(new AccessChange.ChangeQuotas(quotas));
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.endpoint.access;
 
 import io.millrace.access.Authorizer;
 import io.millrace.access.CurrentAuthorizer;
+import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.model.Feature;
 import io.millrace.model.TimeSource;
@@ -25,6 +26,7 @@ import io.millrace.quota.NodeQuotas;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Access control for the clients of one event loop. What it has decided is kept until a user or an
@@ -42,18 +44,21 @@ public final class AccessControl {
   private final NodeQuotas quotas;
   private final Map<DecisionKey, Decisions> decisions = new HashMap<>();
   private final CurrentAuthorizer authorizers;
+  private final TokenNames tokenNames;
   private final AccessJournal journal;
   private final TimeSource time;
   private AccessImage image = AccessImage.EMPTY;
 
-  private record DecisionKey(Principal principal, String address) {}
+  private record DecisionKey(Principal principal, Set<Principal> groups, String address) {}
 
   public AccessControl(
       SettingValues settings,
       MetadataClient metadata,
       NodeQuotas quotas,
       AccessJournal journal,
+      TokenNames tokenNames,
       TimeSource time) {
+    this.tokenNames = tokenNames;
     this.mode = settings.get(SecuritySettings.SECURITY_MODE);
     this.authorizers = new CurrentAuthorizer(settings);
     this.nodeSettings = new NodeSettings(settings, this::image);
@@ -71,13 +76,20 @@ public final class AccessControl {
    */
   public ClientAccess of(Identity identity, String address, Needs needs) {
     if (!identity.isAnonymous()) {
-      journal.onLogin(identity.principal(), address);
+      onLogin(identity, address);
     }
     return new ClientAccess(
         this,
         new Client(identity, address, image().access(), journal),
         needs,
         quotas.of(identity.principal()));
+  }
+
+  void onLogin(Identity identity, String address) {
+    journal.onLogin(identity, address);
+    if (mode == SecurityMode.REPORT) {
+      journal.keepGroups(identity);
+    }
   }
 
   /** Whether ACLs bind clients, and all brokers know that. */
@@ -102,6 +114,10 @@ public final class AccessControl {
 
   TimeSource time() {
     return time;
+  }
+
+  TokenNames tokenNames() {
+    return tokenNames;
   }
 
   AccessJournal journal() {
@@ -133,8 +149,10 @@ public final class AccessControl {
       decisions.clear();
     }
     return decisions.computeIfAbsent(
-        new DecisionKey(client.principal(), client.address()),
-        key -> new Decisions(current, image, key.principal(), key.address(), refuses(), journal));
+        new DecisionKey(client.principal(), current.relevant(client.groups()), client.address()),
+        key ->
+            new Decisions(
+                current, key.principal(), key.groups(), key.address(), refuses(), journal));
   }
 
   /**
@@ -142,14 +160,15 @@ public final class AccessControl {
    * that in every mode, or anybody could prepare on an open node what another one enforces; and
    * only admins change an admin.
    */
-  boolean allowsChange(Principal principal, String address, AccessChange change) {
+  boolean allowsChange(Identity client, String address, AccessChange change) {
     Authorizer current = authorizer();
     if (!image.hasAdmin()) {
       return true;
     }
     AccessDecision decision =
         current.decide(
-            principal,
+            client.principal(),
+            client.groups(),
             address,
             Operation.ALTER,
             ResourceType.CLUSTER,

@@ -4,6 +4,7 @@ import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.PatternType;
 import io.millrace.model.access.Permission;
@@ -11,6 +12,8 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.access.User;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,9 +29,12 @@ public final class AccessJournal {
   /** Longer names are not for ACLs. */
   private static final int MAX_NAME = 1_000;
 
+  private static final int MAX_USERS_WITH_GROUPS = 1_000;
+
   private final AuditTrail audit;
   private final Refusals refusals = new Refusals(TimeSource.SYSTEM);
   private final Set<Acl> missing = ConcurrentHashMap.newKeySet();
+  private final Map<Principal, Set<Principal>> groups = new ConcurrentHashMap<>();
 
   public AccessJournal(AuditTrail audit) {
     this.audit = audit;
@@ -48,9 +54,31 @@ public final class AccessJournal {
   }
 
   /** A client has logged in. */
-  void onLogin(Principal principal, String address) {
+  void onLogin(Identity identity, String address) {
     audit.add(
-        new AuditEvent(AuditTrail.Kind.LOGIN, principal.toString(), address, "", "", "", true, ""));
+        new AuditEvent(
+            AuditTrail.Kind.LOGIN,
+            identity.principal().toString(),
+            identity.groupNames(),
+            address,
+            "",
+            "",
+            "",
+            true,
+            ""));
+  }
+
+  /** Keeps a user's groups, since ACLs of those may give it what is {@link #missing}. */
+  void keepGroups(Identity identity) {
+    groups.remove(identity.principal());
+    if (!identity.groups().isEmpty() && groups.size() < MAX_USERS_WITH_GROUPS) {
+      groups.put(identity.principal(), identity.groups());
+    }
+  }
+
+  /** The groups that were kept at the user's last log-in. */
+  Set<Principal> groupsOf(Principal user) {
+    return groups.getOrDefault(user, Set.of());
   }
 
   /**
@@ -66,7 +94,15 @@ public final class AccessJournal {
                 .toString();
     audit.add(
         new AuditEvent(
-            AuditTrail.Kind.LOGIN, principal, address, mechanism, "", "", false, reason));
+            AuditTrail.Kind.LOGIN,
+            principal,
+            List.of(),
+            address,
+            mechanism,
+            "",
+            "",
+            false,
+            reason));
     refusals.onLogin(user, address, reason);
   }
 

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.access;
 
+import java.util.List;
+
 /**
  * The receiver of the events for the audit log. Nobody waits for it.
  *
@@ -15,6 +17,7 @@ public interface AuditTrail {
   /**
    * An event. Texts that say nothing are empty, and none has a secret.
    *
+   * @param groups of a client that has logged in; empty in other events
    * @param request the type of request, or the mechanism of a log-in
    * @param operation the operation that was decided on, or the change that was made
    * @param resource its type and name, such as {@code topic:flights}
@@ -23,6 +26,7 @@ public interface AuditTrail {
   record AuditEvent(
       Kind kind,
       String principal,
+      List<String> groups,
       String address,
       String request,
       String operation,

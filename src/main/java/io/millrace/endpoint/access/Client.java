@@ -7,6 +7,7 @@ import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +16,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its connection's event loop.
  */
 final class Client {
-  private final Identity identity;
   private final String address;
   private final ClientAudit audit;
+  private Identity identity;
 
   /** As it was stored at the log-in; empty for those that are stored elsewhere. */
-  private final Optional<User> user;
+  private Optional<User> user;
 
   private @Nullable AccessImage checked;
   private long ticketKeyEndMs = Identity.NEVER;
   private boolean isRevoked;
+  private @Nullable AccessImage versioned;
+  private Object version = new Object();
 
   /**
    * @param address the client's, numeric
@@ -34,7 +37,31 @@ final class Client {
     this.identity = identity;
     this.address = address;
     this.audit = new ClientAudit(journal, identity.principal(), address);
-    this.user = Optional.ofNullable(identity.user()).or(() -> now.user(principal().name()));
+    this.user = storedUser(identity, now);
+  }
+
+  private static Optional<User> storedUser(Identity identity, AccessImage now) {
+    return Optional.ofNullable(identity.user()).or(() -> now.user(identity.principal().name()));
+  }
+
+  /** The client has logged in again as the same user, perhaps with other groups. */
+  void renew(Identity next, AccessImage now) {
+    if (!next.groups().equals(identity.groups())) {
+      versioned = null;
+    }
+    identity = next;
+    user = storedUser(next, now);
+    checked = null;
+    isRevoked = false;
+  }
+
+  /** See {@link ClientAccess#version}. */
+  Object version(AccessImage now) {
+    if (now != versioned) {
+      versioned = now;
+      version = new Object();
+    }
+    return version;
   }
 
   Identity identity() {
@@ -43,6 +70,10 @@ final class Client {
 
   Principal principal() {
     return identity.principal();
+  }
+
+  Set<Principal> groups() {
+    return identity.groups();
   }
 
   String address() {

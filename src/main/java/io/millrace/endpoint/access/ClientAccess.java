@@ -11,11 +11,14 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.access.Authorizer;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Identity;
+import io.millrace.model.access.LoginDetails;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.group.Reader;
@@ -52,6 +55,7 @@ public final class ClientAccess {
   private final String request;
   private final boolean filtersKeys;
   private @Nullable Decisions decisions;
+  private @Nullable Object decisionsVersion;
 
   ClientAccess(AccessControl control, Client client, Needs needs, ClientQuotas quotas) {
     this(control, client, needs, quotas, "", false);
@@ -96,6 +100,30 @@ public final class ClientAccess {
     return new ClientAccess(control, client, needs, quotas, request, true);
   }
 
+  /**
+   * The client's access after a log-in on its connection. If it is the same user as before, its new
+   * groups also count for the streams and requests that are open.
+   */
+  public ClientAccess loggedInAs(Identity next) {
+    if (!identity().isRenewedBy(next)) {
+      return control.of(next, address(), Needs.NOTHING);
+    }
+    control.onLogin(next, address());
+    client.renew(next, control.image().access());
+    return this;
+  }
+
+  /** Who the client is, for itself to see. */
+  public LoginDetails describeLogin() {
+    Identity identity = identity();
+    return new LoginDetails(
+        identity.principal().name(),
+        identity.groupNames(),
+        control.authorizer().isSuperUser(identity.principal(), identity.groups()),
+        identity.scope() != null,
+        identity.validForMs(control.time().wallClockMs()));
+  }
+
   /** Whether this is still who the client is. */
   public boolean isOf(Identity identity) {
     return client.identity().equals(identity) && !isRevoked();
@@ -113,9 +141,28 @@ public final class ClientAccess {
 
   /** The client, if ACLs limit what it may read. */
   Optional<Reader> reader() {
-    return control.isEnforced()
-        ? Optional.of(new Reader(client.principal().name(), client.address()))
-        : Optional.empty();
+    if (!control.isEnforced()) {
+      return Optional.empty();
+    }
+    // Each heartbeat has the groups anew, so those that no rule names need not be stored.
+    List<String> groups =
+        control.image().supports(Feature.GROUP_PRINCIPALS)
+            ? control.authorizer().relevant(client.groups()).stream()
+                .map(Principal::name)
+                .sorted()
+                .toList()
+            : List.of();
+    return Optional.of(new Reader(client.principal().name(), groups, client.address()));
+  }
+
+  /**
+   * @throws StreamException UNSUPPORTED_VERSION if the client has groups, which some nodes would
+   *     not see in its ticket
+   */
+  void requireTicketsWithGroups() {
+    if (!client.groups().isEmpty()) {
+      control.image().require(Feature.GROUP_PRINCIPALS, "issue tickets to users with groups");
+    }
   }
 
   /**
@@ -126,9 +173,12 @@ public final class ClientAccess {
     return client.isRevoked(control.image().access(), control.time());
   }
 
-  /** The same object as long as no user and no ACL changes, and with them what is allowed. */
+  /**
+   * The same object as long as users, ACLs and the client's groups stay the same, and with them
+   * what is allowed.
+   */
   public Object version() {
-    return control.image().access();
+    return client.version(control.image().access());
   }
 
   /** The client's access to users, ACLs and quotas. */
@@ -181,7 +231,7 @@ public final class ClientAccess {
   private String reason(Operation operation, ResourceType type, String name) {
     return control
         .authorizer()
-        .decide(client.principal(), client.address(), operation, type, name)
+        .decide(client.principal(), client.groups(), client.address(), operation, type, name)
         .reason();
   }
 
@@ -191,7 +241,9 @@ public final class ClientAccess {
 
   private Decisions decisions() {
     Decisions known = decisions;
-    if (known == null || !known.areOf(control.image().access())) {
+    Object version = version();
+    if (known == null || version != decisionsVersion) {
+      decisionsVersion = version;
       known = control.decisions(client);
       decisions = known;
     }
@@ -276,7 +328,13 @@ public final class ClientAccess {
         isInScope.and(
             topic ->
                 rules
-                    .decide(identity.principal(), address, Operation.DESCRIBE, TOPIC, topic)
+                    .decide(
+                        identity.principal(),
+                        identity.groups(),
+                        address,
+                        Operation.DESCRIBE,
+                        TOPIC,
+                        topic)
                     .allowed()));
   }
 

@@ -6,6 +6,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -76,6 +77,14 @@ final class ClientAudit {
       String reason) {
     journal.add(
         new AuditEvent(
-            kind, principal.toString(), address, request, operation, resource, allowed, reason));
+            kind,
+            principal.toString(),
+            List.of(),
+            address,
+            request,
+            operation,
+            resource,
+            allowed,
+            reason));
   }
 }

@@ -7,6 +7,8 @@ import io.millrace.access.login.LoginExchange;
 import io.millrace.access.login.LoginReply;
 import io.millrace.access.login.PasswordExchange;
 import io.millrace.access.login.TokenExchange;
+import io.millrace.access.login.TokenIssuers;
+import io.millrace.access.login.TokenNames;
 import io.millrace.access.login.TokenValidator;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -28,9 +30,11 @@ import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -62,8 +66,8 @@ public final class ClientLogins {
   private final Vertx vertx;
   private final Authenticator authenticator;
   private final CertificatePrincipals certificates;
-  private final TokenValidator tokens;
-  private final TokenKeys tokenKeys;
+  private final TokenIssuers issuers;
+  private final Map<TokenValidator, TokenKeys> tokenKeys;
   private final TimeSource time;
   private final AccessJournal journal;
   private final WorkerExecutor workers;
@@ -72,20 +76,25 @@ public final class ClientLogins {
 
   /**
    * @param users the newest image
-   * @throws io.millrace.model.StreamException INVALID_CONFIG if the settings for certificates or
-   *     tokens contradict themselves
+   * @throws io.millrace.model.StreamException INVALID_CONFIG if the settings for certificates
+   *     cannot be read
    */
   public ClientLogins(
       Vertx vertx,
       Supplier<AccessImage> users,
       SettingValues settings,
+      TokenIssuers issuers,
       TimeSource time,
       AccessJournal journal) {
     this.vertx = vertx;
-    this.authenticator = new Authenticator(users, settings, time);
-    this.tokens = authenticator.tokens();
-    this.tokenKeys = new TokenKeys(vertx, tokens, settings, time);
-    this.certificates = new CertificatePrincipals(settings);
+    this.authenticator = new Authenticator(users, issuers, time);
+    this.issuers = issuers;
+    this.tokenKeys =
+        issuers.all().stream()
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    issuer -> issuer, issuer -> new TokenKeys(vertx, issuer, time)));
+    this.certificates = new CertificatePrincipals(settings, issuers.names());
     this.time = time;
     this.journal = journal;
     this.workers = vertx.createSharedWorkerExecutor("log-in", WORKERS);
@@ -131,7 +140,7 @@ public final class ClientLogins {
    *
    * @param label what the ticket is for
    * @throws StreamException POLICY_VIOLATION if the issuer has not logged in itself, or the cluster
-   *     has no key yet
+   *     has no key yet; UNSUPPORTED_VERSION if some nodes would not see its groups
    */
   public String issueTicket(ClientAccess access, Scope scope, long validMs, String label) {
     Identity issuer = access.identity();
@@ -142,6 +151,7 @@ public final class ClientLogins {
           ErrorCode.POLICY_VIOLATION,
           "tickets are issued by users who have logged in, and not by other tickets");
     }
+    access.requireTicketsWithGroups();
     String ticket =
         authenticator
             .tickets()
@@ -169,11 +179,16 @@ public final class ClientLogins {
 
   /** Whether log-ins by this mechanism can be checked now: for tokens, keys are needed. */
   public boolean canCheck(String mechanism) {
-    if (!mechanism.equals(TokenExchange.MECHANISM) || !tokens.isConfigured()) {
+    if (!mechanism.equals(TokenExchange.MECHANISM) || !acceptsTokens()) {
       return true;
     }
-    tokenKeys.retry();
-    return tokens.hasKeys();
+    tokenKeys.values().forEach(TokenKeys::retry);
+    return issuers.all().stream().anyMatch(TokenValidator::hasKeys);
+  }
+
+  /** The names that tokens give to users and groups on this node. */
+  public TokenNames tokenNames() {
+    return issuers.names();
   }
 
   /** What access control of this node writes down. */
@@ -205,13 +220,17 @@ public final class ClientLogins {
 
   /** Checks a token on a worker; it is refused for its signature only with the newest keys. */
   private Future<LoginReply> withKeyOf(String token, String address, Callable<LoginReply> check) {
-    return tokenKeys
-        .awaitKeyOf(token)
+    TokenValidator issuer = issuers.of(token).orElse(null);
+    if (issuer == null) {
+      return onWorker(address, check);
+    }
+    TokenKeys keys = Objects.requireNonNull(tokenKeys.get(issuer));
+    return keys.awaitKeyOf(token)
         .compose(known -> onWorker(address, check))
         .compose(
             reply ->
-                tokens.mayHaveNewKey(token, reply)
-                    ? tokenKeys.awaitNewest().compose(known -> onWorker(address, check))
+                issuer.mayHaveNewKey(token, reply)
+                    ? keys.awaitNewest().compose(known -> onWorker(address, check))
                     : Future.succeededFuture(reply));
   }
 
@@ -227,7 +246,7 @@ public final class ClientLogins {
 
   /** Whether clients can log in with tokens. */
   public boolean acceptsTokens() {
-    return tokens.isConfigured();
+    return !tokenKeys.isEmpty();
   }
 
   /**

@@ -2,13 +2,13 @@ package io.millrace.endpoint.access;
 
 import io.millrace.access.Authorizer;
 import io.millrace.diagnosis.Resource;
-import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +30,9 @@ final class Decisions {
   private static final int MAX_NAME_LENGTH = 255;
 
   private final Authorizer authorizer;
-  private final AccessImage image;
+
   private final Principal principal;
+  private final Set<Principal> groups;
   private final String address;
   private final boolean isEnforced;
   private final AccessJournal journal;
@@ -49,22 +50,18 @@ final class Decisions {
    */
   Decisions(
       Authorizer authorizer,
-      AccessImage image,
       Principal principal,
+      Set<Principal> groups,
       String address,
       boolean isEnforced,
       AccessJournal journal) {
     this.authorizer = authorizer;
-    this.image = image;
+
     this.principal = principal;
+    this.groups = groups;
     this.address = address;
     this.isEnforced = isEnforced;
     this.journal = journal;
-  }
-
-  /** Whether these decisions are based on this version of the users and ACLs. */
-  boolean areOf(AccessImage newest) {
-    return image == newest;
   }
 
   /**
@@ -72,7 +69,8 @@ final class Decisions {
    */
   boolean allow(Operation operation, ResourceType type, String name, boolean isLogged) {
     if (name.length() > MAX_NAME_LENGTH) {
-      return !isEnforced || authorizer.decide(principal, address, operation, type, name).allowed();
+      return !isEnforced
+          || authorizer.decide(principal, groups, address, operation, type, name).allowed();
     }
     Map<String, Rights> byName = byType.computeIfAbsent(type, first -> new HashMap<>());
     Rights rights = byName.get(name);
@@ -87,7 +85,7 @@ final class Decisions {
     if ((rights.decided & bit) == 0) {
       rights.decided |= bit;
       rights.allowed |=
-          authorizer.decide(principal, address, operation, type, name).allowed() ? bit : 0;
+          authorizer.decide(principal, groups, address, operation, type, name).allowed() ? bit : 0;
     }
     // The first decision may have been a silent one, for a list.
     if (isLogged && ((rights.allowed | rights.logged) & bit) == 0) {
@@ -108,6 +106,7 @@ final class Decisions {
 
   /** Whether there may be any resource of the type with which the client may do this. */
   boolean allowAny(Operation operation, ResourceType type) {
-    return !isEnforced || authorizer.decideAny(principal, address, operation, type).allowed();
+    return !isEnforced
+        || authorizer.decideAny(principal, groups, address, operation, type).allowed();
   }
 }

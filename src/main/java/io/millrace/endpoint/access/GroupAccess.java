@@ -29,6 +29,7 @@ public final class GroupAccess {
           Map.entry(GroupRequest.Heartbeat.class, Operation.READ),
           Map.entry(GroupRequest.Leave.class, Operation.READ),
           Map.entry(GroupRequest.ConsumerHeartbeat.class, Operation.READ),
+          Map.entry(GroupRequest.ReaderGroupsHeartbeat.class, Operation.READ),
           Map.entry(GroupRequest.ReaderHeartbeat.class, Operation.READ),
           Map.entry(GroupRequest.StreamsHeartbeat.class, Operation.READ),
           Map.entry(GroupRequest.AwaitNews.class, Operation.READ),

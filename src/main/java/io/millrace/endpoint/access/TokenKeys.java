@@ -5,23 +5,18 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SecuritySettings;
-import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.net.URLConnection;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of the issuer of tokens. They are fetched in the background when the node starts, at the
+ * The keys of one issuer of tokens. They are fetched in the background when the node starts, at the
  * interval in the settings, when a token may be of an unknown one, and at any log-in after a fetch
  * has failed, but at most every 10 s. The old keys hold until there are new ones.
  *
@@ -30,27 +25,24 @@ import org.slf4j.LoggerFactory;
 final class TokenKeys {
   private static final Logger LOG = LoggerFactory.getLogger(TokenKeys.class);
   private static final long SHORTEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final int TIMEOUT_MS = 5_000;
-  private static final int MAX_BYTES = 1 << 20;
 
   private final Vertx vertx;
   private final TokenValidator tokens;
-  private final String url;
+  private final KeySource source;
   private final TimeSource time;
   private Future<Void> last = Future.succeededFuture();
   private @Nullable Future<Void> next;
   private long lastNanos;
 
-  TokenKeys(Vertx vertx, TokenValidator tokens, SettingValues settings, TimeSource time) {
+  TokenKeys(Vertx vertx, TokenValidator tokens, TimeSource time) {
     this.vertx = vertx;
     this.tokens = tokens;
-    this.url = settings.get(SecuritySettings.OAUTH_JWKS_URL);
+    this.source = new KeySource(tokens.settings());
     this.time = time;
     this.lastNanos = time.monotonicNanos() - SHORTEST_INTERVAL_NANOS;
-    if (tokens.isConfigured()) {
-      refresh();
-      vertx.setPeriodic(settings.get(SecuritySettings.OAUTH_JWKS_REFRESH_MS), now -> refresh());
-    }
+    refresh();
+    vertx.setPeriodic(
+        tokens.settings().get(SecuritySettings.OAUTH_JWKS_REFRESH_MS), now -> refresh());
   }
 
   private synchronized void refresh() {
@@ -128,16 +120,10 @@ final class TokenKeys {
 
   private @Nullable Void read() {
     try {
-      URLConnection connection = URI.create(url).toURL().openConnection();
-      connection.setConnectTimeout(TIMEOUT_MS);
-      connection.setReadTimeout(TIMEOUT_MS);
-      connection.setUseCaches(false);
-      try (InputStream body = connection.getInputStream()) {
-        tokens.setKeys(new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
-      }
+      tokens.setKeys(source.fetch());
       return null;
     } catch (IOException | IllegalArgumentException | StreamException e) {
-      LOG.warn("cannot fetch the keys of tokens: url={} cause={}", url, e.toString());
+      LOG.warn("cannot fetch the keys of tokens: url={} cause={}", source, e.toString());
       throw new StreamException(
           ErrorCode.CONNECTION_LOST, "tokens cannot be checked at the moment: no keys", e);
     }

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The route by which a user who is logged in issues tickets for web pages.
+ * The routes by which a user who is logged in sees who it is, and issues tickets for web pages.
  *
  * <p>Threading: one event loop.
  */
@@ -63,6 +63,11 @@ final class TicketRoutes implements HttpRoutes {
             bodies.reader(List.of(MediaTypes.JSON), LIMIT),
             this::issue)
         .end();
+    resources.at("/v1/whoami").on(HttpMethod.GET, Needs.PRINCIPAL, TicketRoutes::whoami).end();
+  }
+
+  private static void whoami(RoutingContext context, ClientAccess access) {
+    JsonReply.send(context, 200, new JsonObject(access.describeLogin().members()));
   }
 
   private void issue(RoutingContext context, ClientAccess access) {

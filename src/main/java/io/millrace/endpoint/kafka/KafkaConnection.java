@@ -365,7 +365,7 @@ public final class KafkaConnection implements FrameHandler {
         validMs == 0 || maxMs == 0 ? validMs + maxMs : Math.min(validMs, maxMs))) {
       return false;
     }
-    access = loop.access().of(identity, peer, Needs.NOTHING);
+    access = access.loggedInAs(identity);
     if (phase == Phase.HANDSHAKE) {
       toOpen();
     }

@@ -80,6 +80,7 @@ public final class KafkaLoop {
             metadata,
             services.listener().quotas(),
             services.listener().logins().journal(),
+            services.listener().logins().tokenNames(),
             services.listener().time());
     this.fetchSessions =
         new FetchSessions(

@@ -84,6 +84,7 @@ public final class SessionLoop implements AutoCloseable {
             services.metadata(),
             services.quotas(),
             services.journal(),
+            services.tokenNames(),
             services.time());
     this.admin =
         new AdminServices(

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
@@ -32,6 +33,7 @@ import java.util.function.IntSupplier;
  * @param logins shared by all sessions of the node
  * @param quotas shared by all listeners of the node
  * @param journal shared by all sessions of the node
+ * @param tokenNames those of the node's issuers
  * @param lease this node's; without it, clients are sent to another node
  * @param nodeId this node's number, once it has one
  * @param serverVersion the release, for display
@@ -51,6 +53,7 @@ public record SessionServices(
     ClientLogins logins,
     NodeQuotas quotas,
     AccessJournal journal,
+    TokenNames tokenNames,
     Lease lease,
     TimeSource time,
     IntSupplier nodeId,

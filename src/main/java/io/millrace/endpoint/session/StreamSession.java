@@ -191,7 +191,8 @@ public final class StreamSession implements FrameHandler {
   }
 
   void onLoggedIn(Identity identity) {
-    access = loop.access().of(identity, peer, Needs.NOTHING);
+    access = access.loggedInAs(identity);
+    streams.onImage();
   }
 
   /** Closes the connection: the client has not proved who it is. */

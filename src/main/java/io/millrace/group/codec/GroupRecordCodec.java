@@ -37,7 +37,8 @@ import java.util.List;
  * <p>Threading: any thread.
  */
 public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
-  static final ReleasedSchemas RELEASED = new ReleasedSchemas("group-schemas", List.of("v1", "v2"));
+  static final ReleasedSchemas RELEASED =
+      new ReleasedSchemas("group-schemas", List.of("v1", "v2", "v3"));
 
   static final List<RecordKind<? extends GroupRecord, ?, ?, ?>> KINDS =
       List.of(

@@ -76,7 +76,8 @@ final class ValueDecoding {
             : Optional.of(classicPart(value)),
         value.getReader().isEmpty()
             ? Optional.empty()
-            : Optional.of(new Reader(value.getReader(), value.getReaderAddress())));
+            : Optional.of(
+                new Reader(value.getReader(), value.getReaderGroups(), value.getReaderAddress())));
   }
 
   private static GroupRecord.ClassicPart classicPart(StoredConsumerMember value) {

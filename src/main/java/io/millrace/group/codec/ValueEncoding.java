@@ -80,7 +80,8 @@ final class ValueEncoding {
                         .toList())
             .orElse(List.of()),
         value.reader().map(Reader::user).orElse(""),
-        value.reader().map(Reader::address).orElse(""));
+        value.reader().map(Reader::address).orElse(""),
+        value.reader().map(Reader::groups).orElse(List.of()));
   }
 
   static StoredTargetAssignment targetAssignment(List<TopicPartitions> value) {

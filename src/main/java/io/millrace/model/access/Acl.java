@@ -8,7 +8,7 @@ import io.millrace.model.StreamException;
  * A rule that allows or denies a principal an operation on resources. Its meaning is that of the
  * same ACL in Kafka.
  *
- * @param principal may be {@link Principal#EVERYONE}
+ * @param principal a user, a group or {@link Principal#EVERYONE}
  * @param host the client's IP address, an {@link AddressRange}, or {@link #ANY_HOST}
  */
 public record Acl(
@@ -58,6 +58,11 @@ public record Acl(
         || IpAddresses.parse(address)
             .filter(one -> one.getHostAddress().equals(address))
             .isPresent();
+  }
+
+  /** Whether it has a group, a range or an address that release 0.2.0 matches with no client. */
+  public boolean hasGroupOrRange() {
+    return principal.isGroup() || (!hasPlainHost() && hasValidHost());
   }
 
   /** Whether any client can have the host; never if it is a name. */

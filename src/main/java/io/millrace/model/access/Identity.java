@@ -1,7 +1,9 @@
 package io.millrace.model.access;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,18 +14,25 @@ import org.jspecify.annotations.Nullable;
  * @param user as the cluster stored it when the proof was checked; null if the proof does not
  *     depend on that
  * @param ticketKey the key that has signed its ticket; null if it has logged in itself
+ * @param groups those that its token names, or the token of its ticket's issuer
  */
 public record Identity(
     Principal principal,
     long expiresAtMs,
     @Nullable Scope scope,
     @Nullable User user,
-    @Nullable ClusterKey ticketKey) {
+    @Nullable ClusterKey ticketKey,
+    Set<Principal> groups) {
   public static final long NEVER = Long.MAX_VALUE;
 
   public Identity(
       Principal principal, long expiresAtMs, @Nullable Scope scope, @Nullable User user) {
-    this(principal, expiresAtMs, scope, user, null);
+    this(principal, expiresAtMs, scope, user, null, Set.of());
+  }
+
+  /** The names of its groups as ACLs have them, in order. */
+  public List<String> groupNames() {
+    return groups.stream().map(Principal::name).sorted().toList();
   }
 
   /** An identity that does not expire. */
@@ -31,7 +40,10 @@ public record Identity(
     return new Identity(principal, NEVER, null, null);
   }
 
-  /** Whether a client with this identity may go on with the other one in the same connection. */
+  /**
+   * Whether a client with this identity may go on with the other one in the same connection. Its
+   * groups may change.
+   */
   public boolean isRenewedBy(Identity next) {
     return principal.equals(next.principal) && Objects.equals(scope, next.scope);
   }

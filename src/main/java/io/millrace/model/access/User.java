@@ -38,6 +38,7 @@ public record User(String name, boolean admin, List<ScramVerifier> verifiers) {
   /** Whether no certificate or token can prove that a client is this user. */
   public static boolean isReserved(String name) {
     return name.equals(ADMIN)
+        || new Principal(name).isGroup()
         || name.equals(Principal.EVERYONE.name())
         || name.equals(Principal.ANONYMOUS.name());
   }

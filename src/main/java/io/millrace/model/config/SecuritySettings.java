@@ -16,7 +16,7 @@ public final class SecuritySettings {
                   + " out.");
   public static final Setting<String> SUPER_USERS =
       Setting.text("super.users", "")
-          .doc("Users who may do everything, besides the admins: User:alice;User:bob.");
+          .doc("Users who may do everything, besides the admins: User:alice;Group:ops.");
   public static final Setting<Boolean> ALLOW_EVERYONE_IF_NO_ACL_FOUND =
       Setting.bool("allow.everyone.if.no.acl.found", false)
           .doc("Whether everyone may use topics, groups and transactional ids without any ACL.");
@@ -31,6 +31,14 @@ public final class SecuritySettings {
       Setting.longInteger(
               "sasl.oauthbearer.jwks.endpoint.refresh.ms", 3_600_000, 10_000, Long.MAX_VALUE)
           .doc("How often the keys of tokens are fetched again; also when a token has a new one.");
+  public static final Setting<String> OAUTH_JWKS_CA_FILE =
+      Setting.text("sasl.oauthbearer.jwks.endpoint.ca.file", "")
+          .doc("PEM file of the authorities that are trusted for that URL; empty for the JDK's.");
+
+  public static final Setting<String> OAUTH_JWKS_TOKEN_FILE =
+      Setting.text("sasl.oauthbearer.jwks.endpoint.token.file", "")
+          .doc("File of a bearer token for that URL, which is read for each fetch.");
+
   public static final Setting<String> OAUTH_ISSUER =
       Setting.text("sasl.oauthbearer.expected.issuer", "")
           .doc("Only tokens of this issuer are accepted (claim iss).");
@@ -43,6 +51,39 @@ public final class SecuritySettings {
   public static final Setting<String> OAUTH_SUBJECT_CLAIM =
       Setting.text("sasl.oauthbearer.sub.claim.name", "sub")
           .doc("The claim of tokens that has the user's name.");
+  public static final Setting<String> OAUTH_AUDIENCE_CLAIM =
+      Setting.text("sasl.oauthbearer.aud.claim.name", "aud")
+          .doc("The claim of tokens that has the audience; client_id in Cognito's access tokens.");
+
+  public static final Setting<String> OAUTH_USER_PREFIX =
+      Setting.text("sasl.oauthbearer.user.prefix", "")
+          .doc(
+              "Put before the user's name in a token, such as sso:, to keep it apart from others.");
+
+  public static final Setting<List<String>> OAUTH_GROUPS_CLAIMS =
+      Setting.list("sasl.oauthbearer.groups.claim.names", List.of())
+          .doc("The claims of tokens that have groups or roles, such as realm_access.roles.");
+
+  public static final Setting<GroupSeparator> OAUTH_GROUPS_SEPARATOR =
+      Setting.choice("sasl.oauthbearer.groups.claim.separator", GroupSeparator.NONE)
+          .doc("What is between the groups in a claim that is a string and not a list.");
+
+  public static final Setting<Boolean> OAUTH_GROUPS_REQUIRED =
+      Setting.bool("sasl.oauthbearer.groups.claim.required", false)
+          .doc("Whether a token that lacks one of these claims is refused.");
+
+  public static final Setting<String> OAUTH_GROUPS_PREFIX =
+      Setting.text("sasl.oauthbearer.groups.prefix", "")
+          .doc("Put before each group in a token, to keep it apart from those of other issuers.");
+
+  public static final Setting<Integer> OAUTH_GROUPS_MAX =
+      Setting.integer("sasl.oauthbearer.groups.max", 200, 1, 2_000)
+          .doc("Maximum number of groups in a token; one with more is refused.");
+
+  public static final Setting<String> OAUTH_ISSUERS_FILE =
+      Setting.text("sasl.oauthbearer.issuers.file", "")
+          .doc("YAML file of more issuers: for each a name with its sasl.oauthbearer settings.");
+
   public static final Setting<Integer> OAUTH_CLOCK_SKEW_SECONDS =
       Setting.integer("sasl.oauthbearer.clock.skew.seconds", 30, 0, 3_600)
           .doc("How much the issuer's clock may differ from this node's.");
@@ -65,6 +106,13 @@ public final class SecuritySettings {
   static final List<Setting<?>> ALL = Setting.constantsOf(SecuritySettings.class);
 
   private SecuritySettings() {}
+
+  /** The character between the groups in a string. */
+  public enum GroupSeparator {
+    NONE,
+    COMMA,
+    SPACE
+  }
 
   /** What a node demands of its clients. */
   public enum SecurityMode {

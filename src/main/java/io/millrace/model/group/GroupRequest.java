@@ -123,13 +123,36 @@ public sealed interface GroupRequest<R extends GroupReply> {
       implements GroupRequest<GroupReply.ConsumerHeartbeatDone> {
     @Override
     public GroupRequest<GroupReply.ConsumerHeartbeatDone> by(Reader reader) {
-      return new ReaderHeartbeat(this, reader);
+      return reader.groups().isEmpty()
+          ? new ReaderHeartbeat(this, reader.user(), reader.address())
+          : new ReaderGroupsHeartbeat(this, reader);
     }
   }
 
-  /** A heartbeat of a member that ACLs bind. Only nodes that know users and ACLs understand it. */
-  record ReaderHeartbeat(ConsumerHeartbeat heartbeat, Reader reader)
-      implements GroupRequest<GroupReply.ConsumerHeartbeatDone> {
+  /** A heartbeat of a member that ACLs bind. */
+  interface BoundHeartbeat {
+    ConsumerHeartbeat heartbeat();
+
+    Reader reader();
+  }
+
+  /** That of a user without groups. Only nodes that know users and ACLs understand it. */
+  record ReaderHeartbeat(ConsumerHeartbeat heartbeat, String user, String address)
+      implements GroupRequest<GroupReply.ConsumerHeartbeatDone>, BoundHeartbeat {
+    @Override
+    public String groupId() {
+      return heartbeat.groupId();
+    }
+
+    @Override
+    public Reader reader() {
+      return new Reader(user, List.of(), address);
+    }
+  }
+
+  /** That of a user with groups. Only nodes that know those understand it. */
+  record ReaderGroupsHeartbeat(ConsumerHeartbeat heartbeat, Reader reader)
+      implements GroupRequest<GroupReply.ConsumerHeartbeatDone>, BoundHeartbeat {
     @Override
     public String groupId() {
       return heartbeat.groupId();

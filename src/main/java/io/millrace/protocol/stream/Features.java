@@ -43,6 +43,9 @@ public final class Features {
   /** The server describes and changes broker settings. */
   public static final String SETTINGS = "settings";
 
+  /** The server matches groups and address ranges in ACLs, and tells a client who it is. */
+  public static final String GROUP_PRINCIPALS = "groupPrincipals";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

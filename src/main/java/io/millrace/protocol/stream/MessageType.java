@@ -30,6 +30,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
@@ -49,6 +50,7 @@ import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.NodeChanged;
@@ -194,6 +196,8 @@ public enum MessageType {
   RENEW_TICKET_KEY(RenewTicketKey::new),
   EXPLAIN_ACCESS(ExplainAccess::new),
   ACCESS_EXPLAINED(AccessExplained::new),
+  DESCRIBE_LOGIN(DescribeLogin::new),
+  LOGIN_DESCRIBED(LoginDescribed::new),
   DESCRIBE_PROBLEMS(DescribeProblems::new),
   PROBLEMS_DESCRIBED(ProblemsDescribed::new),
   PING(Ping::new),

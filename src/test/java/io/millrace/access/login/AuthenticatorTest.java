@@ -33,7 +33,10 @@ class AuthenticatorTest {
   private final Authenticator authenticator = authenticator(users);
 
   static Authenticator authenticator(TestUsers users) {
-    return new Authenticator(users, BrokerSettings.of(Map.of()), TimeSource.SYSTEM);
+    return new Authenticator(
+        users,
+        TestIssuer.issuers(BrokerSettings.of(Map.of()), TimeSource.SYSTEM),
+        TimeSource.SYSTEM);
   }
 
   private LoginReply logIn(String mechanism, String user, String password) throws Exception {
@@ -188,7 +191,10 @@ class AuthenticatorTest {
             .toList();
     AccessImage image = AccessImage.EMPTY.withUser(new User("bob", false, verifiers));
     Authenticator ofBob =
-        new Authenticator(() -> image, BrokerSettings.of(Map.of()), TimeSource.SYSTEM);
+        new Authenticator(
+            () -> image,
+            TestIssuer.issuers(BrokerSettings.of(Map.of()), TimeSource.SYSTEM),
+            TimeSource.SYSTEM);
 
     // when // then
     assertThat(ofBob.isRight("bob", "SCRAM-SHA-256")).isTrue();

@@ -7,13 +7,22 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.LogLines;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class CertificatePrincipalsTest {
   private final CertificatePrincipals principals =
       new CertificatePrincipals(
           BrokerSettings.of(
-              Map.of("ssl.principal.mapping.rules", CertificatePrincipals.COMMON_NAME)));
+              Map.of("ssl.principal.mapping.rules", CertificatePrincipals.COMMON_NAME)),
+          new TokenNames(Set.of("sso:"), Set.of()));
+
+  @Test
+  void shouldNotTakeACertificateForAGroupOrForAUserWithAToken() {
+    assertThat(List.of("CN=Group:ops", "CN=sso:ann"))
+        .map(principals::of)
+        .containsOnly(Principal.ANONYMOUS);
+  }
 
   @Test
   void shouldFindTheCommonNameAnywhereByTheRuleThatItSuggests() {

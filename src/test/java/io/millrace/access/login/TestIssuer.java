@@ -1,8 +1,11 @@
 package io.millrace.access.login;
 
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.EllipticCurveJsonWebKey;
 import org.jose4j.jwk.JsonWebKey.OutputControlLevel;
@@ -11,17 +14,24 @@ import org.jose4j.jws.AlgorithmIdentifiers;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.InvalidJwtException;
 import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
 /** An issuer of tokens. */
 public final class TestIssuer {
-  private static final String NAME = "https://issuer.test";
+  public static final String NAME = "https://issuer.test";
   private static final String AUDIENCE = "millrace";
 
+  private final String name;
   private final EllipticCurveJsonWebKey key;
 
   public TestIssuer(String keyId) {
+    this(NAME, keyId);
+  }
+
+  public TestIssuer(String name, String keyId) {
+    this.name = name;
     try {
       key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
       key.setKeyId(keyId);
@@ -57,9 +67,25 @@ public final class TestIssuer {
     return sign(claims(user, System.currentTimeMillis() + validMs));
   }
 
+  /** A token with more claims, given as JSON. */
+  public String token(String user, long validMs, String json) {
+    JwtClaims claims = claims(user, System.currentTimeMillis() + validMs);
+    try {
+      JwtClaims.parse(json).getClaimsMap().forEach(claims::setClaim);
+    } catch (InvalidJwtException e) {
+      throw new AssertionError(e);
+    }
+    return sign(claims);
+  }
+
+  /** The issuers of a node that has none besides that in its settings. */
+  public static TokenIssuers issuers(SettingValues settings, TimeSource time) {
+    return new TokenIssuers(settings, List.of(), time);
+  }
+
   JwtClaims claims(String user, long expiresAtMs) {
     JwtClaims claims = new JwtClaims();
-    claims.setIssuer(NAME);
+    claims.setIssuer(name);
     claims.setAudience(AUDIENCE);
     claims.setSubject(user);
     claims.setExpirationTime(NumericDate.fromMilliseconds(expiresAtMs));

@@ -34,7 +34,7 @@ class TicketsTest {
   private final ManualTime time = new ManualTime();
   private AccessImage image =
       withKey(AccessImage.EMPTY.withUser(new User("ann", false, List.of())), 1, 0);
-  private final Tickets tickets = new Tickets(() -> image, time);
+  private final Tickets tickets = new Tickets(() -> image, false, time);
 
   private static AccessImage withKey(AccessImage before, int content, long previousUntilMs) {
     byte[] key = new byte[32];
@@ -48,6 +48,28 @@ class TicketsTest {
 
   private String ticket() {
     return tickets.issue(ANN, SCOPE, 1_000, "test").orElseThrow();
+  }
+
+  @Test
+  void shouldCarryTheGroupsOfItsIssuerOrEndWhereTheyCount() {
+    // given
+    Tickets withGroups = new Tickets(() -> image, true, time);
+    Set<Principal> groups = Set.of(Principal.group("ops"));
+    Identity member = new Identity(ANN.principal(), Identity.NEVER, null, null, null, groups);
+    Identity byPassword =
+        new Identity(ANN.principal(), Identity.NEVER, null, image.user("ann").orElseThrow());
+
+    // when
+    LoginReply ofMember =
+        withGroups.check(withGroups.issue(member, SCOPE, 1_000, "").orElseThrow());
+    LoginReply ofPassword =
+        withGroups.check(tickets.issue(byPassword, SCOPE, 1_000, "").orElseThrow());
+    LoginReply unknown = withGroups.check(ticket());
+
+    // then
+    assertThat(((LoggedIn) ofMember).identity().groups()).isEqualTo(groups);
+    assertThat(((LoggedIn) ofPassword).identity().groups()).isEmpty();
+    assertThat(((LoginReply.Refused) unknown).code()).isEqualTo(ErrorCode.CREDENTIAL_EXPIRED);
   }
 
   @Test

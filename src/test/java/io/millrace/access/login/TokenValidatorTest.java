@@ -34,7 +34,8 @@ class TokenValidatorTest {
   private TokenValidator validator(String... more) {
     Map<String, String> settings = SettingPairs.of(TestIssuer.settings("file:/jwks"));
     settings.putAll(SettingPairs.of(more));
-    TokenValidator validator = new TokenValidator(BrokerSettings.of(settings), time);
+    TokenValidator validator =
+        new TokenValidator(BrokerSettings.of(settings), TokenNames.NONE, time);
     validator.setKeys(issuer.jwks());
     return validator;
   }
@@ -140,6 +141,9 @@ class TokenValidatorTest {
       strings = {
         "sasl.oauthbearer.expected.issuer=",
         "sasl.oauthbearer.expected.audience=",
+        "sasl.oauthbearer.jwks.endpoint.ca.file=ca.pem",
+        "sasl.oauthbearer.jwks.endpoint.token.file=token",
+        "sasl.oauthbearer.user.prefix=Group:",
         "sasl.oauthbearer.expected.algorithms=none",
         "sasl.oauthbearer.expected.algorithms=RS256,HS256"
       })

@@ -126,11 +126,16 @@ class CoordinatorWireTest {
         new GroupRequest.ReaderHeartbeat(
             new GroupRequest.ConsumerHeartbeat(
                 "g", MEMBER, ORIGIN, 3, null, -1, null, "a.*", null, null),
-            new Reader("ann", "127.0.0.1")),
+            "ann",
+            "127.0.0.1"),
         new GroupRequest.StreamsHeartbeat(
             "g", "m", 0, new GroupRequest.StreamsJoin(CLIENT, TOPOLOGY), TASKS, -1, false),
         new GroupRequest.StreamsHeartbeat("g", "m", 4, null, null, 7, true),
-        new GroupRequest.DescribeStreams("g"));
+        new GroupRequest.DescribeStreams("g"),
+        new GroupRequest.ReaderGroupsHeartbeat(
+            new GroupRequest.ConsumerHeartbeat(
+                "g", MEMBER, ORIGIN, 3, null, -1, null, "a.*", null, null),
+            new Reader("ann", List.of("Group:ops"), "127.0.0.1")));
   }
 
   static Stream<GroupReply> responses() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.access.login.TokenNames;
 import io.millrace.endpoint.InMemoryMetadata;
 import io.millrace.endpoint.InMemoryPartitions;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
@@ -60,6 +61,7 @@ class ClientAccessTest {
         metadata,
         quotas.node(TimeSource.SYSTEM),
         journal,
+        TokenNames.NONE,
         time);
   }
 
@@ -154,6 +156,7 @@ class ClientAccessTest {
             metadata,
             quotas.node(TimeSource.SYSTEM),
             new AccessJournal(AuditTrail.NONE),
+            TokenNames.NONE,
             TimeSource.SYSTEM);
     ClientAccess access = control.of(Identity.of(ALICE), "10.0.0.1", READING);
     assertThat(access.allows(Operation.READ, ResourceType.TOPIC, "t")).isTrue();
@@ -210,7 +213,11 @@ class ClientAccessTest {
     metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(1)));
     Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of("ATL"));
     ClientAccess access =
-        control().of(new Identity(ALICE, Identity.NEVER, scope, null, key(1)), "10.0.0.1", READING);
+        control()
+            .of(
+                new Identity(ALICE, Identity.NEVER, scope, null, key(1), Set.of()),
+                "10.0.0.1",
+                READING);
 
     // then
     assertThat(access.topic(Operation.READ, "t")).as("whoever would send all records").isNull();
@@ -252,17 +259,18 @@ class ClientAccessTest {
     AccessChange rights = new AccessChange.AddAcls(List.of(acl));
     User admin = new User("admin", true, List.of());
     AccessChange password = new AccessChange.StoreUser(admin, false);
-    assertThat(open.allowsChange(ALICE, "10.0.0.1", rights)).isTrue();
+    assertThat(open.allowsChange(Identity.of(ALICE), "10.0.0.1", rights)).isTrue();
 
     // when
     metadata.changeAccess(rules -> rules.withUser(admin));
 
     // then
-    assertThat(open.allowsChange(ALICE, "10.0.0.1", rights)).isFalse();
-    assertThat(open.allowsChange(new Principal("admin"), "10.0.0.1", password)).isTrue();
+    assertThat(open.allowsChange(Identity.of(ALICE), "10.0.0.1", rights)).isFalse();
+    assertThat(open.allowsChange(Identity.of(new Principal("admin")), "10.0.0.1", password))
+        .isTrue();
     metadata.changeAccess(rules -> rules.withAcls(List.of(acl)));
-    assertThat(open.allowsChange(ALICE, "10.0.0.1", rights)).isTrue();
-    assertThat(open.allowsChange(ALICE, "10.0.0.1", password)).isFalse();
+    assertThat(open.allowsChange(Identity.of(ALICE), "10.0.0.1", rights)).isTrue();
+    assertThat(open.allowsChange(Identity.of(ALICE), "10.0.0.1", password)).isFalse();
   }
 
   @Test
@@ -284,7 +292,8 @@ class ClientAccessTest {
 
   private ClientAccess withTicket(ClusterKey key) {
     Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of());
-    return control().of(new Identity(ALICE, Identity.NEVER, scope, null, key), "10.0.0.1", READING);
+    return control()
+        .of(new Identity(ALICE, Identity.NEVER, scope, null, key, Set.of()), "10.0.0.1", READING);
   }
 
   @Test
@@ -299,6 +308,43 @@ class ClientAccessTest {
 
     // then
     assertThat(journal.missing()).containsExactly(TestAccess.mayRead(ALICE.name(), "t"));
+  }
+
+  private static Identity aliceIn(String group) {
+    return new Identity(ALICE, Identity.NEVER, null, null, null, Set.of(Principal.group(group)));
+  }
+
+  @Test
+  void shouldGiveGroupsToNoNodeThatWouldIgnoreThem() {
+    // given
+    ClientAccess access = control().of(aliceIn("ops"), "10.0.0.1", READING);
+
+    // when // then
+    assertThatThrownBy(
+            () -> access.administration().requireEffective(TestAccess.mayRead("Group:ops", "t")))
+        .hasMessageContaining("upgrade them first");
+    assertThatThrownBy(access::requireTicketsWithGroups).hasMessageContaining("upgrade them first");
+  }
+
+  @Test
+  void shouldNotListAsMissingWhatAGroupAllows() {
+    // given
+    AccessControl control = control("security.mode", "report");
+    control.of(aliceIn("ops"), "10.0.0.1", READING).allows(Operation.READ, ResourceType.TOPIC, "t");
+    AccessAdministration administration =
+        control
+            .of(
+                Identity.of(new Principal("bob")),
+                "10.0.0.1",
+                Needs.to(Operation.DESCRIBE, ResourceType.CLUSTER))
+            .administration();
+    assertThat(administration.missingAcls()).contains(TestAccess.mayRead("alice", "t"));
+
+    // when
+    metadata.changeAccess(rules -> rules.withAcls(List.of(TestAccess.mayRead("Group:ops", "t"))));
+
+    // then
+    assertThat(administration.missingAcls()).doesNotContain(TestAccess.mayRead("alice", "t"));
   }
 
   @Test

@@ -55,8 +55,8 @@ class TokenKeysTest {
             SettingPairs.of(
                 TestIssuer.settings(
                     "http://127.0.0.1:" + server.getAddress().getPort() + "/jwks")));
-    tokens = new TokenValidator(settings, TimeSource.SYSTEM);
-    keys = new TokenKeys(vertx, tokens, settings, time);
+    tokens = TestIssuer.issuers(settings, TimeSource.SYSTEM).all().iterator().next();
+    keys = new TokenKeys(vertx, tokens, time);
   }
 
   @AfterEach
@@ -114,7 +114,12 @@ class TokenKeysTest {
 
   private ClientLogins logins() {
     return new ClientLogins(
-        vertx, new TestUsers(), settings, time, new AccessJournal(AuditTrail.NONE));
+        vertx,
+        new TestUsers(),
+        settings,
+        TestIssuer.issuers(settings, time),
+        time,
+        new AccessJournal(AuditTrail.NONE));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.millrace.endpoint.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.endpoint.InMemoryMetadata;
 import io.millrace.endpoint.InMemoryPartitions;
@@ -54,6 +55,7 @@ class GroupAdminTest {
                 metadata,
                 new TestQuotas().node(TimeSource.SYSTEM),
                 new AccessJournal(AuditTrail.NONE),
+                TokenNames.NONE,
                 TimeSource.SYSTEM)
             .of(Identity.of(Principal.ANONYMOUS), "127.0.0.1", GroupAdmin.TO_DESCRIBE);
     return new GroupAdmin(

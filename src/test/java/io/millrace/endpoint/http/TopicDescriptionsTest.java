@@ -2,6 +2,7 @@ package io.millrace.endpoint.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.request.OffsetsReply;
@@ -72,6 +73,7 @@ class TopicDescriptionsTest {
                 new InMemoryMetadata(partitions),
                 new TestQuotas().node(time),
                 new AccessJournal(AuditTrail.NONE),
+                TokenNames.NONE,
                 TimeSource.SYSTEM)
             .of(Identity.of(Principal.ANONYMOUS), "127.0.0.1", needs);
     NodeSettings broker =

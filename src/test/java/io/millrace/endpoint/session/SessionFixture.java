@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.endpoint.Listener;
@@ -101,6 +102,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 null,
                 quotas.node(this),
                 new AccessJournal(AuditTrail.NONE),
+                TokenNames.NONE,
                 new Lease() {
                   @Override
                   public boolean isValid() {

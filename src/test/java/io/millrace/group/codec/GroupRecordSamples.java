@@ -69,7 +69,7 @@ final class GroupRecordSamples {
                 "x.*",
                 "range",
                 Optional.of(new GroupRecord.ClassicPart(9, List.of(new Protocol("range", BYTES)))),
-                Optional.of(new Reader("ann", "127.0.0.1")))),
+                Optional.of(new Reader("ann", List.of("Group:ops"), "127.0.0.1")))),
         new GroupRecord.ConsumerMemberStored(
             "g",
             "m",

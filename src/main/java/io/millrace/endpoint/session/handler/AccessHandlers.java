@@ -11,6 +11,7 @@ import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.LoginDetails;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
@@ -27,8 +28,10 @@ import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
+import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.ExplainAccess;
+import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.StoreUser;
@@ -55,6 +58,19 @@ final class AccessHandlers {
             image.users().stream().map(AccessHandlers::entry).toList(),
             image.acls().stream().map(AclEntries::of).toList(),
             access.administration().missingAcls().stream().map(AclEntries::of).toList()));
+  }
+
+  static void describeLogin(
+      StreamSession session, DescribeLogin message, ByteBuf frame, ClientAccess access) {
+    LoginDetails login = access.describeLogin();
+    session.send(
+        new LoginDescribed(
+            message.getRequestId(),
+            login.user(),
+            login.groups(),
+            login.superUser(),
+            login.ticket(),
+            login.expiresInMs()));
   }
 
   private static UserEntry entry(User user) {

@@ -82,6 +82,7 @@ final class ConnectionHandlers {
                 Features.PROBLEMS,
                 Features.SAFE_OPERATIONS,
                 Features.SETTINGS,
+                Features.GROUP_PRINCIPALS,
                 Features.AUTH)));
   }
 }

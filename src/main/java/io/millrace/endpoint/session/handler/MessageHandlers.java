@@ -42,6 +42,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
@@ -169,6 +170,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DescribeQuotas.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), AccessHandlers::describeQuotas);
     add(DeleteUser.class, Needs.to(ALTER, CLUSTER), AccessHandlers::deleteUser);
     add(DescribeAccess.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::describeAccess);
+    add(DescribeLogin.class, Needs.PRINCIPAL, AccessHandlers::describeLogin);
     add(ExplainAccess.class, Needs.to(DESCRIBE, CLUSTER), AccessHandlers::explainAccess);
     add(RenewTicketKey.class, Needs.to(ALTER, CLUSTER), AccessHandlers::renewTicketKey);
     add(StoreUser.class, Needs.to(ALTER, CLUSTER), AccessHandlers::storeUser);
