@@ -1,10 +1,10 @@
-// Run by JavaScriptClientIT, which restarts the broker when it reads "restart": node client.mjs URL USER PASSWORD
+// Run by JavaScriptClientIT, which restarts the broker when it reads "restart": node client.mjs URL USER PASSWORD EXPIRED_TOKEN TOKEN
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
 
-const [url, user, password] = process.argv.slice(2);
+const [url, user, password, ...tokens] = process.argv.slice(2);
 let restarted = false;
 const millrace = new Millrace(url, { user, password, onDisconnected: () => (restarted = true) });
 const numbers = (from, to) => Array.from({ length: to - from }, (_, i) => ({ key: `${from + i}`, value: `${from + i}` }));
@@ -78,6 +78,12 @@ assert.deepEqual(sorted(all), everyNumber);
 assert.deepEqual(sorted([...first, ...second]), everyNumber);
 console.log(`members read ${first.length} and ${second.length}`);
 millrace.close();
+
+// A token that has expired is replaced by the next one.
+const withToken = new Millrace(url, { token: () => tokens.shift() });
+await withToken.send('numbers', numbers(0, 1));
+assert.equal(tokens.length, 0);
+withToken.close();
 
 // Who may not log in is told so.
 const stranger = new Millrace(url, { user, password: 'wrong' });

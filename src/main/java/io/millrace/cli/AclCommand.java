@@ -11,9 +11,14 @@ import io.millrace.model.access.ResourcePattern;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,7 +41,10 @@ final class AclCommand implements Runnable {
 
   /** What an ACL says, in the order of a sentence: user, operation, resource. */
   private static final class AclArguments {
-    @Parameters(index = "0", paramLabel = "USER", description = "The user; '*' for everybody.")
+    @Parameters(
+        index = "0",
+        paramLabel = "USER",
+        description = "The user, Group:NAME for a group in tokens, or '*' for everybody.")
     private String user;
 
     @Parameters(
@@ -149,6 +157,11 @@ final class AclCommand implements Runnable {
             "it applies to no client: '%s' is neither an IP address nor a range"
                 .formatted(acl.host()));
       }
+      if (!acl.principal().isGroup() && acl.principal().name().matches("(?i)(group|role)s?:.*")) {
+        print(
+            "it applies to the user '%s'; a group or role is written Group:NAME"
+                .formatted(acl.principal().name()));
+      }
       if (before.allowed() && before.rule() == AccessDecision.Rule.NO_ACL) {
         print(
             "%s had no ACLs, so everybody could use it; now only those can whom its ACLs allow"
@@ -190,21 +203,45 @@ final class AclCommand implements Runnable {
               paramLabel = "ADDRESS",
               description = "The client's IP address (default: ${DEFAULT-VALUE}).",
               defaultValue = "127.0.0.1")
-          String host)
+          String host,
+      @Option(
+              names = "--group",
+              paramLabel = "NAME",
+              description = "A group in the user's token; may be repeated.")
+          @Nullable List<String> groups)
       throws InterruptedException {
     ResourcePattern asked = ResourceArgument.parse(resource);
     if (asked.patternType() == PatternType.PREFIXED || asked.isWildcard()) {
       throw new ParameterException(
           spec.commandLine(), "'" + resource + "' stands for many resources, expected one");
     }
-    AccessDecision decision;
-    try (AdminSession session = new AdminSession(client)) {
-      decision =
-          AdminSession.await(
-              session.admin().explainAccess(user, host, operation, asked.type(), asked.name()));
+    List<String> principals = new ArrayList<>(List.of(user));
+    for (String group : Objects.requireNonNullElse(groups, List.<String>of())) {
+      principals.add(new Principal(group).isGroup() ? group : Principal.group(group).name());
     }
+    List<AccessDecision> decisions = new ArrayList<>();
+    try (AdminSession session = new AdminSession(client)) {
+      for (String principal : principals) {
+        decisions.add(
+            AdminSession.await(
+                session
+                    .admin()
+                    .explainAccess(principal, host, operation, asked.type(), asked.name())));
+      }
+    }
+    AccessDecision decision =
+        Collections.max(decisions, Comparator.comparingInt(AclCommand::weight));
     print((decision.allowed() ? "allowed: " : "denied: ") + reason(decision));
     return ExitCode.OK;
+  }
+
+  /** Of the decisions for a user and for each of its groups, the heaviest holds. */
+  private static int weight(AccessDecision decision) {
+    return switch (decision.rule()) {
+      case SUPER_USER -> 3;
+      case ACL -> decision.allowed() ? 1 : 2;
+      case NO_MATCHING_ACL, NO_ACL -> 0;
+    };
   }
 
   private static String reason(AccessDecision decision) {

@@ -56,7 +56,12 @@ final class AdminSession implements AutoCloseable {
       close();
       if (e.code() == ErrorCode.AUTHENTICATION_FAILED) {
         throw new StreamException(
-            e.code(), e.getMessage() + "; name a file with user and password by --login", e);
+            e.code(),
+            e.getMessage()
+                + "; name a file with user and password by --login, or with a token by --token-file",
+            e);
+      } else if (e.code() == ErrorCode.CREDENTIAL_EXPIRED) {
+        throw new StreamException(e.code(), e.getMessage() + "; get a new one", e);
       } else if (e.getCause() instanceof StreamException answer
           && answer.code() == ErrorCode.REQUEST_TIMED_OUT) {
         throw e; // A broker has answered.

@@ -6,9 +6,11 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -162,8 +164,10 @@ final class BenchFanoutCommand implements Callable<Integer> {
       }
     }
     int partitions = partitions();
+    Optional<String> authorization =
+        client.authorization(URI.create("http://" + FanoutTarget.shown(http())));
     FanoutTarget target =
-        FanoutTarget.topic(http(), topic, "millrace." + format + ".v1", partitions);
+        FanoutTarget.topic(http(), topic, "millrace." + format + ".v1", partitions, authorization);
     try (FanoutSink sink = FanoutTopic.open(producerSettings(), new TopicName(topic))) {
       return run(sink, target);
     }

@@ -6,12 +6,10 @@ import io.millrace.client.ClusterDetails;
 import io.millrace.client.ClusterDetails.NodeDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The schema registry of the broker that a command talks to. The ids of any other one, such as that
@@ -30,12 +28,12 @@ final class BrokerRegistry {
    * @param settings of the client
    * @throws StreamException INVALID_CONFIG if another cluster answers there
    */
-  static RegistryOptions find(Map<String, String> settings, Admin admin, @Nullable Path login)
+  static RegistryOptions find(Map<String, String> settings, Admin admin, LoginOptions login)
       throws InterruptedException {
     if ("websocket".equals(settings.get("via"))) {
       String http = addresses(settings).get(0);
       return new RegistryOptions(
-          url(hasTls(settings), hostOf(http), portOf(http, USUAL_PORT)), login);
+          url(hasTls(settings), hostOf(http), portOf(http, USUAL_PORT)), login, settings);
     }
     ClusterDetails cluster;
     try {
@@ -47,9 +45,9 @@ final class BrokerRegistry {
         throw new StreamException(
             ErrorCode.INVALID_CONFIG, "say where the broker's registry is with --registry", e);
       }
-      return new RegistryOptions(url(settings, List.of()), login);
+      return new RegistryOptions(url(settings, List.of()), login, settings);
     }
-    RegistryOptions registry = new RegistryOptions(url(settings, cluster.nodes()), login);
+    RegistryOptions registry = new RegistryOptions(url(settings, cluster.nodes()), login, settings);
     requireCluster(registry, cluster.clusterId());
     return registry;
   }

@@ -3,10 +3,12 @@ package io.millrace.cli;
 import io.millrace.client.Admin;
 import io.millrace.client.ClientSettings;
 import io.millrace.model.ShellCommand;
-import java.nio.file.Path;
+import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options of every command that talks to a broker: its address, and settings of the client. */
@@ -21,13 +23,7 @@ final class ClientOptions {
               + " over WebSocket its HTTP address (default: 127.0.0.1:8080).")
   private @Nullable String bootstrapServer;
 
-  @Option(
-      names = {"--login", "--command-config"},
-      paramLabel = "FILE",
-      description =
-          "Properties of a Kafka client with a user name and password, such as admin.properties of"
-              + " a new broker.")
-  private @Nullable Path login;
+  @Mixin private LoginOptions login = new LoginOptions();
 
   @Option(
       names = "--property",
@@ -49,10 +45,8 @@ final class ClientOptions {
     if (bootstrapServer != null) {
       settings.put("bootstrap.servers", bootstrapServer);
     }
-    if (login != null) {
-      settings.putAll(LoginFile.read(login));
-    }
-    settings.putAll(properties);
+    LoginOptions.override(settings, login.settings(System.getenv()));
+    LoginOptions.override(settings, properties);
     return settings;
   }
 
@@ -66,7 +60,12 @@ final class ClientOptions {
     return new RegistrySchemas(
         registry == null && System.getenv(RegistryOptions.VARIABLE) == null
             ? BrokerRegistry.find(settings, admin, login)
-            : new RegistryOptions(registry, login));
+            : new RegistryOptions(registry, login, settings));
+  }
+
+  /** See {@link LoginOptions#authorization}. */
+  Optional<String> authorization(URI target) {
+    return login.authorization(settings(Map.of()), target);
   }
 
   /** The address as the user gave it, without a port if none was given; by default this machine. */
@@ -88,12 +87,12 @@ final class ClientOptions {
     if (bootstrapServer != null) {
       options.append(" -b ").append(ShellCommand.quoted(bootstrapServer));
     }
-    if (login != null) {
-      options.append(" --login ").append(ShellCommand.quoted(login.toString()));
-    }
+    options.append(login.forCopying());
     properties.forEach(
         (name, value) ->
-            options.append(" --property ").append(ShellCommand.quoted(name + "=" + value)));
+            options
+                .append(" --property ")
+                .append(ShellCommand.quoted(LoginOptions.shown(name, value))));
     // Behind a double dash there are no options.
     int end = command.indexOf(" -- ");
     return ShellCommand.quoted(System.getProperty("millrace.program", PROGRAM.strip()))

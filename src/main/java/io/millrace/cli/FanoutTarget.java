@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
@@ -25,9 +26,17 @@ record FanoutTarget(
    * greeting.
    */
   static FanoutTarget topic(
-      InetSocketAddress address, String topic, String subProtocol, int partitions) {
+      InetSocketAddress address,
+      String topic,
+      String subProtocol,
+      int partitions,
+      Optional<String> authorization) {
     String path = "/v1/topics/" + topic + "?from=latest";
-    String more = "Sec-WebSocket-Protocol: " + subProtocol + "\r\n";
+    String more =
+        "Sec-WebSocket-Protocol: "
+            + subProtocol
+            + "\r\n"
+            + authorization.map(value -> "Authorization: " + value + "\r\n").orElse("");
     return new FanoutTarget(
         address,
         upgrade(address, path, more),

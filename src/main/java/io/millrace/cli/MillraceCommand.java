@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.BearerToken;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -115,6 +116,7 @@ public final class MillraceCommand {
     commands.put("topic", TopicCommand::new);
     commands.put("group", GroupCommand::new);
     commands.put("user", UserCommand::new);
+    commands.put("whoami", WhoamiCommand::new);
     commands.put("acl", AclCommand::new);
     commands.put("quota", QuotaCommand::new);
     commands.put("config", ConfigCommand::new);
@@ -133,7 +135,7 @@ public final class MillraceCommand {
   private static int usageError(ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
     PrintWriter err = line.getErr();
-    err.println("millrace: " + firstLine(failure.getMessage()));
+    err.println("millrace: " + BearerToken.hiddenIn(firstLine(failure.getMessage())));
     CommandLine.UnmatchedArgumentException.printSuggestions(failure, err);
     err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
     return ExitCode.USAGE;

@@ -12,10 +12,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say where the schema registry is, and requests to it. */
@@ -25,8 +24,6 @@ final class RegistryOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int FIRST_ERROR_STATUS = 400;
   private static final int NOT_FOUND = 404;
-  private static final Pattern CREDENTIALS =
-      Pattern.compile("username=\"([^\"]*)\".*password=\"([^\"]*)\"", Pattern.DOTALL);
 
   @Option(
       names = "--registry",
@@ -35,17 +32,21 @@ final class RegistryOptions {
           "The registry (default: $${MILLRACE_REGISTRY}, or else http://127.0.0.1:8080/registry).")
   private @Nullable String url;
 
-  @Option(
-      names = "--login",
-      paramLabel = "FILE",
-      description = "Properties of a Kafka client with a user name and password.")
-  private @Nullable Path login;
+  @Mixin private LoginOptions login = new LoginOptions();
+
+  /** Those of the client beside which the registry is asked; null if there is none. */
+  private @Nullable Map<String, String> settings;
 
   private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
 
   RegistryOptions() {}
 
-  RegistryOptions(@Nullable String url, @Nullable Path login) {
+  RegistryOptions(String url, @Nullable Path login) {
+    this(url, new LoginOptions(login), Map.of());
+  }
+
+  RegistryOptions(@Nullable String url, LoginOptions login, Map<String, String> settings) {
+    this.settings = settings;
     this.url = url;
     this.login = login;
   }
@@ -92,9 +93,9 @@ final class RegistryOptions {
                 body == null
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body.encode()));
-    if (login != null) {
-      request.header("Authorization", authorization(login));
-    }
+    login
+        .authorization(settings(), target)
+        .ifPresent(value -> request.header("Authorization", value));
     HttpResponse<String> response;
     try {
       response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
@@ -121,14 +122,12 @@ final class RegistryOptions {
     }
   }
 
-  private static String authorization(Path file) {
-    Matcher credentials =
-        CREDENTIALS.matcher(LoginFile.read(file).getOrDefault("sasl.jaas.config", ""));
-    if (!credentials.find()) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG, file + " has no username and password in sasl.jaas.config");
+  private Map<String, String> settings() {
+    if (settings != null) {
+      return settings;
     }
-    String pair = credentials.group(1) + ":" + credentials.group(2);
-    return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+    Map<String, String> saved = SavedClientSettings.read(System.getenv());
+    LoginOptions.override(saved, login.settings(System.getenv()));
+    return saved;
   }
 }

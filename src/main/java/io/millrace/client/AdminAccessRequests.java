@@ -50,17 +50,17 @@ final class AdminAccessRequests {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature logins;
   private final AdminRequests.OfFeature newer;
 
   AdminAccessRequests(AdminRequests requests) {
     this.requests = requests.requiring(Features.ACCESS, "users and ACLs");
-    this.newer =
-        requests.requiring(
-            Features.GROUP_PRINCIPALS, "whoami, and groups and address ranges in ACLs");
+    this.logins = requests.requiring(Features.GROUP_PRINCIPALS, "whoami");
+    this.newer = requests.requiring(Features.GROUP_PRINCIPALS, "groups and address ranges in ACLs");
   }
 
   Future<LoginDetails> whoami() {
-    return newer.ask(
+    return logins.ask(
         DescribeLogin::new,
         true,
         LoginDescribed.class,

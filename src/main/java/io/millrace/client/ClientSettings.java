@@ -2,12 +2,14 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.BearerToken;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** The settings that every client has: how it reaches the brokers and how long it waits. */
 public final class ClientSettings {
@@ -65,6 +67,15 @@ public final class ClientSettings {
   public static final Setting<String> SASL_MECHANISM =
       Setting.text("sasl.mechanism", "SCRAM-SHA-256")
           .doc("How the client logs in: SCRAM-SHA-256, SCRAM-SHA-512 or PLAIN.");
+  public static final Setting<String> SASL_TOKEN =
+      Setting.text("sasl.oauthbearer.token", "")
+          .doc("A token or ticket to log in with, in place of sasl.jaas.config.");
+
+  public static final Setting<String> SASL_TOKEN_FILE =
+      Setting.text("sasl.oauthbearer.token.file", "")
+          .doc(
+              "File of such a token; it is read for each connection and before the token expires.");
+
   public static final Setting<Boolean> TLS_ENABLED =
       Setting.bool("tls.enabled", false).doc("Whether the connection is encrypted.");
   public static final Setting<String> TLS_TRUST_PEM =
@@ -97,6 +108,20 @@ public final class ClientSettings {
     return checked(SettingValues.of(ALL, given));
   }
 
+  /**
+   * The token that a client with these settings would log in with now.
+   *
+   * @throws StreamException INVALID_CONFIG if it cannot be read
+   */
+  public static Optional<String> token(SettingValues values) {
+    String file = values.get(SASL_TOKEN_FILE);
+    return file.isEmpty()
+        ? Optional.of(values.get(SASL_TOKEN))
+            .filter(text -> !text.isEmpty())
+            .map(text -> BearerToken.parse(text, SASL_TOKEN.name()))
+        : Optional.of(BearerToken.read(file));
+  }
+
   /** These settings and the ones of one kind of client. */
   static List<Setting<?>> and(List<Setting<?>> more) {
     List<Setting<?>> joined = new ArrayList<>(ALL);
@@ -116,9 +141,8 @@ public final class ClientSettings {
     if (!values.get(TLS_ENABLED) && (certificate || trust)) {
       throw contradiction("there are tls files but tls.enabled is false: set it to true");
     }
-    if (ClientLogin.isWanted(values)) {
-      ClientLogin unused = new ClientLogin(values);
-    }
+    ClientLogin unused = ClientLogin.of(values);
+    Optional<String> unusedToken = token(values);
     BrokerAddress.listOf(values);
     return values;
   }

@@ -54,6 +54,9 @@ final class Connection {
 
     /** The socket takes data again. */
     default void onWritable() {}
+
+    /** The broker has refused the log-in, and will always. */
+    default void onLockedOut(StreamException refusal) {}
   }
 
   Connection(
@@ -275,6 +278,10 @@ final class Connection {
     if (!refusal.retriable() && link.wire() == null) {
       pending.fail(false, refusal);
     }
+  }
+
+  void onLockedOut(StreamException refusal) {
+    listener.onLockedOut(refusal);
   }
 
   /**

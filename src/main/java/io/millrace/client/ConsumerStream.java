@@ -223,6 +223,13 @@ final class ConsumerStream implements Connection.Listener {
   }
 
   @Override
+  public void onLockedOut(StreamException refusal) {
+    if (wanted != null) {
+      giveUp(refusal);
+    }
+  }
+
+  @Override
   public void onMessage(SpecificRecord message) {
     if (wanted == null || ReplyMessages.streamIdOf(message) != streamId) {
       return;

@@ -53,6 +53,11 @@ final class Link {
   private long lastHeardNanos;
   private boolean pinged;
   private long earliestReopenNanos;
+  private boolean wasAccepted;
+
+  /** That of the last wire; null if the client does not log in. */
+  private @Nullable ClientLogin login;
+
   private StreamException lastFailure =
       new StreamException(ErrorCode.CONNECTION_LOST, "no broker was reached yet");
 
@@ -152,8 +157,8 @@ final class Link {
   }
 
   private void onOpen(Wire wire) {
-    ClientLogin login = ClientLogin.isWanted(settings) ? new ClientLogin(settings) : null;
-    state = new Greeting(wire, setupDeadlineNanos(), login);
+    login = ClientLogin.of(settings);
+    state = new Greeting(wire, setupDeadlineNanos());
     lastHeardNanos = loop.nanoTime();
     pinged = false;
     wire.send(hello());
@@ -165,7 +170,7 @@ final class Link {
     if (settings.get(ClientSettings.ISOLATION_LEVEL) == IsolationLevel.READ_UNCOMMITTED) {
       features.add(Features.UNCOMMITTED);
     }
-    if (ClientLogin.isWanted(settings)) {
+    if (login != null) {
       features.add(Features.AUTH);
     }
     return new Hello(PROTOCOL_VERSION, PROTOCOL_VERSION, clientId, features);
@@ -194,12 +199,12 @@ final class Link {
 
   private void onAuthentication(Authentication step) {
     Wire wire = openWire();
-    ClientLogin login = state instanceof Greeting greeting ? greeting.login() : null;
+
     if (wire == null || login == null) {
       return;
     }
     try {
-      Authenticate reply = login.reply(step);
+      Authenticate reply = login.reply(step, loop.nanoTime());
       if (reply != null) {
         wire.send(reply);
       }
@@ -219,29 +224,30 @@ final class Link {
                   + welcome.getVersion()
                   + ", this client speaks "
                   + PROTOCOL_VERSION));
-    } else if (!isLoggedIn(greeting.login())) {
+    } else if (login != null && !login.isDone()) {
       refused(
           new StreamException(
               ErrorCode.AUTHENTICATION_FAILED,
-              "the broker did not let the client log in: upgrade it, or remove"
-                  + " sasl.jaas.config"));
+              "the broker did not let the client log in: upgrade it, or remove the sasl settings"));
     } else {
       failures = 0;
+      wasAccepted = true;
       state = new Up(greeting.wire(), welcome);
       connection.onUp(welcome);
     }
   }
 
-  private static boolean isLoggedIn(@Nullable ClientLogin login) {
-    return login == null || login.isDone();
-  }
-
   private void refused(StreamException refusal) {
     boolean wasTooSlow = state instanceof Greeting && refusal.code() == ErrorCode.REQUEST_TIMED_OUT;
+    boolean wasGreeting = state instanceof Greeting;
     connection.onRefused(refusal);
     reset(ClientExceptions.reason(refusal));
-    if (refusal.code() == ErrorCode.AUTHENTICATION_FAILED) {
+    if (refusal.code() == ErrorCode.AUTHENTICATION_FAILED
+        || refusal.code() == ErrorCode.CREDENTIAL_EXPIRED) {
       lastFailure = refusal; // Not a lost connection: another attempt would not help.
+      if (wasGreeting) {
+        onLoginRefused(refusal);
+      }
     } else if (wasTooSlow) {
       lastFailure =
           new StreamException(
@@ -250,6 +256,17 @@ final class Link {
               refusal);
       failures = 0; // The broker is there, so it is tried again.
     }
+  }
+
+  /** A token's file may get a new token, and a user its password back, but a setting stays. */
+  private void onLoginRefused(StreamException refusal) {
+    if (refusal.code() == ErrorCode.CREDENTIAL_EXPIRED
+        && !settings.get(ClientSettings.SASL_TOKEN).isEmpty()) {
+      connection.onLockedOut(refusal);
+    } else if (wasAccepted) {
+      LOG.warn("Cannot log in any more, and keeps trying: {}", refusal.getMessage());
+    }
+    wasAccepted = false;
   }
 
   private void onClosed(int ofGeneration, String reason) {
@@ -290,6 +307,10 @@ final class Link {
     } else if (state instanceof Greeting greeting && now - greeting.deadlineNanos() >= 0) {
       reset("the broker did not answer the greeting in time");
     } else if (state instanceof Up up) {
+      Authenticate renewal = login == null ? null : login.renewal(now);
+      if (renewal != null) {
+        up.wire().send(renewal);
+      }
       checkSilence(up.wire(), TimeUnit.NANOSECONDS.toMillis(now - lastHeardNanos));
     }
   }

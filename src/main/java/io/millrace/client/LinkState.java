@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import io.millrace.protocol.stream.message.Welcome;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a {@link Link}:
@@ -22,13 +21,8 @@ sealed interface LinkState {
   /** The transport is being opened. */
   record Opening(long deadlineNanos) implements LinkState {}
 
-  /**
-   * Hello was sent, and Welcome is awaited.
-   *
-   * @param login what must be done before; null if the client does not log in
-   */
-  record Greeting(Wire wire, long deadlineNanos, @Nullable ClientLogin login)
-      implements LinkState {}
+  /** Hello was sent, and Welcome is awaited. */
+  record Greeting(Wire wire, long deadlineNanos) implements LinkState {}
 
   /** The handshake is complete. */
   record Up(Wire wire, Welcome welcome) implements LinkState {}

@@ -65,20 +65,19 @@ final class TransactionalSender implements Sender {
   private KafkaProducer<String, String> ready() {
     KafkaProducer<String, String> opened = producer;
     if (opened == null) {
-      opened =
-          new KafkaProducer<>(
-              Map.of(
-                  "bootstrap.servers", plan.kafkaAddresses(),
-                  "client.id", plan.topic().value() + "-" + name,
-                  "transactional.id", plan.topic().value() + "-" + name,
-                  "transaction.timeout.ms", 10_000,
-                  "max.block.ms", 10_000,
-                  "request.timeout.ms", 5_000,
-                  "delivery.timeout.ms", 10_000,
-                  "reconnect.backoff.max.ms", 200,
-                  "enable.metrics.push", false),
-              new StringSerializer(),
-              new StringSerializer());
+      Map<String, Object> settings = KafkaLoginSettings.of(plan.clientSettings());
+      settings.putAll(
+          Map.of(
+              "bootstrap.servers", plan.kafkaAddresses(),
+              "client.id", plan.topic().value() + "-" + name,
+              "transactional.id", plan.topic().value() + "-" + name,
+              "transaction.timeout.ms", 10_000,
+              "max.block.ms", 10_000,
+              "request.timeout.ms", 5_000,
+              "delivery.timeout.ms", 10_000,
+              "reconnect.backoff.max.ms", 200,
+              "enable.metrics.push", false));
+      opened = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
       producer = opened;
       opened.initTransactions();
     }

@@ -45,6 +45,8 @@ export interface Gap {
 export interface Options {
   /** For pages: a ticket of POST /v1/tickets, or a function that gets a new one for each connection, and is called again if it fails. */
   ticket?: string | (() => string | Promise<string>);
+  /** In place of a ticket: a token of an OAuth server that the broker trusts, or a function that gets one. */
+  token?: string | (() => string | Promise<string>);
   /** For programs, over TLS or on the broker's machine. */
   user?: string;
   password?: string;

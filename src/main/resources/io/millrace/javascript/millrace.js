@@ -134,7 +134,7 @@ export class Millrace {
   }
 
   async #connect() {
-    const { ticket, user, clientId, WebSocket = globalThis.WebSocket } = this.#options;
+    const { token, ticket = token, user, clientId, WebSocket = globalThis.WebSocket } = this.#options;
     if (!WebSocket) {
       return void this.#end(new MillraceError('NO_WEBSOCKET', 'there is no WebSocket here: use Node 22, or start Node 20 with --experimental-websocket'));
     }
@@ -184,7 +184,7 @@ export class Millrace {
     this.#welcomed = null;
     this.#isGoingAway = false;
     if (this.#closed) return;
-    const isFinal = FINAL_CODES.includes(code) || (code === EXPIRED && typeof this.#options.ticket !== 'function');
+    const isFinal = FINAL_CODES.includes(code) || (code === EXPIRED && typeof (this.#options.ticket ?? this.#options.token) !== 'function');
     if (isFinal) return void this.#end(error);
     for (const reader of this.#readers.values()) reader.disconnected();
     for (const request of this.#requests.values()) {

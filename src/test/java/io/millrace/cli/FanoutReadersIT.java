@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +62,7 @@ final class FanoutReadersIT {
         });
     InetSocketAddress address =
         new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
-    FanoutTarget target = FanoutTarget.topic(address, "t", "millrace.json.v1", 1);
+    FanoutTarget target = FanoutTarget.topic(address, "t", "millrace.json.v1", 1, Optional.empty());
     return FanoutReaders.open(1, 1, target, marker);
   }
 

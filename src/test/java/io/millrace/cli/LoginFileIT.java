@@ -59,6 +59,20 @@ class LoginFileIT {
       assertThat(stranger.err())
           .contains("clients must log in", "--login", "AUTHENTICATION_FAILED")
           .doesNotContain("payments");
+      assertThat(
+              TerminalRun.result(
+                      "acl",
+                      "add",
+                      "Group:guests",
+                      "read",
+                      "payments",
+                      "--deny",
+                      "-b",
+                      address,
+                      "--login",
+                      login)
+                  .err())
+          .contains("would stop no client", "sasl.oauthbearer.groups.claim.names");
       assertThat(statuses(server)).containsExactly(401, 401, 200, 200);
     }
   }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.access.login.TestIssuer;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.SettingPairs;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,11 +28,15 @@ class JavaScriptClientIT {
 
   @TempDir private Path data;
 
+  private final TestIssuer issuer = new TestIssuer("key");
+  @TempDir private Path keys;
+
   private Server start(int httpPort) {
-    return Server.open(
-        BrokerSettings.of(
-            SettingPairs.ofBroker(
-                data, "security.mode", "enforce", "http.port", Integer.toString(httpPort))));
+    Map<String, String> settings =
+        SettingPairs.ofBroker(
+            data, "super.users", "Group:ops", "http.port", Integer.toString(httpPort));
+    settings.putAll(SettingPairs.of(issuer.settingsWithGroups(keys)));
+    return Server.open(BrokerSettings.of(settings));
   }
 
   private static Process node(String... arguments) throws Exception {
@@ -50,7 +56,14 @@ class JavaScriptClientIT {
       assertThat(password.find()).isTrue();
 
       // when
-      Process node = node(SCRIPT, "http://127.0.0.1:" + port, "admin", password.group(1));
+      Process node =
+          node(
+              SCRIPT,
+              "http://127.0.0.1:" + port,
+              "admin",
+              password.group(1),
+              issuer.token("ann", -1_000),
+              issuer.token("ann", 3_600_000, "{\"groups\":[\"ops\"]}"));
       node.onExit()
           .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .exceptionally(late -> node.destroyForcibly());

@@ -3,6 +3,7 @@ package io.millrace.access.login;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.access.BearerToken;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Principal;
 import io.millrace.model.config.SecuritySettings;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
@@ -45,9 +45,6 @@ public final class TokenValidator {
 
   /** The length of all tokens that are kept; their groups take a few times as much heap. */
   private static final int MAX_KEPT_CHARACTERS = 4_000_000;
-
-  private static final Pattern CONFIDENTIAL_URL =
-      Pattern.compile("(?i)https://.*|http://(localhost|127(\\.[0-9]+){3}|\\[::1])(:[0-9]+)?/.*");
 
   /** A token that expires later counts as one that never does: clients cannot count that far. */
   private static final long MAX_VALID_SECONDS = TimeUnit.DAYS.toSeconds(36_500);
@@ -87,7 +84,7 @@ public final class TokenValidator {
     this.time = time;
     String url = settings.get(SecuritySettings.OAUTH_JWKS_URL);
     requireUrl(SecuritySettings.OAUTH_JWKS_CA_FILE, url.regionMatches(true, 0, "https:", 0, 6));
-    requireUrl(SecuritySettings.OAUTH_JWKS_TOKEN_FILE, CONFIDENTIAL_URL.matcher(url).matches());
+    requireUrl(SecuritySettings.OAUTH_JWKS_TOKEN_FILE, BearerToken.isSafeFor(url));
     String prefix = settings.get(SecuritySettings.OAUTH_USER_PREFIX);
     if (prefix.startsWith("User:") || new Principal(prefix).isGroup()) {
       throw new StreamException(

@@ -17,7 +17,21 @@ public final class BearerToken {
   /** RFC 6750, 2.1. */
   private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
+  private static final Pattern CONFIDENTIAL_URL =
+      Pattern.compile(
+          "(?i)https://.*|http://(localhost|127(\\.[0-9]+){3}|\\[::1])(:[0-9]+)?(/.*)?");
+
   private BearerToken() {}
+
+  /** Whether a token may be sent to this URL: over TLS, or within this machine. */
+  public static boolean isSafeFor(String url) {
+    return CONFIDENTIAL_URL.matcher(url).matches();
+  }
+
+  /** A message in which whatever looks like a JWT is left out. */
+  public static String hiddenIn(String message) {
+    return message.replaceAll("eyJ[\\w-]++\\.[\\w.-]++", "eyJ...");
+  }
 
   /**
    * The token in a text, without blanks around it.
@@ -47,11 +61,11 @@ public final class BearerToken {
     try (InputStream in = Files.newInputStream(Path.of(file))) {
       bytes = in.readNBytes(MAX_BYTES);
     } catch (IOException | InvalidPathException e) {
-      // A name that begins as every JWT does is a token in the wrong place.
+      // The name may be a token in the wrong place.
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "the token file %s cannot be read: %s"
-              .formatted(file.startsWith("eyJ") ? "eyJ..." : file, e.getClass().getSimpleName()));
+              .formatted(hiddenIn(file), e.getClass().getSimpleName()));
     }
     boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xFE) == 0xFE;
     String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);

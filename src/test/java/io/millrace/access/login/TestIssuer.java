@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jose4j.jwk.EcJwkGenerator;
 import org.jose4j.jwk.EllipticCurveJsonWebKey;
 import org.jose4j.jwk.JsonWebKey.OutputControlLevel;
@@ -61,6 +62,14 @@ public final class TestIssuer {
     } catch (IOException e) {
       throw new AssertionError(e);
     }
+  }
+
+  /** The same of a server that enforces ACLs, and reads the claim {@code groups}. */
+  public String[] settingsWithGroups(Path folder) {
+    return Stream.concat(
+            Stream.of(settings(folder)),
+            Stream.of("security.mode", "enforce", "sasl.oauthbearer.groups.claim.names", "groups"))
+        .toArray(String[]::new);
   }
 
   public String token(String user, long validMs) {

@@ -327,6 +327,20 @@ class ClientAccessTest {
   }
 
   @Test
+  void shouldNameNoGroupsToCoordinatorsOfAnEarlierRelease() {
+    // given
+    metadata.changeAccess(rules -> rules.withAcls(List.of(TestAccess.mayRead("Group:ops", "t"))));
+
+    // when
+    ClientAccess access =
+        control("security.mode", "enforce").of(aliceIn("ops"), "10.0.0.1", READING);
+
+    // then
+    assertThat(access.allows(Operation.READ, ResourceType.TOPIC, "t")).isTrue();
+    assertThat(access.reader().orElseThrow().groups()).isEmpty();
+  }
+
+  @Test
   void shouldNotListAsMissingWhatAGroupAllows() {
     // given
     AccessControl control = control("security.mode", "report");

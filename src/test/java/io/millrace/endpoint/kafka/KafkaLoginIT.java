@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.access.login.TestIssuer;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
+import io.millrace.testing.TestAccess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
@@ -16,6 +18,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -159,6 +162,38 @@ class KafkaLoginIT {
       assertThat(other.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
       assertThat(expired.errorCode()).isEqualTo(Errors.SASL_AUTHENTICATION_FAILED.code());
       assertThat(expired.errorMessage()).isEqualTo("the token has expired");
+    }
+  }
+
+  @Test
+  void shouldDecideByTheGroupsOfTheNewestToken(@TempDir Path folder) throws Exception {
+    // given
+    TestIssuer issuer = new TestIssuer("key");
+    try (KafkaFixture fixture = new KafkaFixture(issuer.settingsWithGroups(folder));
+        RawKafkaClient client = fixture.connect()) {
+      fixture.metadata.changeAccess(
+          access -> access.withAcls(List.of(TestAccess.mayRead("Group:ops", "none"))));
+      MetadataRequestData request =
+          new MetadataRequestData()
+              .setAllowAutoTopicCreation(false)
+              .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName("none")));
+      List<Errors> answers = new ArrayList<>();
+
+      // when
+      for (String group : List.of("dev", "ops", "dev")) {
+        logInWith(client, issuer.token("alice", 100_000, "{\"groups\":\"" + group + "\"}"));
+        client.send(ApiMessageType.METADATA, 12, 3, request);
+        MetadataResponseData response =
+            (MetadataResponseData) client.receive(ApiMessageType.METADATA, 12, 3);
+        answers.add(Errors.forCode(response.topics().find("none").errorCode()));
+      }
+
+      // then
+      assertThat(answers)
+          .containsExactly(
+              Errors.TOPIC_AUTHORIZATION_FAILED,
+              Errors.UNKNOWN_TOPIC_OR_PARTITION,
+              Errors.TOPIC_AUTHORIZATION_FAILED);
     }
   }
 

@@ -6,11 +6,14 @@ import io.millrace.access.login.TestIssuer;
 import io.millrace.model.ErrorCode;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
+import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
+import io.millrace.testing.TestAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +43,34 @@ class TokenLoginIT {
             Authentication.class, done -> assertThat(done.getExpiresInMs()).isBetween(1L, validMs));
     assertThat(client.read()).isInstanceOf(Welcome.class);
     return client;
+  }
+
+  @Test
+  void shouldEndAStreamWhenANewTokenLacksTheGroupThatMayReadIt(@TempDir Path folder)
+      throws IOException {
+    // given
+    try (TcpFixture server = new TcpFixture(issuer.settingsWithGroups(folder));
+        RawClient client = connect(server, 100_000)) {
+      server.metadata.changeAccess(
+          access -> access.withAcls(List.of(TestAccess.mayRead("Group:ops", "t"))));
+      logIn(client, issuer.token("alice", 100_000, "{\"groups\":[\"ops\"]}"));
+      client.subscribe(1, "t", 10, 1_000);
+      client.read(CaughtUp.class);
+      assertThat(logIn(client, issuer.token("alice", 100_000, "{\"groups\":[\"ops\",\"dev\"]}")))
+          .isInstanceOf(Authentication.class);
+
+      // when
+      SpecificRecord next = logIn(client, issuer.token("alice", 100_000, "{\"groups\":[\"dev\"]}"));
+
+      // then
+      assertThat(next)
+          .isInstanceOfSatisfying(
+              Error.class,
+              error ->
+                  assertThat(error.getName())
+                      .isEqualTo(ErrorCode.TOPIC_AUTHORIZATION_FAILED.name()));
+      assertThat(client.read()).isInstanceOf(Unsubscribed.class);
+    }
   }
 
   @Test
