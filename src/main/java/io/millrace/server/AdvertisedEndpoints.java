@@ -12,6 +12,7 @@ import io.millrace.model.image.BrokerListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The endpoints that this node advertises to the other nodes of a cluster and to their clients. */
 final class AdvertisedEndpoints {
@@ -27,6 +28,10 @@ final class AdvertisedEndpoints {
    * @throws StreamException INVALID_CONFIG if an advertised port is not fixed
    */
   static List<BrokerEndpoint> of(SettingValues settings, ClusterConfig config) {
+    List<String> problems = problems(settings);
+    if (!problems.isEmpty()) {
+      throw new StreamException(ErrorCode.INVALID_CONFIG, String.join("\n", problems));
+    }
     List<BrokerEndpoint> endpoints = new ArrayList<>();
     HostPort bus = config.bus();
     endpoints.add(new BrokerEndpoint(BrokerListener.BUS, bus.host(), bus.port()));
@@ -39,6 +44,20 @@ final class AdvertisedEndpoints {
     return endpoints;
   }
 
+  /** A sentence for each listener whose port cannot be advertised. */
+  static List<String> problems(SettingValues settings) {
+    return Stream.of(Listener.KAFKA, Listener.TCP, Listener.HTTP)
+        .filter(listener -> settings.get(listener.port()) == ANY_PORT)
+        .filter(
+            listener -> listener != Listener.KAFKA || KafkaEndpoint.advertised(settings).isEmpty())
+        .map(
+            listener ->
+                listener.port()
+                    + " is 0, any free port; the other nodes of a cluster are told the port before it is"
+                    + " open, so name one, or -1 to leave this listener out")
+        .toList();
+  }
+
   private static void add(
       List<BrokerEndpoint> endpoints,
       BrokerListener name,
@@ -48,13 +67,6 @@ final class AdvertisedEndpoints {
     int port = settings.get(listener.port());
     if (port == NO_LISTENER) {
       return;
-    }
-    if (port == ANY_PORT) {
-      throw new StreamException(
-          ErrorCode.INVALID_CONFIG,
-          listener.port()
-              + " is 0, any free port; the other nodes of a cluster are told the port before it is"
-              + " open, so name one, or -1 to leave this listener out");
     }
     String host = settings.get(listener.host());
     endpoints.add(new BrokerEndpoint(name, EVERY_ADDRESS.contains(host) ? bus.host() : host, port));

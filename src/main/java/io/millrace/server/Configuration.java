@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.cluster.ClusterConfig;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
@@ -120,6 +121,9 @@ public record Configuration(
       SettingValues settings = BrokerSettings.of(given);
       if (problems.isEmpty()) {
         problems.addAll(SettingsCheck.problems(settings));
+        if (ClusterConfig.isWanted(settings)) {
+          problems.addAll(AdvertisedEndpoints.problems(settings));
+        }
         warnings.addAll(SettingsCheck.warnings(settings));
       }
       if (!problems.isEmpty()) {

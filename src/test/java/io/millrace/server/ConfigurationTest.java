@@ -134,6 +134,13 @@ class ConfigurationTest {
   }
 
   @Test
+  void shouldRefuseAnyFreePortInAClusterBeforeAnythingStarts() {
+    refused(null, Map.of(), "cluster.seeds=127.0.0.1:7800", "tcp.port=0", "kafka.port=0")
+        .hasMessageContainingAll("kafka.port is 0, any free port", "tcp.port is 0, any free port")
+        .hasMessageNotContaining("http.port");
+  }
+
+  @Test
   void shouldRefuseAMissingFile() {
     // given
     Path missing = directory.resolve("none.yaml");
