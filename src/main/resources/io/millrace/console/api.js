@@ -1,10 +1,31 @@
 // Requests to this node, and the log-in that they carry. Addresses are relative, so a proxy may serve the console below a path.
 
+import {parse} from './value.js';
+
 const WAIT_MS = 30000;
 const UNREACHABLE = {name: 'UNREACHABLE', message: 'This node does not answer.', retriable: true};
 
-/** What the log-in has brought; it is gone with the page. */
+/** What the log-in has brought. The tab keeps it through a reload, until it expires or the user logs out. */
 let ticket = null;
+const TICKET = `millrace.ticket ${location.pathname}`;
+try { ticket = sessionStorage.getItem(TICKET); } catch { /* storage is forbidden */ }
+
+/** @param {?string} next */
+function keep(next) {
+  ticket = next;
+  try {
+    if (next) sessionStorage.setItem(TICKET, next);
+    else sessionStorage.removeItem(TICKET);
+  } catch { /* the log-in lasts as long as the page */ }
+}
+
+export const isLoggedIn = () => ticket !== null;
+
+/** Forgets the ticket, and all that the page has shown. */
+export function logOut() {
+  keep(null);
+  location.reload();
+}
 
 const failure = (status, {name, message, retriable}) =>
   Object.assign(new Error(message), {status, name, retriable: Boolean(retriable) && status !== 404});
@@ -18,17 +39,17 @@ export async function request(method, path, body, authorization = ticket && `Bea
   let answer;
   try {
     response = await fetch(path, {method, headers, body: body && JSON.stringify(body), signal: AbortSignal.timeout(WAIT_MS)});
-    answer = await response.json();
+    answer = (/^v1\/topics\/.*\?/.test(path) ? parse : JSON.parse)(await response.text());
   } catch {
     throw failure(0, UNREACHABLE);
   }
   if (response.ok) return answer;
-  if (response.status === 401 && !authorization?.startsWith('Basic')) askForLogIn();
+  if (response.status === 401 && authorization === (ticket && `Bearer ${ticket}`)) askForLogIn();
   throw failure(response.status, answer.error || {name: String(answer.error_code ?? ''), message: answer.message});
 }
 
 export function askForLogIn() {
-  ticket = null;
+  keep(null);
   window.dispatchEvent(new Event('log-in-needed'));
 }
 
@@ -36,7 +57,7 @@ export function askForLogIn() {
 export async function logIn(user, password) {
   const credentials = String.fromCharCode(...new TextEncoder().encode(`${user}:${password}`));
   const wanted = {topics: ['*'], operations: ['all'], label: 'console'};
-  ({ticket} = await request('POST', 'v1/tickets', wanted, `Basic ${btoa(credentials)}`));
+  keep((await request('POST', 'v1/tickets', wanted, `Basic ${btoa(credentials)}`)).ticket);
   window.dispatchEvent(new Event('logged-in'));
 }
 

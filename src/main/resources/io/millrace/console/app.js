@@ -1,12 +1,12 @@
 // The frame: sections, keys, finding things, the log-in, and the state of the connection.
 import {html, render, useEffect, useRef, useState, useAnswer, useSubmit, Dialog, Failed, Text, groupAddress, say, topicAddress} from './ui.js';
 import {useProblems, useTopics} from './answers.js';
-import {later, logIn} from './api.js';
+import {isLoggedIn, later, logIn, logOut} from './api.js';
 import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 
 const SECTIONS = [['overview', 'Overview', '#/'], ['topics', 'Topics', '#/topics'], ['groups', 'Groups', '#/groups'], ['nodes', 'Nodes', '#/nodes'], ['why', 'Why', '#/why']];
-/** Those that a cluster has if it names the feature. */
-const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['users', 'Users', '#/users'], ['config', 'Settings', '#/config']];
+/** Those that a cluster has if it names the feature: the last entry, or else the first. */
+const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
 const LOOK_MS = 2000;
 const PREFIX_MS = 1200;
 const SETTLE_MS = 2000;
@@ -22,7 +22,9 @@ function place() {
 }
 
 /** Each page has a file, loaded when it is first shown, and the rest some seconds after the first page. */
-const PAGES = ['overview', 'topics', 'topic', 'groups', 'group', 'nodes', 'why', 'transactions', 'schemas', 'users', 'config'];
+const PAGES = ['overview', 'topics', 'topic', 'groups', 'group', 'nodes', 'why', 'config'];
+/** These are loaded only when they are shown. */
+const ON_DEMAND = ['transactions', 'schemas', 'users', 'quotas'];
 const REST_MS = 3000;
 const load = (page) => import(`./${page}.js`);
 
@@ -30,7 +32,7 @@ function Page({parts: [section = 'overview', name, tab], query, turn}) {
   const [loaded, setLoaded] = useState({});
   const one = section.slice(0, -1);
   const page = name && PAGES.includes(one) ? one : section;
-  const isThere = PAGES.includes(page);
+  const isThere = PAGES.includes(page) || ON_DEMAND.includes(page);
   useEffect(() => { if (isThere) load(page).then((file) => setLoaded({page, Shown: file.default}), () => setLoaded({page: 'lost'})); }, [page]);
   useEffect(() => later(() => PAGES.forEach((each) => load(each).catch(() => {})), REST_MS), []);
   if (!isThere) return html`<h1 tabindex="-1">There is no such page</h1><p><a href="#/">To the overview</a></p>`;
@@ -196,7 +198,7 @@ function App() {
 
   const section = at.parts[0] || 'overview';
   const name = cluster.answer?.name;
-  const sections = SECTIONS.concat(FEATURES.filter(([id]) => cluster.answer?.features?.includes(id)));
+  const sections = SECTIONS.concat(FEATURES.filter(([id, , , feature = id]) => cluster.answer?.features?.includes(feature)));
   const links = (some) => some.map(([id, label, href]) => html`<a key=${id} href=${href} aria-current=${id === section ? 'page' : undefined}>${label}</a>`);
   useEffect(() => { document.title = `${at.parts[1] || sections.find(([s]) => s === section)?.[1] || 'Not found'} · ${name || 'Millrace'}`; });
   if (!cluster.answer && !cluster.error) return null;
@@ -210,6 +212,7 @@ function App() {
       <button class="find" onClick=${() => setOpen('find')}>Find <kbd>/</kbd></button>
       <button class="quiet" onClick=${() => setOpen('help')} aria-label="Keys and view">?</button>
       ${locked ? html`<button onClick=${() => setOpen('login')}>Log in</button>` : html`<span class="reach ${reach.ok && !reach.lapsed ? '' : 'lost'}" role="status">${reach.lapsed ? 'no lease' : reach.ok ? 'connected' : 'no answer'}</span>`}
+      ${!locked && isLoggedIn() && html`<button class="quiet" onClick=${logOut}>Log out</button>`}
     </header>
     ${!reach.ok && html`<p class="lost-line" role="alert">This node has not answered since ${clock(reach.since, false, false)}. What you see is from then. It is asked again every 2 s; live records go on where they stopped.</p>`}
     ${reach.lapsed && html`<${NoController} />`}

@@ -1,5 +1,5 @@
 // One consumer group: why it is behind, its members and positions, and moving them.
-import {html, useEffect, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, Facts, Failed, Table, Tabs, Text, TopicLink, Why, groupAddress, say} from './ui.js';
+import {html, useEffect, useState, useAnswer, useLinked, useSubmit, Awaited, Confirm, Dialog, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Why, groupAddress, say} from './ui.js';
 import {behind} from './answers.js';
 import {request} from './api.js';
 import {Chart} from './chart.js';
@@ -8,11 +8,15 @@ import {stateOf} from './groups.js';
 
 const groupPath = (name, rest = '') => `v1/groups/${encodeURIComponent(name)}${rest}`;
 
-export default function Group({name, tab = 'partitions'}) {
+export default function Group({name, tab = 'partitions', query}) {
   const {answer: g, error, again} = useAnswer(groupPath(name), 5000);
   const why = useAnswer(`v1/why?about=${encodeURIComponent(`group ${name}`)}`, 5000);
   const [move, setMove] = useState(false);
   const [remove, setRemove] = useState(false);
+  const [skip, setSkip] = useLinked(query, 'skip', (text) => {
+    const [, topic, partition, position] = /^(.+):(\d+):(\d+)$/.exec(text) || [];
+    return topic && {topic, partition: Number(partition), position};
+  });
   const crumb = html`<p class="crumb"><a href="#/groups">Groups</a></p>`;
   if (!g || (!why.answer && !why.error)) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again} />`;
   const problem = why.answer?.level === 'none' ? undefined : why.answer;
@@ -24,7 +28,8 @@ export default function Group({name, tab = 'partitions'}) {
     ${problem && html`<section class="because" aria-label="Why it is behind"><${Why} problem=${problem} /></section>`}
     <${Chart} title="Behind by" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />
     <${Tabs} label="About this group" current=${tab} tabs=${[['partitions', 'Partitions', groupAddress(name)], ['members', `Members ${g.members.length}`, groupAddress(name, '/members')]]} />
-    ${tab === 'members' ? html`<${Members} group=${g} />` : html`<${Positions} group=${g} />`}
+    ${tab === 'members' ? html`<${Members} group=${g} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
+    ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
     ${move && html`<${Move} name=${name} topics=${topics} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>
       <p><strong>Its ${plural(g.partitions.length, 'position')} are forgotten.</strong> A consumer with this name begins anew, at the first or the last record. The records stay.</p><//>`}`;
@@ -42,7 +47,7 @@ function Members({group}) {
   ]} />`;
 }
 
-function Positions({group}) {
+function Positions({group, skip}) {
   if (group.partitions.length === 0) return html`<p class="empty">It has no positions yet: nobody has committed one.</p>`;
   const late = (p) => Number(p.behindMs ?? p.lag ?? 0);
   return html`<${Table} rows=${group.partitions.slice().sort((a, b) => late(b) - late(a))} id=${(p) => `${p.topic} ${p.partition}`} columns=${[
@@ -50,8 +55,9 @@ function Positions({group}) {
     ['Member', 'p2 w14', (p) => p.memberId ? html`<${Text} of=${p.memberId} />` : UNKNOWN],
     ['Position', 'num wide p3', (p) => count(p.position)],
     ['End', 'num wide p3', (p) => count(p.endOffset)],
-    ['Unread', 'num', (p) => short(p.lag)],
+    ['Unread', 'num p2', (p) => short(p.lag)],
     ['Behind by', 'num', behind],
+    [' ', 'num w4', (p) => p.lag > 0 && html`<button class="quiet tight" aria-label="Skip a record of ${p.topic} ${p.partition}" onClick=${() => skip(p)}>Skip…</button>`],
   ]} />`;
 }
 

@@ -1,7 +1,7 @@
 // Records as they are written, by the stream protocol: all of them while they are few, else a sample of the newest. What a page is sent
 // is bounded by the credit it grants, however fast the topic is.
 import {askForLogIn, isRefused, openStream} from './api.js';
-import {toRow} from './value.js';
+import {parse, toRow} from './value.js';
 
 const TICK_MS = 500;
 const RECORDS = 20;
@@ -128,7 +128,7 @@ export function follow(topic, {partitions, partition, first, wants}, listener) {
     socket.onmessage = (event) => {
       heardAt = Date.now();
       pingedAt = 0;
-      take(JSON.parse(event.data));
+      take(parse(event.data));
     };
     socket.onclose = (event) => {
       if (over) return;

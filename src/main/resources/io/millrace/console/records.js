@@ -1,39 +1,38 @@
 // The records of a topic: as they come, by time or offset, with a text; one of them opened.
-import {html, useEffect, useRef, useState, Copy, Failed, Text, say, topicAddress} from './ui.js';
+import {html, useEffect, useRef, useState, Copy, Failed, OnDemand, Text, say, topicAddress} from './ui.js';
 import {later, request} from './api.js';
-import {bytes, clock, count, instant, short} from './format.js';
+import {bytes, clock, count, instant, plural, short} from './format.js';
 import {follow} from './live.js';
-import {asJson, decode, hex, oneLine, plain, pretty, toRow, visible} from './value.js';
+import {pieces, readOne} from './search.js';
+import {asJson, decode, hex, oneLine, pretty, spacedHex, toRow, visible} from './value.js';
 
 const ROWS = 200;
-const FIRST = 50;
-const WITH_MATCH = 20;
+const PAGE = 50;
+/** A search pauses after so many records. */
+const SCANNED = 3e7;
 const LOOK_MS = 2000;
-const RETRY_MS = 1000;
 const WAYS = [['live', 'Live'], ['newest', 'Newest'], ['timestamp', 'time', 'From a '], ['offset', 'offset', 'From an '], ['earliest', 'start', 'From the ']];
 
-const recordsOf = (topic) => `v1/topics/${encodeURIComponent(topic)}/records`;
-
-/** Pieces of a search, one request after the other, until there are enough hits or somebody stops it. */
-async function search({url, wanted, upTo, signal, progress}) {
-  let next = '';
-  let records = [];
+/**
+ * Searches for a page, and tells it as it grows. A page lies between two places in all partitions, `older` and `newer`, from which
+ * its neighbours are searched: so no record is left out or shown twice, whatever is written meanwhile.
+ * @param {string} url
+ * @param {{from: string, next: string, isNewestFirst: boolean}} step
+ * @param {{stopped: boolean}} signal
+ * @param {(page: object) => void} progress
+ */
+async function search(url, {from, next, isNewestFirst}, signal, progress) {
+  const [onward, back] = from === 'newest' ? ['older', 'newer'] : ['newer', 'older'];
+  const found = [];
   let scanned = 0;
-  while (!signal.stopped) {
-    let piece;
-    try {
-      piece = await request('GET', `${url}${next && `&next=${encodeURIComponent(next)}`}`);
-    } catch (error) {
-      if (!error.retriable || signal.stopped) throw error;
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-      continue;
-    }
-    if (signal.stopped) return;
-    next = piece.next;
-    records = records.concat(piece.records.map((r) => toRow(r)));
+  let start;
+  for await (const piece of pieces(`${url}&from=${from}`, next, PAGE, signal)) {
+    found.push(...piece.records.map((r) => toRow(r)));
     scanned += Number(piece.scannedRecords);
-    const over = piece.done || records.length >= wanted || scanned > upTo;
-    progress({records: records.slice(0, ROWS), scanned, reached: piece.reachedMs, over, done: piece.done, missing: piece.missing});
+    start ??= piece.previous;
+    const {done, missing} = piece;
+    const over = done || found.length >= PAGE || scanned > SCANNED;
+    progress({records: isNewestFirst === (onward === 'older') ? [...found] : found.toReversed(), scanned, reached: piece.reachedMs, busy: !over, over, done, missing, onward, [onward]: piece.next, [back]: start});
     if (over) return;
   }
 }
@@ -76,12 +75,13 @@ export function Records({topic, query, writeLike}) {
   const [live, setLive] = useState({});
   const [open, setOpen] = useState(null);
   const [paused, setPaused] = useState(false);
-  const [effort, setEffort] = useState(1);
+  const [turned, setTurned] = useState(null);
+  const [downloads, setDownloads] = useState(false);
   const [held, setHeld] = useState(false);
   const table = useRef();
   const waiting = useRef([]);
   const now = useRef();
-  const still = held || (!!open && state.records.length > 0);
+  const still = (held || !!open) && state.records.length > 0;
   now.current = {still, wants: !paused && !open};
 
   // While somebody is in the list, or reads one of them, its rows hold still, and new ones wait.
@@ -95,10 +95,15 @@ export function Records({topic, query, writeLike}) {
       return {...old, busy: false, records: fresh.filter((r) => !seen.has(r.id) && seen.add(r.id)).concat(old.records).slice(0, ROWS)};
     });
   };
-  useEffect(() => { if (!still) show([]); }, [still]);
+  useEffect(() => { if (!still && waiting.current.length > 0) show([]); }, [still]);
 
   const from = way === 'timestamp' ? `timestamp:${since}` : way === 'offset' ? `offset:${at.offset || 0}` : way === 'live' ? 'newest' : way;
-  const find = `v1/topics/${encodeURIComponent(name)}/find?decode=schema&limit=${FIRST}&partition=${partition}&match=${encodeURIComponent(match)}`;
+  const find = `v1/topics/${encodeURIComponent(name)}/find?decode=schema&partition=${partition}&match=${encodeURIComponent(match)}`;
+  const question = `${way} ${from} ${find}`;
+  if (turned && turned.question !== question) setTurned(null);
+  const turn = turned?.question === question ? turned : null;
+  const isNewestFirst = from === 'newest';
+  const turnTo = (side) => { setOpen(null); setTurned({question, from: side === 'older' ? 'newest' : 'earliest', next: state[side]}); };
   useEffect(() => {
     const signal = {stopped: false};
     const stop = () => { signal.stopped = true; };
@@ -107,17 +112,19 @@ export function Records({topic, query, writeLike}) {
       setState({records: [], busy: true});
       return stop;
     }
-    setState((old) => ({...old, error: null, busy: true}));
-    search({url: `${find}&from=${from}`, wanted: match ? WITH_MATCH : FIRST, upTo: 3e7 * effort, signal, progress: (s) => setState({...s, busy: !s.over})})
-      .catch((error) => !signal.stopped && setState({records: [], error}));
+    setState((old) => turn ? {...old, error: null, busy: true} : {records: old.records, busy: true});
+    // A page stays until the next one has a record.
+    const progress = (page) => setState((old) => turn && page.records.length === 0 && (page.done || page.busy)
+      ? {...old, busy: page.busy, scanned: page.scanned, missing: page.missing, end: page.done && page.onward} : page);
+    search(find, {from, next: '', ...turn, isNewestFirst}, signal, progress).catch((error) => !signal.stopped && setState((old) => turn ? {...old, busy: false, error} : {records: [], error}));
     return stop;
-  }, [from, way === 'live', partition, match, name, effort]);
+  }, [question, turn]);
 
   useEffect(() => {
     if (way !== 'live') return undefined;
     const wants = () => now.current.wants;
     if (match) return watch(find, wants, show);
-    return follow(name, {partitions: topic.partitions.length, partition: partition === '' ? undefined : Number(partition), first: FIRST, wants}, ({records, ...how}) => {
+    return follow(name, {partitions: topic.partitions.length, partition: partition === '' ? undefined : Number(partition), first: PAGE, wants}, ({records, ...how}) => {
       setLive(how);
       if (records.length > 0 || !how.lost) show(records);
     });
@@ -128,7 +135,7 @@ export function Records({topic, query, writeLike}) {
   useEffect(() => {
     const [p, offset] = (query.get('open') || '').split(':');
     if (!offset) return;
-    readOne(name, p, offset).then((r) => setOpen(toRow(r)), () => say('That record is not there any more.'));
+    readOne(name, Number(p), offset).then((r) => setOpen(toRow(r)), () => say('That record is not there any more.'));
   }, []);
 
   const step = (by) => {
@@ -168,16 +175,22 @@ export function Records({topic, query, writeLike}) {
     if (paused) return 'Paused';
     if (live.lost) return 'Goes on when this node is back';
     if (live.note) return oneLine(live.note);
-    if (held) return 'Holds still while you are in the list';
+    if (still) return 'Holds still while you are in the list';
     return live.sampled ? `A sample of ${short(topic.recordsInPerSecond)} a second` : state.busy ? ' ' : 'All that come';
   };
   const status = () => {
     if (state.busy && match) return `Searching, ${short(state.scanned || 0)} so far`;
     if (way === 'live') return liveStatus();
     if (way === 'timestamp' && !instant(at.timestamp)) return 'Say it like 15:28, 2 h ago or 2026-12-18 15:28';
-    return state.over ? `${count(state.records.length)} found${way === 'timestamp' ? ` from ${clock(since, true, false)} on` : ''}` : ' ';
+    if (state.end) return `No ${state.end} record${match && ' has that'}`;
+    return state.over ? `${plural(state.records.length, 'record')}${way === 'timestamp' && !turn ? ` from ${clock(since, true, false)} on` : ''}` : ' ';
   };
-  const nothing = () => match ? 'No record has that.' : way === 'live' || way === 'newest' ? 'No record yet. What is written appears here at once.' : 'No record from there on.';
+  const nothing = () => match ? 'No record has that.' : way === 'live' ? 'No record yet. What is written appears here at once.' : way === 'newest' ? 'No record yet.' : 'No record from there on.';
+  // Newer records can always come, older ones cannot.
+  const isOldest = state.end === 'older' || (state.done && state.onward === 'older') || (!turn && way === 'earliest');
+  const pager = (label) => html`<nav class="actions pager" aria-label=${label}>${(isNewestFirst ? ['Newer', 'Older'] : ['Older', 'Newer']).map((side) => html`<button class="quiet" disabled=${!state.older || (side === 'Older' && isOldest)}
+    onClick=${() => { turnTo(side.toLowerCase()); scrollTo(0, 0); }}>${side}</button>`)}</nav>`;
+  const which = `The records${partition && ` of partition ${partition}`}${match && ` with "${match}"`}, from ${{timestamp: clock(since, true, false), offset: `offset ${at.offset || 0}`, earliest: 'the oldest'}[way] ?? 'the newest'} ${isNewestFirst ? 'back' : 'on'}`;
   return html`
     <form class="bar records-bar" onSubmit=${(e) => { e.preventDefault(); setMatch(typed.trim()); }}>
       <fieldset class="segments"><legend class="hidden">Which records</legend>${WAYS.map(([value, label, before]) => html`<label key=${value}><input type="radio" name="way" checked=${way === value} onChange=${() => { setWay(value); setPaused(false); setOpen(null); }} /><span>${before && html`<b class="from">${before}</b>`}${label}</span></label>`)}</fieldset>
@@ -187,14 +200,16 @@ export function Records({topic, query, writeLike}) {
       <label key="match" class="grow"><span class="hidden">With this in key, value or headers</span><input type="search" value=${typed} placeholder="Text, key:MR441 or from:FRA" onInput=${(e) => { setTyped(e.target.value); if (!e.target.value) setMatch(''); }} /></label>
       <button>Search</button>
     </form>
-    <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Go on' : 'Pause'}</button>`}<span role="status">${status()}</span></div>
+    <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Go on' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => setDownloads(true)}>Download…</button></div>
+    ${downloads && html`<${OnDemand} file="download" topic=${name} url="${find}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
     <${Failed} error=${state.error} />${state.missing?.map((m) => html`<p class="note">Partition ${m.partition} was not searched: <${Text} of=${m.message} /></p>`)}
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
-      <div class="rows" onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}>
-        <table class="records" ref=${table}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
+      <div class="rows">
+        <table class="records" ref=${table} onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
           <tbody>${state.records.map((r, i) => html`<${Row} key=${i} record=${r} current=${open?.id === r.id} choose=${setOpen} />`)}</tbody></table>
         ${!state.busy && !state.error && state.records.length === 0 && (state.done || !match) && html`<p class="empty">${nothing()}</p>`}
-        ${match && state.over && !state.done && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => setEffort(effort * 4)}>Search further</button></p>`}
+        ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => turnTo(state.onward)}>Search further</button></p>`}
+        ${way !== 'live' && state.records.length > 15 && pager('Pages, below the list')}
       </div>
       ${open && html`<${Opened} key=${open.id} record=${open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} />`}
     </div>`;
@@ -204,15 +219,18 @@ const Row = ({record: r, current, choose}) => html`<tr class=${current ? 'curren
   <td class="time"><button class="open">${clock(r.timestampMs)}<span class="hidden">, partition ${r.partition}, offset ${r.offset}</span></button></td><td class="num part p2">${r.partition}</td><td class="num offset p2">${r.offset}</td>
   <td class="rkey"><bdi>${r.keyLine ?? html`<i>none</i>`}</bdi></td><td class="value"><bdi>${r.kind === 'null' ? html`<i>deleted</i>` : r.kind === 'bytes' ? html`<i>bytes</i> ${r.line}` : r.line}</bdi></td><td class="num size p3">${bytes(r.size)}</td></tr>`;
 
-/** The whole of one record. */
-async function readOne(topic, partition, offset) {
-  const {records: [found]} = await request('GET', `${recordsOf(topic)}?partition=${partition}&offset=${offset}&max=1&decode=schema`);
-  if (found?.offset !== String(offset)) throw new Error('It is not there any more.');
-  return plain(found, Number(partition));
-}
-
 /** Longer values are shown so far, until somebody asks for the rest. */
 const SHOWN = 50000;
+
+/**
+ * A key or a header's value, up to that length.
+ * @param {object} of the record or header
+ * @param {string} part
+ */
+function inFull(of, part) {
+  const {kind, text, bytes: all} = decode(of, part);
+  return kind === 'null' ? html`<i>none</i>` : kind === 'bytes' ? html`<i>bytes</i> ${spacedHex(all.slice(0, SHOWN))}${all.length > SHOWN && ' …'}` : html`<bdi>${oneLine(text, SHOWN)}</bdi>`;
+}
 
 function Opened({record, topic, step, close, writeLike}) {
   const [whole, setWhole] = useState(record.isCut ? null : record);
@@ -239,9 +257,9 @@ function Opened({record, topic, step, close, writeLike}) {
     <header><h2 ref=${head} tabindex="-1">Partition ${r.partition}, offset ${count(r.offset)}</h2>
       <button class="quiet" aria-label="Record above" onClick=${() => step(-1)}>↑</button><button class="quiet" aria-label="Record below" onClick=${() => step(1)}>↓</button><button class="quiet" aria-label="Close" onClick=${close}>✕</button></header>
     <p class="soft">${clock(r.timestampMs, true)}</p>
-    <p class="actions"><${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} /><${Copy} label="Copy link" text=${() => location.href} /><button onClick=${() => writeLike(r)}>Write one like it</button></p>
-    <h3>Key</h3><pre class="one"><bdi>${record.keyLine ?? html`<i>none</i>`}</bdi></pre>
-    <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd><bdi>${decode(h).line}</bdi></dd></div>`)}</dl>`}
+    <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} /><button onClick=${() => writeLike(r)}>Write one like it</button></p>
+    <h3>Key</h3><pre class="one">${inFull(r, 'key')}</pre>
+    <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
     <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(record.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>
     ${r.schemaError && html`<p class="note"><${Text} of=${r.schemaError} /></p>`}

@@ -1,50 +1,130 @@
-// The schemas of the registry: their versions, and whether a new one would fit.
-import {html, useState, useAnswer, useSubmit, Awaited, Facts, Failed, Table, Text, say} from './ui.js';
+// The schemas of the registry: their versions and differences, new ones, and deleting them.
+import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Dialog, Facts, Failed, Table, Text, say} from './ui.js';
 import {request} from './api.js';
+import {difference} from './diff.js';
 import {count, plural} from './format.js';
-import {pretty, visible} from './value.js';
+import {indented, visible} from './value.js';
+
+/** @typedef {Record<string, any>} Json */
 
 const PATH = 'registry/subjects';
+const FORMATS = [['AVRO', 'Avro'], ['PROTOBUF', 'Protobuf'], ['JSON', 'JSON Schema']];
 
-function Subject({name}) {
-  const [version, setVersion] = useState('latest');
-  const [draft, setDraft] = useState(null);
+const subjectPath = (/** @type {string} */ name) => `${PATH}/${encodeURIComponent(name)}`;
+const subjectAddress = (/** @type {string} */ name) => `#/schemas/${encodeURIComponent(name)}`;
+const typing = (/** @type {(text: string) => void} */ set) => (/** @type {any} */ event) => set(event.target.value);
+const textOf = (/** @type {Json} */ {schema, schemaType}) => schemaType === 'PROTOBUF' ? schema : indented(schema);
+
+/**
+ * A version as it is compared: what else tells two versions apart comes before the text.
+ * @param {Json} version
+ */
+const linesOf = (version) => [`format ${version.schemaType ?? 'AVRO'}`,
+  ...(version.references ?? []).map((/** @type {Json} */ r) => `reference ${r.name}: ${r.subject}, version ${r.version}`),
+  ...['metadata', 'ruleSet'].filter((name) => version[name]).map((name) => `${name} ${JSON.stringify(version[name])}`),
+  ...visible(textOf(version)).split('\n')];
+
+/** @param {{versions: Json[]}} props two of them */
+function Difference({versions}) {
+  const [older, newer] = [...versions].sort((a, b) => a.version - b.version);
+  const lines = difference(linesOf(older), linesOf(newer));
+  const signs = (/** @type {string} */ wanted) => lines.filter(([sign]) => sign === wanted).length;
+  return html`<p class="effect" role="status">From version ${older.version} to ${newer.version}: ${plural(signs('+'), 'line')} added, ${count(signs('-'))} removed.</p>
+    <pre class="whole difference" tabindex="0" aria-label="Difference">${lines.map(([sign, line]) => html`<${sign === '+' ? 'ins' : sign === '-' ? 'del' : 'span'}>${sign} ${line}<//>`)}</pre>`;
+}
+
+/** @param {{name: string, base: Json, done: () => void}} props the new version begins as `base`, and keeps its references */
+function Draft({name, base, done}) {
+  const [draft, setDraft] = useState(textOf(base));
   const [fits, setFits] = useState(null);
-  const path = `${PATH}/${encodeURIComponent(name)}/versions`;
-  const versions = useAnswer(path);
-  const {answer: s, error} = useAnswer(`${path}/${version}`);
-  const level = useAnswer(`registry/config/${encodeURIComponent(name)}?defaultToGlobal=true`).answer?.compatibilityLevel;
-  const {submit, error: refused} = useSubmit(async () => {
-    const body = {schema: draft, schemaType: s.schemaType};
+  const {submit, error} = useSubmit(async () => {
+    const body = {schema: draft, schemaType: base.schemaType, references: base.references};
     if (fits?.is_compatible) {
-      const {id} = await request('POST', path, body);
+      const {id} = await request('POST', `${subjectPath(name)}/versions`, body);
       say(`Registered with id ${id}.`);
-      setDraft(null);
-      setVersion('latest');
-      versions.again();
+      done();
     } else {
       setFits(await request('POST', `registry/compatibility/subjects/${encodeURIComponent(name)}/versions?verbose=true`, body));
     }
   });
-  const crumb = html`<p class="crumb"><a href="#/schemas">Schemas</a></p>`;
-  if (!s || !versions.answer) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} />`;
-  const isJson = /^\s*[{["]/.test(s.schema);
-  const shown = isJson ? pretty(s.schema).map(([, t]) => t).join('') : s.schema;
-  return html`<div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${draft === null && html`<button onClick=${() => { setDraft(shown); setFits(null); }}>Try a new version</button>`}</div>
-    <${Facts} facts=${[['Id', count(s.id)], ['Format', s.schemaType || 'AVRO'], ['Compatibility', level], ['Version', html`<select aria-label="Version" value=${String(s.version)} onChange=${(e) => setVersion(e.target.value)}>${versions.answer.map((v) => html`<option value=${v}>${v}</option>`)}</select>`]]} />
+  return html`<form class="stack" onSubmit=${submit}>
+    <textarea rows="18" aria-label="Schema" value=${draft} onInput=${typing((text) => { setDraft(text); setFits(null); })} spellcheck="false"></textarea>
+    <p class="effect ${fits && !fits.is_compatible ? 'warn' : ''}" role="status">${fits && (fits.is_compatible ? 'It fits what is there.' : html`It does not fit: <${Text} of=${(fits.messages || []).join(' ')} />`)}</p>
     <${Failed} error=${error} />
-    ${draft === null ? html`<pre class="whole" tabindex="0" aria-label="Schema">${visible(shown)}</pre>` : html`<form class="stack" onSubmit=${submit}>
-      <textarea rows="18" aria-label="Schema" value=${draft} onInput=${(e) => { setDraft(e.target.value); setFits(null); }} spellcheck="false"></textarea>
-      <p class="effect ${fits && !fits.is_compatible ? 'warn' : ''}" role="status">${fits && (fits.is_compatible ? 'It fits what is there.' : html`It does not fit: <${Text} of=${(fits.messages || []).join(' ')} />`)}</p>
-      <${Failed} error=${refused} />
-      <p class="actions"><button class="main">${fits?.is_compatible ? 'Register it' : 'Would it fit?'}</button><button type="button" onClick=${() => setDraft(null)}>Leave it</button></p></form>`}`;
+    <p class="actions"><button class="main">${fits?.is_compatible ? 'Register it' : 'Would it fit?'}</button><button type="button" onClick=${done}>Leave it</button></p></form>`;
 }
 
+/** @param {{name: string, versions: number[], version?: number, done: () => void, close: () => void}} props without a version, all are deleted */
+function Delete({name, versions, version, done, close}) {
+  const isAll = !version || versions.length === 1;
+  const what = version ? `version ${version}` : 'the subject';
+  const run = async () => {
+    await request('DELETE', `${subjectPath(name)}${version ? `/versions/${version}` : ''}`);
+    say(`${version ? `Version ${version} of ` : ''}${name} is deleted.`);
+    if (isAll) location.hash = '#/schemas';
+    else done();
+  };
+  return html`<${Confirm} title="Delete ${what}" name=${name} label="Delete ${what}" run=${run} close=${close}>
+    <p><strong>Producers no longer find ${version ? what : `its ${plural(versions.length, 'version')}`}</strong>, and new versions are not checked against ${version || versions.length === 1 ? 'it' : 'them'}.${version && isAll && ' It is the only one, so the subject goes with it.'}</p>
+    <p>Records that are written already can still be decoded: this is a soft delete.</p><//>`;
+}
+
+/** @param {{name: string}} props */
+function Subject({name}) {
+  const [version, setVersion] = useState('latest');
+  const [compared, setCompared] = useState('');
+  const [drafts, setDrafts] = useState(false);
+  const [deleted, setDeleted] = useState(null);
+  const path = `${subjectPath(name)}/versions`;
+  const versions = useAnswer(path);
+  const {answer: s, error, again} = useAnswer(`${path}/${version}`);
+  const other = useAnswer(compared && `${path}/${compared}`);
+  const level = useAnswer(`registry/config/${encodeURIComponent(name)}?defaultToGlobal=true`).answer?.compatibilityLevel;
+  const crumb = html`<p class="crumb"><a href="#/schemas">Schemas</a></p>`;
+  if (!s || !versions.answer) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} />`;
+  const reload = () => { setDrafts(false); setCompared(''); setVersion('latest'); versions.again(); again(); };
+  const options = (/** @type {number[]} */ numbers) => numbers.map((v) => html`<option value=${v}>${v}</option>`);
+  const others = versions.answer.filter((/** @type {number} */ v) => v !== s.version);
+  return html`<div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>
+      ${!drafts && html`<p class="actions"><button onClick=${() => setDrafts(true)}>Try a new version</button><button onClick=${() => setDeleted({version: s.version})}>Delete version ${s.version}…</button><button onClick=${() => setDeleted({})}>Delete the subject…</button></p>`}</div>
+    <${Facts} facts=${[['Id', count(s.id)], ['Format', s.schemaType || 'AVRO'], ['Compatibility', level],
+      ['Version', html`<select aria-label="Version" disabled=${drafts} value=${String(s.version)} onChange=${typing((v) => { setVersion(v); setCompared(''); })}>${options(versions.answer)}</select>`],
+      ['Compare with', others.length === 0 || drafts ? undefined : html`<select aria-label="Compare with" value=${compared} onChange=${typing(setCompared)}><option value="">none</option>${options(others)}</select>`]]} />
+    <${Failed} error=${error || (compared && other.error)} />
+    ${drafts ? html`<${Draft} name=${name} base=${s} done=${reload} />`
+      : compared && !other.stale ? html`<${Difference} versions=${[s, other.answer]} />` : html`<pre class="whole" tabindex="0" aria-label="Schema">${visible(textOf(s))}</pre>`}
+    ${deleted && html`<${Delete} name=${name} versions=${versions.answer} version=${deleted.version} done=${reload} close=${() => setDeleted(null)} />`}`;
+}
+
+/** @param {{subjects: string[], close: () => void}} props */
+function FirstVersion({subjects, close}) {
+  const [typed, setTyped] = useState('');
+  const [schemaType, setSchemaType] = useState('AVRO');
+  const [schema, setSchema] = useState('');
+  const name = typed.trim();
+  const exists = subjects.includes(name);
+  const {submit, error} = useSubmit(async () => {
+    const {id} = await request('POST', `${subjectPath(name)}/versions`, {schema, schemaType});
+    say(`Registered with id ${id}.`);
+    close();
+    location.hash = subjectAddress(name);
+  });
+  return html`<${Dialog} title="Register a schema" close=${close} wide><form class="stack" onSubmit=${submit}>
+    <div class="two"><label><span>Subject</span><input name="subject" value=${typed} placeholder="orders-value" onInput=${typing(setTyped)} required autofocus autocomplete="off" spellcheck="false" />
+        <small>${exists ? 'It exists: add a version on its page.' : 'The topic, then -value or -key.'}</small></label>
+      <label><span>Format</span><select value=${schemaType} onChange=${typing(setSchemaType)}>${FORMATS.map(([type, label]) => html`<option value=${type}>${label}</option>`)}</select></label></div>
+    <label><span>Schema</span><textarea rows="12" value=${schema} onInput=${typing(setSchema)} required spellcheck="false"></textarea></label>
+    <${Failed} error=${error} /><p class="actions"><button class="main" disabled=${exists || !name}>Register</button></p></form><//>`;
+}
+
+/** @param {{name?: string}} props */
 export default function Schemas({name}) {
   const {answer, error, again} = useAnswer(name ? '' : PATH, 10000);
+  const [registers, setRegisters] = useState(false);
   if (name) return html`<${Subject} name=${name} />`;
   if (!answer) return html`<${Awaited} title="Schemas" error=${error} /><${Failed} error=${error} again=${again} />`;
-  return html`<div class="title"><h1 tabindex="-1">Schemas</h1><p class="soft">${plural(answer.length, 'subject')}</p></div>
+  return html`<div class="title"><h1 tabindex="-1">Schemas</h1><button class="main" onClick=${() => setRegisters(true)}>Register a schema</button><p class="soft">${plural(answer.length, 'subject')}</p></div>
     ${answer.length === 0 ? html`<p class="empty">No schema yet. <code>millrace schema register orders-value order.avsc</code> adds one, and so do the serializers of clients.</p>`
-      : html`<${Table} rows=${answer} id=${String} columns=${[['Subject', '', (s) => html`<a href="#/schemas/${encodeURIComponent(s)}"><${Text} of=${s} /></a>`]]} />`}`;
+      : html`<${Table} rows=${answer} id=${String} columns=${[['Subject', '', (/** @type {string} */ s) => html`<a href=${subjectAddress(s)}><${Text} of=${s} /></a>`]]} />`}
+    ${registers && html`<${FirstVersion} subjects=${answer} close=${() => setRegisters(false)} />`}`;
 }

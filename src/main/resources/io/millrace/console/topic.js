@@ -1,12 +1,11 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
-import {html, useRef, useState, useAnswer, Awaited, Facts, Failed, Table, Tabs, Text, TopicLink, Warn, topicAddress} from './ui.js';
+import {html, useRef, useState, useAnswer, useLinked, Awaited, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, topicAddress} from './ui.js';
 import {kept, useGroups, useTopics} from './answers.js';
 import {Chart} from './chart.js';
 import {bytes, count, duration, plural, short} from './format.js';
 import {GroupTable} from './groups.js';
 import {Records} from './records.js';
 import {Settings} from './settings.js';
-import {Write} from './write.js';
 
 /** Topics whose names have the longest part of this one. */
 function Near({name}) {
@@ -29,10 +28,10 @@ export default function Topic({name, tab = 'records', query, turn}) {
     <${Tabs} label="About this topic" current=${tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
     ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${setLike} />`}
-    ${tab === 'partitions' && html`<${Partitions} topic=${t} />`}
+    ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}
     ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}
     ${tab === 'settings' && t.settings && html`<${Settings} topic=${t} groups=${groups || []} again=${again} />`}
-    ${like && html`<${Write} name=${name} partitions=${t.partitionCount} like=${like} close=${() => setLike(null)} />`}`;
+    ${like && html`<${OnDemand} file="write" name=${name} partitions=${t.partitionCount} like=${like} close=${() => setLike(null)} />`}`;
 }
 
 /** What is written to each partition a second, from their ends in the last two answers. */
@@ -47,15 +46,21 @@ function useRates(topic) {
   return last.current.rates;
 }
 
-function Partitions({topic}) {
+function Partitions({topic, query, again}) {
+  const [repair, setRepair] = useLinked(query, 'loss', (text) => /^\d+$/.test(text) && {partition: Number(text)});
   const {partitions} = topic;
   const rates = useRates(topic);
   const missing = partitions.filter((p) => p.inSyncReplicas.length < Math.max(p.replicas.length, topic.replicationFactor));
   const away = missing[0]?.replicas.find((n) => !missing[0].inSyncReplicas.includes(n));
+  const unserved = partitions.filter((p) => p.error || (p.leader ?? null) === null);
   const blocked = partitions.filter((p) => p.blockingTransaction);
   return html`<${Chart} title="Records per second" of="topic:${topic.name}" format=${short} height=${120} />
-    <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} short of a replica. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : 'Every replica is in sync.'}</p>
-    ${blocked.map((p) => html`<p class="note">Readers of committed records wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}.</p>`)}
+    <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} short of a replica. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : unserved.length === 0 && 'Every replica is in sync.'}</p>
+    ${blocked.map((p) => html`<p class="note">Readers of committed records wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}. ${p.blockingTransaction.transactionalId ? html`<a href="#/transactions">Abort it…</a>`
+      : html`<button class="quiet" onClick=${() => setRepair({partition: p.partition, startOffset: p.lastStableOffset})}>Abort it…</button>`}</p>`)}
+    ${unserved.slice(0, 10).map((p) => html`<p class="note">Partition ${p.partition} is not served. <a href="#/why?about=partition+${topic.name}+${p.partition}">Why</a>
+      <button class="quiet" onClick=${() => setRepair({partition: p.partition})}>Accept the loss…</button></p>`)}
+    ${repair && html`<${OnDemand} file="repair" topic=${topic.name} ...${repair} close=${() => { setRepair(null); again(); }} />`}
     <${Table} rows=${partitions} id=${(p) => p.partition} columns=${[
       ['Partition', 'w6', (p) => p.partition],
       ['Leader', 'w6', (p) => p.leader ?? html`<${Warn}>none<//>`],

@@ -48,6 +48,7 @@ export function Failed({error, again, children}) {
   if (!error) return null;
   return html`<div class="failed" role="alert">
     <p><strong>${error.message}</strong>${error.retriable ? ' Asked again every 2 s.' : ''}</p>
+    ${/AUTHORIZATION_FAILED|^403/.test(error.name) && html`<p>You lack the right for this. An administrator can grant it under Users.</p>`}
     ${children}
     <p class="soft">${error.status ? `${error.status} ` : ''}${error.name}${again && !error.retriable && html` <button onClick=${again}>Ask again</button>`}</p>
   </div>`;
@@ -60,10 +61,12 @@ export function Missing({nodes = [], away = []}) {
 }
 
 /** A name or text that somebody else has chosen. */
-export const Text = ({of}) => html`<bdi>${oneLine(String(of ?? ''))}</bdi>`;
+export const Text = ({of}) => html`<bdi>${oneLine(String(of ?? ''), 5000)}</bdi>`;
 
 export const topicAddress = (name, rest = '') => `#/topics/${encodeURIComponent(name)}${rest}`;
 export const groupAddress = (name, rest = '') => `#/groups/${encodeURIComponent(name)}${rest}`;
+/** @type {(topic: string, partition: number, offset: string) => string} */
+export const recordAddress = (topic, partition, offset) => topicAddress(topic, `/records?from=offset&at=${offset}&partition=${partition}&open=${partition}:${offset}`);
 export const TopicLink = ({name}) => html`<a href=${topicAddress(name)}><${Text} of=${name} /></a>`;
 export const GroupLink = ({name}) => html`<a href=${groupAddress(name)}><${Text} of=${name} /></a>`;
 
@@ -98,6 +101,23 @@ export function Copy({text, label = 'Copy'}) {
   return html`<button class="copy" onClick=${copy}><span class=${done ? 'away' : ''}>${label}</span><span class="done ${done ? '' : 'away'}" aria-hidden=${!done}>Copied</span></button>`;
 }
 
+/**
+ * The state of a dialog that a parameter of the address can open. The parameter is taken out, so that its link works again.
+ * @param {URLSearchParams} query
+ * @param {string} name
+ * @param {(value: string) => ?object} read
+ */
+export function useLinked(query, name, read) {
+  const [state, setState] = useState(null);
+  useEffect(() => {
+    if (!query.has(name)) return;
+    setState(read(query.get(name)));
+    query.delete(name);
+    history.replaceState(null, '', location.hash.split('?')[0]);
+  }, [query]);
+  return [state, setState];
+}
+
 /** Says something in the line at the foot of the page, and to screen readers. */
 export function say(text) {
   const line = document.getElementById('said');
@@ -122,6 +142,15 @@ export function Dialog({title, close, children, wide}) {
     </div></dialog>`;
 }
 
+/**
+ * A dialog whose file is loaded when it is opened.
+ * @param {{file: string, close: () => void}} props and those of the dialog
+ */
+export function OnDemand({file, ...props}) {
+  const {answer, error} = useAnswer(`./${file}.js`, 0, (url) => import(url));
+  return answer ? h(answer.default, props) : error && html`<${Dialog} title="This did not arrive" close=${props.close}><p>Load the page again when this node answers.</p><//>`;
+}
+
 /** What a form does when it is sent, and the error if that fails. A form that waits is not sent twice. */
 export function useSubmit(run) {
   const [error, setError] = useState(null);
@@ -133,7 +162,7 @@ export function useSubmit(run) {
     try {
       await run();
     } catch (problem) {
-      setError(problem);
+      setError(Object.assign(problem, {retriable: false})); // nothing sends a form again
     }
     busy.current = false;
   };
@@ -185,12 +214,25 @@ export function Tabs({label, tabs, current}) {
   return html`<nav class="tabs" aria-label=${label}>${tabs.map(([name, text, href]) => html`<a key=${name} href=${href} aria-current=${name === current ? 'page' : undefined}>${text}</a>`)}</nav>`;
 }
 
+/**
+ * Links to where the console can act on a problem.
+ * @param {Record<string, any>} problem
+ */
+function remedies({id = '', subject = '', record: r, todo = '', command = ''}) {
+  const [, topic] = /^partition (\S+)/.exec(subject) || [];
+  if (r) return [['Open the record', recordAddress(r.topic, r.partition, r.offset)], ['Skip it…', groupAddress(subject.slice('group '.length), `?skip=${r.topic}:${r.partition}:${r.offset}`)]];
+  if (id.startsWith('open-transaction:')) return [['Abort it…', topic ? topicAddress(topic, '/partitions') : '#/transactions']];
+  return topic && (todo + command).includes('accept-loss') ? [['Accept the loss…', topicAddress(topic, `/partitions?loss=${subject.split(' ')[2]}`)]] : [];
+}
+
 /** Why something is so: the cause, what shows it, and what to do. */
 export function Why({problem}) {
+  const links = remedies(problem).filter(([, href]) => href !== location.hash);
   return html`<div class="why">
     <p><${Text} of=${problem.cause} /></p>
     ${problem.evidence?.length > 0 && html`<dl>${problem.evidence.map(([what, value]) => html`<div><dt><${Text} of=${what} /></dt><dd><${Text} of=${value} /></dd></div>`)}</dl>`}
     ${problem.todo && html`<p><strong>What to do.</strong> <${Text} of=${problem.todo} /></p>`}
+    ${links.length > 0 && html`<p class="actions links">${links.map(([label, href]) => html`<a href=${href}>${label}</a>`)}</p>`}
     ${problem.command && html`<p class="command"><code tabindex="0"><${Text} of=${problem.command} /></code><${Copy} text=${problem.command} /></p>`}
   </div>`;
 }

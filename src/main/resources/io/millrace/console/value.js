@@ -8,10 +8,12 @@ const LINE = 400;
 /** A text whose hidden characters are signs; it keeps its lines. */
 export const visible = (text) => text.replace(HIDDEN, (c) => `[${c.charCodeAt(0).toString(16)}]`);
 
-/** The same on one line. */
-export const oneLine = (text) => visible(text.slice(0, LINE)).replace(/[\n\t]/g, (c) => SIGNS[c]);
+/** The same on one line; an ellipsis shows where it is cut. */
+export const oneLine = (text, most = LINE) => visible(text.slice(0, most)).replace(/[\n\t]/g, (c) => SIGNS[c]) + (text.length > most ? '…' : '');
 
 const toHex = (b) => b.toString(16).padStart(2, '0');
+/** @param {Uint8Array} bytes */
+export const spacedHex = (bytes) => [...bytes].map(toHex).join(' ');
 const sizeOf = (text) => new TextEncoder().encode(text).length;
 
 function isJson(text) {
@@ -34,7 +36,7 @@ export function decode(record, part = 'value') {
     return {
       kind: 'bytes',
       size: base64.length / 4 * 3 - (base64.endsWith('==') ? 2 : base64.endsWith('=') ? 1 : 0),
-      line: [...fromBase64(base64.slice(0, 32))].map(toHex).join(' '),
+      line: spacedHex(fromBase64(base64.slice(0, 32))) + (base64.length > 32 ? ' …' : ''),
       get bytes() { return fromBase64(base64); },
     };
   }
@@ -44,12 +46,18 @@ export function decode(record, part = 'value') {
 
 /** A record whose key and value were decoded by a schema has them as texts, like all others. */
 export function plain({keyJson, valueJson, ...record}, partition = record.partition) {
-  if (keyJson !== undefined) record.key = JSON.stringify(keyJson);
-  if (valueJson !== undefined) record.value = JSON.stringify(valueJson);
+  if (keyJson !== undefined) Object.assign(record, {key: keyJson, isKeyDecoded: true});
+  if (valueJson !== undefined) Object.assign(record, {value: valueJson, isValueDecoded: true});
   return {headers: [], ...record, partition, id: `${partition}:${record.offset}`};
 }
 
 const CUT = 1024;
+
+/**
+ * Whether a search has cut the key, the value or a header.
+ * @param {Record<string, any>} record
+ */
+export const isCut = (record) => Boolean(record.keyBytes || record.valueBytes) || record.headers.some((h) => h.valueBytes);
 
 /** A record as the list keeps it: of a long value only the beginning, as the rest is read when it is opened. */
 export function toRow(received, partition) {
@@ -60,13 +68,37 @@ export function toRow(received, partition) {
     ...record, kind, line,
     keyLine: key.kind === 'null' ? null : key.line,
     size: record.valueBytes ?? size,
-    isCut: size > CUT || record.valueBytes > size,
+    isCut: size * (kind === 'bytes' ? 4 / 3 : 1) > CUT || isCut(record),
     value: record.value?.slice(0, CUT) ?? record.value,
     valueBase64: record.valueBase64?.slice(0, CUT),
   };
 }
 
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
+
+/**
+ * Parses a message of the server. Its members `keyJson` and `valueJson` stay the text that they are, with all digits.
+ * @param {string} text
+ */
+export function parse(text) {
+  if (!/"(key|value)Json":/.test(text)) return JSON.parse(text);
+  let quoted = '';
+  let copied = 0;
+  let depth = 0;
+  let before = '';
+  let start = -1;
+  for (const {0: token, index} of text.matchAll(TOKENS)) {
+    if (start < 0) {
+      if (token === ':' && /^"(key|value)Json"$/.test(before)) start = index + 1;
+    } else if ((depth += '{['.includes(token) - '}]'.includes(token)) === 0) {
+      quoted += text.slice(copied, start) + JSON.stringify(text.slice(start, index + token.length).trim());
+      copied = index + token.length;
+      start = -1;
+    }
+    before = token;
+  }
+  return JSON.parse(quoted + text.slice(copied));
+}
 
 /**
  * JSON with an indent, as pairs of kind and text. Its tokens stay as they were written: 1.0 stays 1.0, and 20 digits stay 20 digits.
@@ -105,6 +137,9 @@ export function pretty(text, most = Infinity) {
   return out;
 }
 
+/** @param {string} json */
+export const indented = (json) => pretty(json).map(([, text]) => text).join('');
+
 export function hex(bytes, limit = 4096) {
   const lines = [];
   for (let at = 0; at < Math.min(bytes.length, limit); at += 8) {
@@ -114,13 +149,15 @@ export function hex(bytes, limit = 4096) {
   return lines.join('\n') + (bytes.length > limit ? `\n${bytes.length - limit} bytes more` : '');
 }
 
-const members = (record, part) => {
-  const base64 = record[`${part}Base64`];
-  return base64 === undefined ? `"${part}": ${JSON.stringify(record[part] ?? null)}` : `"${part}Base64": ${JSON.stringify(base64)}`;
-};
-
-/** A record as `POST .../records` takes it again. JSON stays byte for byte. */
-export function asJson(record) {
-  const v = decode(record);
-  return `{"partition": ${record.partition}, "timestampMs": "${record.timestampMs}", ${members(record, 'key')}, "headers": ${JSON.stringify(record.headers)}, ${v.json ? `"valueJson": ${v.text}` : members(record, 'value')}}`;
+/**
+ * A record as JSON on one line. What a schema has decoded is JSON beside the schema's id; the rest is as `POST .../records` takes it again.
+ * @param {Record<string, any>} record
+ * @param {boolean} [isSaved] for a file: with its offset, and a text stays a text even if it is JSON
+ */
+export function asJson(record, isSaved) {
+  const json = (name) => record[name] === undefined ? [] : `"${name}":${JSON.stringify(record[name])}`;
+  const part = (name, isJson) => isJson ? `"${name}Json":${record[name]}` : [json(name), json(`${name}Base64`)];
+  const isBare = !isSaved && decode(record).json && /^\S.*\S$/.test(record.value);
+  return `{${[json('partition'), isSaved ? json('offset') : [], json('timestampMs'), part('key', record.isKeyDecoded), part('value', record.isValueDecoded || isBare),
+    ['headers', 'keySchemaId', 'schemaId', 'keyMessageType', 'messageType', 'keyUnknownFields', 'unknownFields'].map(json)].flat(2).join(',')}}`;
 }

@@ -1,40 +1,145 @@
-// Writing a record.
-import {html, useState, Dialog, Failed, say, useSubmit} from './ui.js';
+// Writing a record. A part that is taken from a stored record and left as it is keeps its bytes.
+import {html, useState, Dialog, Failed, Text, say, useAnswer, useSubmit} from './ui.js';
 import {request} from './api.js';
 import {count} from './format.js';
-import {decode, pretty} from './value.js';
+import {decode, indented, visible} from './value.js';
+import {readOne} from './search.js';
 
-const KINDS = [[/^\s*$/, 'An empty text.'], [/^\s*[{[]/, 'Begins like JSON, but is none. It would be written as text.'], [/./, 'Text.']];
+/** @typedef {Record<string, any>} Json */
+/**
+ * A key or value in its field.
+ * @typedef {object} Part
+ * @property {string} as a name in {@link FORMS}
+ * @property {string} text
+ * @property {Record<string, string>} forms the stored content, in each form that a field can hold without loss
+ */
 
-function kindOf(text) {
+/** @type {Record<string, string>} */
+const FORMS = {text: 'text', schema: 'JSON by its schema', base64: 'bytes in Base64'};
+const NEW = {stored: {key: null, value: '', headers: []}, shown: {}};
+
+/** @param {Uint8Array} bytes */
+const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+
+/**
+ * Whether the server can write an edited value as it was stored: the schema's id first, its first message, no unknown field.
+ * @param {Json} shown the record, decoded
+ */
+const isEncodable = (shown) => shown.isValueDecoded && !shown.messageType && !shown.unknownFields
+  && !shown.headers.some((/** @type {Json} */ header) => header.name === '__value_schema_id');
+
+/**
+ * @param {Json} stored the record as it is stored
+ * @param {'key' | 'value'} name
+ * @param {string} [json] the content by its schema
+ * @returns {Part}
+ */
+function partOf(stored, name, json) {
+  const {text = '', kind, bytes = new Uint8Array()} = decode(stored, name);
+  const isText = kind !== 'bytes' && visible(text) === text && !(name === 'key' && text.includes('\n'));
+  /** @type {Record<string, string>} */
+  const forms = {...(json && {schema: indented(json)}), ...(isText && {text}), base64: toBase64(bytes)};
+  const [as] = Object.keys(forms);
+  return {as, text: forms[as], forms};
+}
+
+/** @param {Part} part */
+const isUnchanged = (part) => part.text === part.forms[part.as];
+
+/**
+ * The member of the request for a key or value.
+ * @param {Json} stored
+ * @param {'key' | 'value'} name
+ * @param {Part} part
+ */
+function member(stored, name, part) {
+  if (isUnchanged(part) && stored[name] === null && name === 'key') return {};
+  if (isUnchanged(part)) return {[`${name}Base64`]: part.forms.base64};
+  if (name === 'key' && !part.text) return {};
+  return part.as === 'base64' ? {[`${name}Base64`]: part.text.replace(/\s/g, '')} : {[name]: part.text};
+}
+
+/**
+ * Whether a header survives as a line "name: value". A new record is not part of the old one's trace.
+ * @param {Json} header
+ */
+const isLine = ({name, value}) => typeof value === 'string' && name !== 'traceparent' && /^[^:\s]+$/.test(name)
+  && value === value.trim() && !value.includes('\n') && visible(name + value) === name + value;
+
+/** @param {string} line */
+function headerOf(line) {
+  const colon = line.indexOf(':');
+  if (colon < 0) throw new Error(`The header "${line}" has no colon; write it as name: value.`);
+  return {name: line.slice(0, colon).trim(), value: line.slice(colon + 1).trim()};
+}
+
+/**
+ * @param {Part} value
+ * @param {Json} shown
+ */
+function aboutValue(value, shown) {
+  if (shown.offset && isUnchanged(value)) {
+    return shown.schemaId && !isEncodable(shown) ? 'Written as it is stored. The console cannot encode an edited value of this kind.' : 'Written as it is stored.';
+  }
+  if (value.as === 'schema') return `Checked and encoded with ${isEncodable(shown) ? `schema ${shown.schemaId}` : 'the latest schema of the topic'}.`;
+  if (value.as === 'base64') return 'Written as the bytes that it stands for.';
   try {
-    JSON.parse(text);
-    return 'JSON, written byte for byte as it stands.';
+    JSON.parse(value.text);
+    return 'JSON, written byte for byte as it stands, without a schema.';
   } catch {
-    return KINDS.find(([begins]) => begins.test(text))[1];
+    return /^\s*[{[]/.test(value.text) ? 'Begins like JSON, but is none. It would be written as text.' : value.text ? 'Text.' : 'An empty text.';
   }
 }
 
-/** @param like a record to begin with; an empty object for none */
-export function Write({name, partitions, like, close}) {
-  const v = like.offset ? decode(like) : {text: ''};
-  const [key, setKey] = useState(like.key || '');
-  const [text, setText] = useState(() => v.json ? pretty(v.text).map(([, t]) => t).join('') : v.text || '');
-  const [headers, setHeaders] = useState((like.headers || []).filter((h) => h.name !== 'traceparent' && h.value !== undefined).map((h) => `${h.name}: ${h.value}`).join('\n'));
+/** @param {{label: string, part: Part, set: (part: Part) => void, offered: string[]}} props */
+function FormChoice({label, part, set, offered}) {
+  const choose = (/** @type {any} */ {target: {value: as}}) => set({...part, as, text: isUnchanged(part) ? part.forms[as] ?? '' : part.text});
+  return html`<label><span>${label}</span><select value=${part.as} onChange=${choose}>${offered.map((as) => html`<option value=${as}>${FORMS[as]}</option>`)}</select></label>`;
+}
+
+/** @param {{name: string, partitions: number, stored: Json, shown: Json, close: () => void}} props */
+function WriteForm({name, partitions, stored, shown, close}) {
+  /** @type {Json[]} */
+  const all = stored.headers;
+  const firstLines = all.filter(isLine).map((header) => `${header.name}: ${header.value}`).join('\n');
+  const [key, setKey] = useState(() => partOf(stored, 'key'));
+  const [value, setValue] = useState(() => partOf(stored, 'value', isEncodable(shown) ? shown.value : undefined));
+  const [lines, setLines] = useState(firstLines);
+  const [dropped, setDropped] = useState(all.filter((header) => header.name === 'traceparent'));
   const [partition, setPartition] = useState('');
-  const [deletes, setDeletes] = useState(v.kind === 'null');
+  const [deletes, setDeletes] = useState(stored.value === null);
   const {submit, error} = useSubmit(async () => {
-    const list = headers.split('\n').filter((l) => l.trim()).map((l) => ({name: l.split(':')[0].trim(), value: l.slice(l.indexOf(':') + 1).trim()}));
-    const {results: [r]} = await request('POST', `v1/topics/${encodeURIComponent(name)}/records`,
-      {key: key || null, value: deletes ? null : text, headers: list, ...(partition && {partition: Number(partition)})});
-    say(`Written to partition ${r.partition}, offset ${count(r.baseOffset)}.`);
+    const kept = all.filter((header) => !dropped.includes(header));
+    const typed = lines.split('\n').filter((/** @type {string} */ line) => line.trim()).map(headerOf);
+    const headers = lines === firstLines ? kept : [...typed, ...kept.filter((header) => !isLine(header))];
+    const encodes = !deletes && value.as === 'schema' && !isUnchanged(value);
+    const query = encodes ? `?${isEncodable(shown) ? `schemaId=${shown.schemaId}` : 'encode=schema'}` : '';
+    const {results: [result]} = await request('POST', `v1/topics/${encodeURIComponent(name)}/records${query}`,
+      {...member(stored, 'key', key), ...(deletes ? {value: null} : member(stored, 'value', value)), headers, ...(partition && {partition: Number(partition)})});
+    say(`Written to partition ${result.partition}, offset ${count(result.baseOffset)}.`);
     close();
   });
+  const typing = (/** @type {(text: string) => void} */ set) => (/** @type {any} */ event) => set(event.target.value);
+  const toggle = (/** @type {Json} */ header) => setDropped(all.filter((each) => dropped.includes(each) !== (each === header)));
   return html`<${Dialog} title="Write a record to ${name}" close=${close} wide><form class="stack" onSubmit=${submit}>
-    <div class="two"><label><span>Key</span><input value=${key} onInput=${(e) => setKey(e.target.value)} autofocus spellcheck="false" autocomplete="off" /></label>
-    <label><span>Partition</span><select value=${partition} onChange=${(e) => setPartition(e.target.value)}><option value="">by its key</option>${Array.from({length: partitions}, (_, p) => html`<option value=${p}>${p}</option>`)}</select></label></div>
-    <label><span>Value</span><textarea rows="9" value=${text} disabled=${deletes} onInput=${(e) => setText(e.target.value)} spellcheck="false"></textarea><small>${deletes ? 'None: whoever keeps the newest record of each key deletes this one.' : kindOf(text)}</small></label>
-    <label class="check"><input type="checkbox" checked=${deletes} onChange=${(e) => setDeletes(e.target.checked)} />No value, to delete the key</label>
-    <label><span>Headers, one a line</span><textarea rows="2" value=${headers} placeholder="source: console" onInput=${(e) => setHeaders(e.target.value)} spellcheck="false"></textarea></label>
+    <div class="two"><label><span>Key</span><input value=${key.text} onInput=${typing((text) => setKey({...key, text}))} autofocus spellcheck="false" autocomplete="off" /></label>
+      <${FormChoice} label="Key is" part=${key} set=${setKey} offered=${['text', 'base64']} /></div>
+    <div class="two"><label><span>Partition</span><select value=${partition} onChange=${typing(setPartition)}><option value="">by its key</option>${Array.from({length: partitions}, (_, p) => html`<option value=${p}>${p}</option>`)}</select></label>
+      <${FormChoice} label="Value is" part=${value} set=${setValue} offered=${Object.keys(FORMS).filter((as) => as !== 'schema' || !shown.schemaId || isEncodable(shown))} /></div>
+    <label><span>Value</span><textarea rows="7" value=${value.text} disabled=${deletes} onInput=${typing((text) => setValue({...value, text}))} spellcheck="false"></textarea><small>${deletes ? 'None: whoever keeps the newest record of each key deletes this one.' : aboutValue(value, shown)}</small></label>
+    <label class="check"><input type="checkbox" checked=${deletes} onChange=${() => setDeletes(!deletes)} />No value, to delete the key</label>
+    <label><span>Headers, one a line</span><textarea rows="2" value=${lines} placeholder="source: console" onInput=${typing(setLines)} spellcheck="false"></textarea></label>
+    ${all.filter((header) => !isLine(header)).map((header) => html`<label class="check"><input type="checkbox" checked=${!dropped.includes(header)} onChange=${() => toggle(header)} /><div>Keep the header <code><${Text} of=${header.name} /></code> as it is stored</div></label>`)}
     <${Failed} error=${error} /><p class="actions"><button class="main">Write</button></p></form><//>`;
+}
+
+/** @param {{name: string, partitions: number, like: Json, close: () => void}} props `like` is a record to begin with, or empty */
+export default function Write({like, ...props}) {
+  const {answer, error} = useAnswer(like.id ?? 'new', 0, async () => {
+    if (!like.id) return NEW;
+    const [stored, shown] = await Promise.all(['none', 'schema'].map((by) => readOne(props.name, like.partition, like.offset, by)));
+    return {stored, shown};
+  });
+  if (answer) return html`<${WriteForm} ...${props} ...${answer} />`;
+  return error && html`<${Dialog} title="The record cannot be read" close=${props.close}><${Failed} error=${error} /><//>`;
 }

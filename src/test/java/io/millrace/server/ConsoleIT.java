@@ -1,34 +1,19 @@
 package io.millrace.server;
 
+import static io.millrace.server.ConsolePage.PHONE;
+import static io.millrace.server.ConsolePage.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.millrace.endpoint.Listener;
 import io.millrace.model.access.ScramVerifier;
-import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.BrowserPage;
-import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.Reader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Properties;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -40,9 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console in a real browser, on a broker whose users have to log in. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
-  private static final int WIDE = 1280;
-  private static final int PHONE = 390;
 
   /** The pages by their addresses, and a text that each shows when it is complete. */
   private static final List<List<String>> PAGES =
@@ -59,50 +41,40 @@ class ConsoleIT {
           List.of("#/groups/delays/members", "No member is there"),
           List.of("#/nodes", "It is ready"),
           List.of("#/why?about=group+delays", "What to do"),
-          List.of("#/transactions", "Transactions"),
+          List.of("#/transactions", "No coordinator has an open transaction"),
           List.of("#/schemas", "No schema yet"),
           List.of("#/users", "Create a user"),
+          List.of("#/quotas", "There is no quota"),
           List.of("#/config", "topic.defaults.retention.ms"),
           List.of("#/nowhere", "There is no such page"));
 
   @TempDir private static Path data;
   @TempDir private static Path profile;
-  private static Server server;
-  private static String authorization;
+  private static GuardedBroker broker;
+  private static ConsolePage console;
   private static BrowserPage page;
 
   @BeforeAll
   static void logIn() throws Exception {
     assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
-    start("0");
-
-    String password =
-        login().getProperty("sasl.jaas.config").replaceAll(".*password=\"(.*?)\".*", "$1");
-    authorization =
-        "Basic "
-            + Base64.getEncoder()
-                .encodeToString(("admin:" + password).getBytes(StandardCharsets.UTF_8));
-    post("/v1/topics/flights", "{\"partitions\":2}");
-    post("/v1/topics/orders.v2", "{\"partitions\":6}");
-    post(
+    broker =
+        new GuardedBroker(data, "console.trace.url", "https://traces.example.org/trace/{traceId}");
+    broker.post("/v1/topics/flights", "{\"partitions\":2}");
+    broker.post("/v1/topics/orders.v2", "{\"partitions\":6}");
+    broker.post(
         "/v1/topics/flights/records",
         """
         [{"partition":0,"key":"MR1","value":"{\\"gate\\":1.0}",
           "headers":[{"name":"traceparent","value":"00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}]}]\
         """);
-    post("/v1/groups/delays/positions", "{\"topic\":\"flights\",\"to\":\"earliest\"}");
+    broker.post("/v1/groups/delays/positions", "{\"topic\":\"flights\",\"to\":\"earliest\"}");
 
-    page = BrowserPage.open(profile);
-    page.look(WIDE, false);
-    page.send("Page.navigate", new JsonObject().put("url", uri("/").toString()));
-    var unused = page.await("document.activeElement.id === 'user'");
-    page.type("admin");
-    page.press("Tab");
-    page.type(password);
-    page.press("Enter");
+    console = ConsolePage.open(profile, broker);
+    page = console.page();
+    console.logIn("admin", broker.password());
     page.awaitText("Every partition is served");
     // The browser tells of each 401.
-    unused = page.errors();
+    var unused = page.errors();
   }
 
   @AfterAll
@@ -110,50 +82,9 @@ class ConsoleIT {
     if (page != null) {
       page.close();
     }
-    if (server != null) {
-      server.close();
+    if (broker != null) {
+      broker.close();
     }
-  }
-
-  private static void start(String httpPort) {
-    server =
-        Server.open(
-            BrokerSettings.of(
-                SettingPairs.ofBroker(
-                    data,
-                    "security.mode",
-                    "enforce",
-                    "http.port",
-                    httpPort,
-                    "console.trace.url",
-                    "https://traces.example.org/trace/{traceId}")));
-  }
-
-  private static Properties login() throws IOException {
-    Properties login = new Properties();
-    try (Reader file = Files.newBufferedReader(data.resolve("admin.properties"))) {
-      login.load(file);
-    }
-    return login;
-  }
-
-  private static URI uri(String path) {
-    return URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + path);
-  }
-
-  private static void post(String path, String json) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(uri(path))
-            .header("Authorization", authorization)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(json))
-            .build();
-    HttpResponse<String> answer = CLIENT.send(request, BodyHandlers.ofString());
-    assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
-  }
-
-  private static void visit(String address) {
-    var unused = page.eval("location.hash = '" + address + "'");
   }
 
   /** Presses Tab until the focus is on what a selector names. */
@@ -185,9 +116,6 @@ class ConsoleIT {
   @Order(1)
   void shouldShowEachPageToEverybody() throws Exception {
     // given
-    try (InputStream axe = ConsoleIT.class.getResourceAsStream("/axe.min.js")) {
-      var unused = page.eval(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + ";0");
-    }
     var unused =
         page.eval(
             """
@@ -203,9 +131,9 @@ class ConsoleIT {
       page.look(isPhone ? PHONE : WIDE, isPhone);
       unused = page.eval("window.shifts = 0");
       for (List<String> each : PAGES) {
-        visit(each.get(0));
+        console.visit(each.get(0));
         page.awaitText(each.get(1));
-        found.addAll(faults(each.get(0) + (isPhone ? " on a dark phone" : "")));
+        found.addAll(console.faults(each.get(0) + (isPhone ? " on a dark phone" : "")));
       }
     }
 
@@ -213,60 +141,28 @@ class ConsoleIT {
     assertThat(found).isEmpty();
   }
 
-  private static List<String> faults(String name) throws IOException {
-    JsonArray faults =
-        new JsonArray(
-            (String)
-                page.eval(
-                    """
-                    axe.run(document, {runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']}).then((r) => {
-                      const found = r.violations.map((v) => v.id + ': ' + v.nodes.map((n) => n.html.slice(0, 200)).join('; '));
-                      if (document.documentElement.scrollWidth > innerWidth) found.push('wider than the window');
-                      if (window.shifts >= 0.01) found.push('moved by ' + window.shifts);
-                      window.shifts = 0;
-                      return JSON.stringify(found);
-                    })\
-                    """));
-    List<String> all = new ArrayList<>(page.errors());
-    faults.forEach(fault -> all.add((String) fault));
-    if (Boolean.getBoolean("millrace.pictures")) {
-      page.picture(Path.of("/tmp/page/shots", name.replaceAll("[^a-z0-9]+", "-") + ".png"));
-    }
-    return all.stream().map(fault -> name + ": " + fault).toList();
-  }
-
   @Test
   @Order(2)
   void shouldShowTheLagThatHttpAndWhyShow() throws Exception {
     // given
-    post("/v1/topics/seats", "{\"partitions\":1}");
-    post("/v1/topics/seats/records", "[" + "{\"value\":\"v\"},".repeat(39) + "{\"value\":\"v\"}]");
-    Properties client = login();
-    client.put("bootstrap.servers", "127.0.0.1:" + server.port(Listener.KAFKA));
-    client.put("transactional.id", "seat-writer");
-    try (KafkaProducer<String, String> open =
-        new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
-      open.initTransactions();
-      open.beginTransaction();
-      for (int i = 0; i < 25; i++) {
-        open.send(new ProducerRecord<>("seats", "v"));
-      }
-      open.flush();
-
+    broker.post("/v1/topics/seats", "{\"partitions\":1}");
+    broker.post(
+        "/v1/topics/seats/records", "[" + "{\"value\":\"v\"},".repeat(39) + "{\"value\":\"v\"}]");
+    try (KafkaProducer<String, String> open = broker.openTransaction("seat-writer", "seats", 25)) {
       // when
-      post("/v1/groups/boarding/positions", "{\"topic\":\"seats\",\"to\":\"earliest\"}");
+      broker.post("/v1/groups/boarding/positions", "{\"topic\":\"seats\",\"to\":\"earliest\"}");
 
       // then
       page.look(WIDE, false);
-      visit("#/groups/boarding");
+      console.visit("#/groups/boarding");
       page.awaitText("40 records in seats");
       assertThat((String) page.eval("document.querySelector('.facts').textContent"))
           .contains("Unread40Behind a transaction25");
-      visit("#/groups");
+      console.visit("#/groups");
       var unused =
           page.await(
               "[...document.querySelectorAll('tr')].some((row) => row.textContent.startsWith('boarding') && row.cells[4].textContent === '40')");
-      visit("#/transactions");
+      console.visit("#/transactions");
       page.awaitText("An open transaction holds back 25 records from the group boarding");
       open.abortTransaction();
     }
@@ -277,7 +173,7 @@ class ConsoleIT {
   void shouldDoAllByKeyboard() {
     // given
     page.look(WIDE, false);
-    visit("#/");
+    console.visit("#/");
     page.awaitText("Every partition is served");
 
     // when: find a topic, and open a record
@@ -333,7 +229,7 @@ class ConsoleIT {
   @Order(4)
   void shouldLinkARecordToItsTrace() {
     // when
-    visit("#/topics/flights/records?from=earliest&open=0:0");
+    console.visit("#/topics/flights/records?from=earliest&open=0:0");
     page.awaitText("Open trace");
 
     // then
@@ -345,7 +241,7 @@ class ConsoleIT {
   @Order(4)
   void shouldSetAndUnsetABrokerSetting() {
     // given
-    visit("#/config");
+    console.visit("#/config");
     String open = "document.querySelector('[aria-label=\"Change topic.defaults.segment.ms\"]')";
     String row = open + ".closest('tr').innerText";
     var unused = page.await(open + ".click() ?? true");
@@ -370,7 +266,7 @@ class ConsoleIT {
   @Order(5)
   void shouldShowWhatPeopleWroteAsText() throws Exception {
     // given
-    post("/v1/topics/texts", "{\"partitions\":1}");
+    broker.post("/v1/topics/texts", "{\"partitions\":1}");
     JsonArray records =
         new JsonArray()
             .add(
@@ -382,10 +278,10 @@ class ConsoleIT {
             .add(new JsonObject().put("valueBase64", "/wAB"))
             .add(new JsonObject().put("value", null).put("key", "gone"))
             .add(new JsonObject().put("value", "x".repeat(1_000_000)));
-    post("/v1/topics/texts/records", records.encode());
+    broker.post("/v1/topics/texts/records", records.encode());
 
     // when
-    visit("#/topics/texts");
+    console.visit("#/topics/texts");
     var unused = page.await("document.querySelectorAll('.records tbody tr').length === 6");
 
     // then
@@ -401,15 +297,15 @@ class ConsoleIT {
   @Order(6)
   void shouldGoOnAfterARestart() throws Exception {
     // given
-    visit("#/topics/flights");
+    console.visit("#/topics/flights");
     page.awaitText("All that come");
-    String port = Integer.toString(server.port(Listener.HTTP));
 
     // when
-    server.close();
+    broker.close();
     page.awaitText("This node has not answered since");
-    start(port);
-    post("/v1/topics/flights/records", "[{\"value\":\"first after it\"},{\"value\":\"second\"}]");
+    broker.start();
+    broker.post(
+        "/v1/topics/flights/records", "[{\"value\":\"first after it\"},{\"value\":\"second\"}]");
 
     // then
     page.awaitText("first after it");
@@ -421,7 +317,7 @@ class ConsoleIT {
   /** What a page of another application can do with a ticket. */
   @Test
   @Order(7)
-  void shouldGiveATicketForOneTopic() {
+  void shouldGiveATicketForOneTopic() throws Exception {
     // when
     Object said =
         page.eval(
@@ -444,7 +340,7 @@ class ConsoleIT {
               return [await stream('flights', ticket), await stream('texts', ticket), await stream('flights', 'nothing'), await get('flights'), await get('texts')].join(', ');
             })()\
             """
-                .formatted(authorization));
+                .formatted(broker.authorization()));
 
     // then
     assertThat(said)
@@ -454,7 +350,7 @@ class ConsoleIT {
 
   @Test
   @Order(8)
-  void shouldRunTheJavaScriptClientInAPage() {
+  void shouldRunTheJavaScriptClientInAPage() throws Exception {
     // when
     Object said =
         page.eval(
@@ -473,12 +369,12 @@ class ConsoleIT {
               }
             })()\
             """
-                .formatted(authorization));
+                .formatted(broker.authorization()));
 
     // then
     assertThat(said).isEqualTo("from a page");
     // A page that is left leaves its groups at once.
-    page.send("Page.navigate", new JsonObject().put("url", uri("/?again").toString()));
+    page.send("Page.navigate", new JsonObject().put("url", broker.uri("/?again").toString()));
     Object members =
         page.eval(
             """
@@ -491,7 +387,7 @@ class ConsoleIT {
               return members.length;
             })()\
             """
-                .formatted(authorization));
+                .formatted(broker.authorization()));
     assertThat(members).isEqualTo(0);
   }
 }

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +21,13 @@ import org.junit.jupiter.api.Test;
 /** What the console is made of, and how much of it there is. */
 class ConsoleFilesTest {
   private static final Path FOLDER = Path.of("src/main/resources/io/millrace/console");
+
+  /** The console's own files that every visit loads: the first page, and the others soon after. */
   private static final int OWN_BYTES = 148_000;
+
+  /** Its other files, which arrive only when their page or dialog is opened. */
+  private static final int ON_DEMAND_BYTES = 55_000;
+
   private static final int LIBRARY_BYTES = 75_000;
 
   /** What has to arrive, compressed, before the overview is there. */
@@ -55,6 +62,9 @@ class ConsoleFilesTest {
   private static final Pattern IMPORT =
       Pattern.compile("^import .* from '\\./(.*)';$", Pattern.MULTILINE);
 
+  private static final Pattern PAGES =
+      Pattern.compile("^const PAGES = \\['(.*)'];$", Pattern.MULTILINE);
+
   private static boolean isLibrary(String name) {
     return name.startsWith("lib/");
   }
@@ -63,10 +73,10 @@ class ConsoleFilesTest {
     return Files.readString(FOLDER.resolve(name));
   }
 
-  private static long bytes(boolean libraries) throws IOException {
+  private static long bytes(Predicate<String> counts) throws IOException {
     long bytes = 0;
     for (String name : ConsoleFiles.NAMES) {
-      bytes += isLibrary(name) == libraries ? Files.size(FOLDER.resolve(name)) : 0;
+      bytes += counts.test(name) ? Files.size(FOLDER.resolve(name)) : 0;
     }
     return bytes;
   }
@@ -113,6 +123,17 @@ class ConsoleFilesTest {
         new HashSet<>(List.of("console.css", "icon.svg", "lib/uplot.css", "lib/uplot.js"));
     addWithImports("app.js", first);
     addWithImports("overview.js", first);
+    Set<String> always = new HashSet<>(first);
+    for (String page :
+        PAGES
+            .matcher(text("app.js"))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group(1)
+            .split("', '", -1)) {
+      addWithImports(page + ".js", always);
+    }
 
     // when
     int compressed =
@@ -120,8 +141,10 @@ class ConsoleFilesTest {
             + first.stream().mapToInt(name -> files.find(name).compressed().length()).sum();
 
     // then
-    assertThat(bytes(false)).isLessThan(OWN_BYTES);
-    assertThat(bytes(true)).isLessThan(LIBRARY_BYTES);
+    assertThat(bytes(name -> !isLibrary(name) && always.contains(name))).isLessThan(OWN_BYTES);
+    assertThat(bytes(name -> !isLibrary(name) && !always.contains(name)))
+        .isLessThan(ON_DEMAND_BYTES);
+    assertThat(bytes(ConsoleFilesTest::isLibrary)).isLessThan(LIBRARY_BYTES);
     assertThat(compressed).as("%s", first).isLessThan(FIRST_PAGE_BYTES);
   }
 

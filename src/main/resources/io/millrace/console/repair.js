@@ -1,0 +1,47 @@
+// Last resorts for a partition: giving up lost records, and aborting a transaction that no coordinator knows.
+import {html, Confirm, Dialog, Failed, Text, say, useAnswer} from './ui.js';
+import {request} from './api.js';
+import {count} from './format.js';
+
+/** @typedef {{topic: string, partition: number, startOffset?: string, close: () => void}} Props */
+
+/**
+ * @param {string} topic
+ * @param {string} action
+ * @param {object} body
+ */
+const post = (topic, action, body) => request('POST', `v1/topics/${encodeURIComponent(topic)}/${action}`, body);
+
+/** @param {Props} props */
+function AcceptLoss({topic, partition, close}) {
+  const accept = async (/** @type {boolean} */ dryRun) => (await post(topic, 'accept-loss', {partition, dryRun})).partitions[0];
+  const {answer: plan, error} = useAnswer('plan', 0, () => accept(true));
+  const title = `Accept the loss in partition ${partition}`;
+  if (!plan?.accepted) {
+    return (plan || error) && html`<${Dialog} title=${title} close=${close}>${plan && html`<p>Nothing can be given up. <${Text} of=${plan.text} /></p>`}<${Failed} error=${error} /><//>`;
+  }
+  const run = async () => {
+    const done = await accept(false);
+    if (!done.accepted) throw new Error(`Nothing was given up. ${done.text}`);
+    say(`The loss is accepted. ${done.text}`);
+  };
+  return html`<${Confirm} title=${title} name=${topic} label="Give up the records" run=${run} close=${close}>
+    <p><strong><${Text} of=${plan.text} /></strong></p>
+    <p>This cannot be undone. If the missing node or files can come back, bring them back instead.</p><//>`;
+}
+
+/** @param {Props} props */
+function AbortHanging({topic, partition, startOffset, close}) {
+  const run = async () => {
+    await post(topic, 'abort-transaction', {partition, startOffset});
+    say('The transaction is aborted.');
+  };
+  return html`<${Confirm} title="Abort the transaction in partition ${partition}" name="abort" label="Abort the transaction" run=${run} close=${close}>
+    <p><strong>Its records in this partition, from offset ${count(startOffset)} on, are dropped</strong>, even if it was committed in others. Readers of committed records go on.</p>
+    <p>This is refused if a coordinator knows the transaction.</p><//>`;
+}
+
+/** @param {Props} props with a `startOffset`, the transaction that begins there is meant */
+export default function Repair(props) {
+  return html`<${props.startOffset ? AbortHanging : AcceptLoss} ...${props} />`;
+}

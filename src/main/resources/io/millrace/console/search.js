@@ -1,0 +1,53 @@
+// Reading records over HTTP: one of them, or the pieces of a search.
+import {request} from './api.js';
+import {plain} from './value.js';
+
+/** @typedef {Record<string, any>} Json */
+
+const RETRY_MS = 1000;
+
+/**
+ * Whole records of a partition, from an offset on.
+ * @param {string} topic
+ * @param {number} partition
+ * @param {string} offset
+ * @param {number} max
+ * @param {string} decode `schema` or `none`
+ * @returns {Promise<{records: Json[], gaps?: Json[]}>}
+ */
+export async function read(topic, partition, offset, max, decode) {
+  const answer = await request('GET', `v1/topics/${encodeURIComponent(topic)}/records?partition=${partition}&offset=${offset}&max=${max}&decode=${decode}`);
+  return {...answer, records: answer.records.map((/** @type {any} */ record) => plain(record, partition))};
+}
+
+/**
+ * @param {string} topic
+ * @param {number} partition
+ * @param {string} offset
+ */
+export async function readOne(topic, partition, offset, decode = 'schema') {
+  const {records: [found]} = await read(topic, partition, offset, 1, decode);
+  if (found?.offset !== offset) throw new Error('That record is not there any more.');
+  return found;
+}
+
+/**
+ * The pieces of a search, until it is done or stopped, or has found as many records as are wanted.
+ * @param {string} url of `find`, without `limit` and `next`
+ * @param {string} next where to begin; empty for where the URL says
+ * @param {number} wanted
+ * @param {{stopped: boolean}} signal
+ * @returns {AsyncGenerator<Json>}
+ */
+export async function* pieces(url, next, wanted, signal) {
+  while (wanted > 0 && !signal.stopped) {
+    const piece = await request('GET', `${url}&limit=${Math.min(wanted, 1000)}&next=${next}`).catch((error) => {
+      if (!error.retriable) throw error;
+      return new Promise((resolve) => { setTimeout(resolve, RETRY_MS); });
+    });
+    if (!piece || signal.stopped) continue;
+    yield piece;
+    wanted = piece.done ? 0 : wanted - piece.records.length;
+    next = piece.next;
+  }
+}

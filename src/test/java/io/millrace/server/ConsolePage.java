@@ -1,0 +1,106 @@
+package io.millrace.server;
+
+import io.millrace.testing.BrowserPage;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a user does in the console, and the check that everybody can use what it shows. */
+record ConsolePage(BrowserPage page) {
+  static final int WIDE = 1280;
+  static final int PHONE = 390;
+
+  /** Opens the console of a broker as its administrator. */
+  static ConsolePage open(Path profile, GuardedBroker broker) throws Exception {
+    ConsolePage console = new ConsolePage(BrowserPage.open(profile));
+    console.page.look(WIDE, false);
+    console.page.send("Page.navigate", new JsonObject().put("url", broker.uri("/").toString()));
+    return console;
+  }
+
+  /** Fills in the log-in, once it is asked for. */
+  void logIn(String user, String password) {
+    var unused = page.await("document.activeElement.id === 'user'");
+    page.type(user);
+    page.press("Tab");
+    page.type(password);
+    page.press("Enter");
+    page.awaitText("Log out");
+  }
+
+  void visit(String address) {
+    var unused = page.eval("location.hash = " + Json.encode(address));
+  }
+
+  /** Clicks the button or link with this text or label once it is enabled; in a dialog, there. */
+  void click(String label) {
+    var unused =
+        page.await(
+            """
+            [...(document.querySelector('dialog') ?? document).querySelectorAll('button:enabled, a')]
+              .filter((e) => e.textContent === %1$s || e.ariaLabel === %1$s).slice(0, 1).map((e) => e.click()).length\
+            """
+                .formatted(Json.encode(label)));
+  }
+
+  /** Puts a value into a field or a choice, as typing or choosing does. */
+  void fill(String selector, String value) {
+    var unused =
+        page.await(
+            """
+            ['input', 'change'].map((type) => Object.assign(document.querySelector(%s), {value: %s}).dispatchEvent(new Event(type))).length\
+            """
+                .formatted(Json.encode(selector), Json.encode(value)));
+  }
+
+  /** The text of an element, once there is one. */
+  String text(String selector) {
+    return (String) page.await("document.querySelector(" + Json.encode(selector) + ").textContent");
+  }
+
+  void awaitNoDialog() {
+    var unused = page.await("!document.querySelector('dialog')");
+  }
+
+  /**
+   * The page's errors, violations of WCAG, and shifts that {@code window.shifts} has counted. With
+   * {@code -Dmillrace.pictures=FOLDER} it also saves a picture.
+   */
+  List<String> faults(String name) throws IOException {
+    if (page.eval("typeof axe").equals("undefined")) {
+      try (InputStream axe = ConsolePage.class.getResourceAsStream("/axe.min.js")) {
+        var unused = page.eval(new String(axe.readAllBytes(), StandardCharsets.UTF_8) + ";0");
+      }
+    }
+    JsonArray faults =
+        new JsonArray(
+            (String)
+                page.eval(
+                    """
+                    axe.run(document, {runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']}).then((r) => {
+                      const found = r.violations.map((v) => v.id + ': ' + v.nodes.map((n) => n.html.slice(0, 200)).join('; '));
+                      if (document.documentElement.scrollWidth > innerWidth) found.push('wider than the window');
+                      const dialog = document.querySelector('dialog');
+                      if (dialog?.scrollWidth > dialog?.clientWidth) found.push('wider than its dialog');
+                      if (window.shifts >= 0.01) found.push('moved by ' + window.shifts);
+                      window.shifts = 0;
+                      return JSON.stringify(found);
+                    })\
+                    """));
+    List<String> all = new ArrayList<>(page.errors());
+    faults.forEach(fault -> all.add((String) fault));
+    String pictures = System.getProperty("millrace.pictures");
+    if (pictures != null) {
+      Path folder = Files.createDirectories(Path.of(pictures));
+      page.picture(folder.resolve(name.replaceAll("[^a-z0-9]+", "-") + ".png"));
+    }
+    return all.stream().map(fault -> name + ": " + fault).toList();
+  }
+}

@@ -1,0 +1,660 @@
+package io.millrace.server;
+
+import static io.millrace.server.ConsolePage.PHONE;
+import static io.millrace.server.ConsolePage.WIDE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.millrace.testing.BrowserPage;
+import io.millrace.testing.TestLoop;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator's tasks in the console, in a real browser: what each shows, and what it changes. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleTasksIT {
+  private static final String USER =
+      "{\"type\":\"record\",\"name\":\"User\",\"fields\":[{\"name\":\"name\",\"type\":\"string\"}%s]}";
+  private static final String DIGITS =
+      "{\"id\":9007199254740993,\"price\":12.50,\"2\":-0.0,\"1\":1e400}";
+
+  @TempDir private static Path folder;
+  private static GuardedBroker broker;
+  private static ConsolePage console;
+  private static BrowserPage page;
+
+  @BeforeAll
+  static void logIn() throws Exception {
+    assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
+    broker =
+        new GuardedBroker(
+            folder.resolve("data"),
+            "group.initial.rebalance.delay.ms",
+            "0",
+            "cluster.name",
+            "flights-production-eu",
+            "problem.delay.ms",
+            "100",
+            "transaction.state.log.num.partitions",
+            "1");
+    console = ConsolePage.open(folder.resolve("profile"), broker);
+    page = console.page();
+    console.logIn("admin", broker.password());
+    page.send(
+        "Browser.setDownloadBehavior",
+        JsonObject.of("behavior", "allow", "downloadPath", folder.toString()));
+  }
+
+  @BeforeEach
+  void forgetRefusals() {
+    console.visit("#/nowhere");
+    page.awaitText("There is no such page");
+    // The browser reports each answer of 400 and more.
+    var unused = page.errors();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (page != null) {
+      page.close();
+    }
+    if (broker != null) {
+      broker.close();
+    }
+  }
+
+  /** Checks what is shown on a dark phone; with {@code -Dmillrace.pictures} also wide. */
+  private static void assertUsable(String name) throws IOException {
+    page.look(PHONE, true);
+    List<String> faults = new ArrayList<>(console.faults(name + " phone"));
+    if (System.getProperty("millrace.pictures") != null) {
+      for (boolean isDark : new boolean[] {true, false}) {
+        page.look(WIDE, isDark);
+        faults.addAll(console.faults(name + (isDark ? " dark" : " light")));
+      }
+    }
+    page.look(WIDE, false);
+    assertThat(faults).isEmpty();
+  }
+
+  private static void create(String topic, int partitions) throws Exception {
+    broker.post("/v1/topics/" + topic, "{\"partitions\":" + partitions + "}");
+  }
+
+  private static void write(String topic, int count, IntFunction<JsonObject> record)
+      throws Exception {
+    JsonArray records = new JsonArray(IntStream.range(0, count).mapToObj(record).toList());
+    broker.post("/v1/topics/" + topic + "/records", records.encode());
+  }
+
+  /** Registers a schema; returns its id. */
+  private static int register(String subject, String type, String schema) throws Exception {
+    return broker
+        .post(
+            "/registry/subjects/" + subject + "/versions",
+            JsonObject.of("schemaType", type, "schema", schema).encode())
+        .getInteger("id");
+  }
+
+  /** The records of partition 0, without what differs between copies. */
+  private static List<JsonObject> stored(String topic, String query) throws Exception {
+    List<JsonObject> records =
+        broker.get("/v1/topics/" + topic + "/records" + query).getJsonArray("records").stream()
+            .map(JsonObject.class::cast)
+            .toList();
+    records.forEach(each -> each.getMap().keySet().removeAll(List.of("offset", "timestampMs")));
+    return records;
+  }
+
+  private static void writeLike(String topic, int offset) {
+    console.visit("#/topics/" + topic + "/records?from=earliest&open=0:" + offset);
+    page.awaitText("Partition 0, offset " + offset);
+    console.click("Write one like it");
+  }
+
+  private static void confirm(String typed, String button) {
+    console.fill("dialog input", typed);
+    console.click(button);
+  }
+
+  @Test
+  void shouldWriteAnUnchangedRecordWithTheSameBytes() throws Exception {
+    // given
+    create("copies", 1);
+    register("copies-value", "AVRO", USER.formatted(""));
+    broker.post("/v1/topics/copies/records?encode=schema", "{\"valueJson\":{\"name\":\"Ann\"}}");
+    broker.post(
+        "/v1/topics/copies/records",
+        """
+        [{"keyBase64":"AP4=","valueBase64":"CJYB//4=","headers":[{"name":"b","valueBase64":"/w=="},
+           {"name":"a","value":"1"},{"name":"c:d","value":" e\\n"},{"name":"none","value":null}]},
+         {"key":"","value":"{ \\"a\\" : 1.0 }"},{"key":"two\\nlines","value":"one\\r\\ntwo"},{"key":"gone"}]\
+        """);
+
+    // when
+    for (int offset = 0; offset < 5; offset++) {
+      writeLike("copies", offset);
+      if (offset == 1) {
+        page.awaitText("Keep the header");
+        assertUsable("write");
+      }
+      console.click("Write");
+      page.awaitText("Written to partition 0, offset " + (offset + 5));
+    }
+
+    // then
+    List<JsonObject> records = stored("copies", "");
+    assertThat(records.subList(5, 10)).isEqualTo(records.subList(0, 5));
+  }
+
+  @Test
+  void shouldEncodeAnEditedValueWithItsOwnSchema() throws Exception {
+    // given
+    create("users", 1);
+    register("users-value", "AVRO", USER.formatted(""));
+    broker.post("/v1/topics/users/records?encode=schema", "{\"valueJson\":{\"name\":\"Ann\"}}");
+    register(
+        "users-value",
+        "AVRO",
+        USER.formatted(",{\"name\":\"age\",\"type\":\"int\",\"default\":0}"));
+    writeLike("users", 0);
+
+    // when
+    console.fill("dialog textarea", "{\"name\":\"Bo\"}");
+    page.awaitText("Checked and encoded with schema");
+    console.click("Write");
+    page.awaitText("Written to partition 0, offset 1");
+
+    // then
+    List<JsonObject> records = stored("users", "?decode=schema");
+    assertThat(records.get(1))
+        .isEqualTo(records.get(0).put("valueJson", JsonObject.of("name", "Bo")));
+  }
+
+  @Test
+  void shouldNotOfferToEncodeAValueAsAnotherMessage() throws Exception {
+    // given: a value of the second message
+    create("events", 1);
+    int id =
+        register(
+            "events-value",
+            "PROTOBUF",
+            "syntax = \"proto3\"; message A { int32 n = 1; } message B { int32 n = 1; }");
+    byte[] value = {0, 0, 0, 0, (byte) id, 2, 2, 8, 7};
+    write(
+        "events", 1, i -> JsonObject.of("valueBase64", Base64.getEncoder().encodeToString(value)));
+
+    // when
+    writeLike("events", 0);
+
+    // then
+    page.awaitText("The console cannot encode an edited value of this kind");
+    assertThat(console.text("dialog")).doesNotContain("JSON by its schema");
+  }
+
+  @Test
+  void shouldShowStoredDigitsAndWholeKeysToAPointerThatRestsOnTheList() throws Exception {
+    // given
+    create("digits", 1);
+    register("digits-value", "JSON", "{\"type\":\"object\"}");
+    String key = "k".repeat(1_500) + "end";
+    console.visit("#/topics/digits");
+    page.awaitText("No record yet");
+    Object top = page.eval("document.querySelector('.records').getBoundingClientRect().top + 10");
+    page.send("Input.dispatchMouseEvent", JsonObject.of("type", "mouseMoved", "x", 400, "y", top));
+
+    // when
+    broker.post(
+        "/v1/topics/digits/records?encode=schema",
+        "{\"key\":\"" + key + "\",\"valueJson\":" + DIGITS + "}");
+
+    // then
+    assertThat(console.text("td.value")).isEqualTo(DIGITS);
+    assertThat(console.text("td.rkey")).hasSize(401).endsWith("…");
+    page.awaitText("Holds still while you are in the list");
+    page.send("Input.dispatchMouseEvent", JsonObject.of("type", "mouseMoved", "x", 0, "y", 0));
+    console.visit("#/topics/digits/records?from=earliest");
+    page.awaitText("1 record");
+    var unused = page.eval("document.querySelector('.open').click()");
+    page.awaitText("Copy as JSON");
+    assertThat(console.text(".one")).isEqualTo(key);
+    assertThat(console.text(".whole").replaceAll("\\s", "")).isEqualTo(DIGITS);
+  }
+
+  /** The values in the list, once it is complete and has others than these. */
+  private static List<String> awaitPage(List<String> before) {
+    Object values =
+        page.await(
+            """
+            /^\\d+ record/.test(document.querySelector('.status-line [role=status]').textContent)
+              && [[...document.querySelectorAll('td.value')].map((e) => e.textContent).join()].find((all) => all !== %s)\
+            """
+                .formatted(Json.encode(String.join(",", before))));
+    return List.of(((String) values).split(",", -1));
+  }
+
+  private static List<String> turn(String side, List<String> shown) {
+    console.click(side);
+    return awaitPage(shown);
+  }
+
+  @Test
+  void shouldTurnPagesWithoutLosingOrRepeatingARecord() throws Exception {
+    // given: times that tie and go back
+    create("pages", 3);
+    long now = System.currentTimeMillis();
+    write(
+        "pages",
+        240,
+        i ->
+            JsonObject.of(
+                "partition",
+                i * i % 7 % 3,
+                "timestampMs",
+                now - 1_000 + i / 4 - i % 5,
+                "value",
+                (i % 2 == 0 ? "hit" : "miss") + i));
+    List<String> hits = IntStream.range(0, 120).mapToObj(i -> "hit" + 2 * i).toList();
+    console.visit("#/topics/pages/records?from=newest&match=hit");
+
+    // when
+    List<String> shown = awaitPage(List.of());
+    List<String> older = new ArrayList<>(shown);
+    write("pages", 1, i -> JsonObject.of("value", "hit-later"));
+    for (int i = 0; i < 2; i++) {
+      shown = turn("Older", shown);
+      older.addAll(shown);
+    }
+    assertUsable("pages");
+    List<String> newer = new ArrayList<>(shown);
+    for (int i = 0; i < 3; i++) {
+      shown = turn("Newer", shown);
+      newer.addAll(shown);
+    }
+    console.click("Newer");
+
+    // then
+    page.awaitText("No newer record has that");
+    assertThat(older).containsExactlyInAnyOrderElementsOf(hits);
+    assertThat(newer).hasSize(121).containsAll(hits).contains("hit-later");
+  }
+
+  @Test
+  void shouldTurnBackFromAnOffset() throws Exception {
+    // given
+    create("steps", 1);
+    write("steps", 130, i -> JsonObject.of("value", "" + i));
+    console.visit("#/topics/steps/records?from=offset&at=60");
+
+    // when
+    List<String> first = awaitPage(List.of());
+    List<String> older = turn("Older", first);
+
+    // then
+    assertThat(first).hasSize(50).startsWith("60").endsWith("109");
+    assertThat(older).hasSize(50).startsWith("10").endsWith("59");
+    assertThat(turn("Newer", older)).isEqualTo(first);
+  }
+
+  private static String download(String name, int format, String said) throws IOException {
+    console.fill("dialog select", "" + format);
+    console.click("Download");
+    page.awaitText(name + " has " + said);
+    Path file = folder.resolve(name);
+    TestLoop.until(() -> file.toFile().length() > 0);
+    return Files.readString(file);
+  }
+
+  @Test
+  void shouldDownloadWholeRecordsWithFormulasAsText() throws Exception {
+    // given
+    create("saved", 1);
+    register("saved-value", "JSON", "{\"type\":\"object\"}");
+    broker.post("/v1/topics/saved/records?encode=schema", "{\"valueJson\":" + DIGITS + "}");
+    List<String> formulas = List.of("=1+1", "+1", "-1", "@A1", "\tx", "\rx");
+    write("saved", 6, i -> JsonObject.of("key", formulas.get(i), "value", formulas.get(i)));
+    String text = "Zürich, \"東京\"\n" + "x".repeat(2_000);
+    write(
+        "saved",
+        2,
+        i -> i == 0 ? JsonObject.of("value", text) : JsonObject.of("valueBase64", "+/8="));
+    console.visit("#/topics/saved/records?from=earliest");
+    console.click("Download…");
+
+    // when
+    String lines = download("saved.jsonl", 0, "9 records");
+    String csv = download("saved.csv", 1, "9 records");
+
+    // then
+    assertUsable("download");
+    assertThat(lines).contains("\"valueJson\":" + DIGITS + ",", "\"valueBase64\":\"+/8=\"");
+    assertThat(lines.lines().map(line -> new JsonObject(line).getString("value")))
+        .hasSize(9)
+        .containsSequence(formulas)
+        .contains(text);
+    assertThat(csv)
+        .startsWith("\uFEFF\"partition\",\"offset\",\"timestamp\",\"key\",\"value\"")
+        .contains(formulas.stream().map(each -> ",\"'%1$s\",\"'%1$s\",".formatted(each)).toList())
+        .contains(text.replace("\"", "\"\""), DIGITS.replace("\"", "\"\""))
+        .endsWith("\"'+/8=\",\"\",\"null\",\"base64\"\r\n");
+    Files.delete(folder.resolve("saved.csv"));
+    assertThat(download("saved.csv", 2, "9")).contains(";\"'=1+1\";\"'=1+1\";");
+    // and: as stored
+    Files.delete(folder.resolve("saved.jsonl"));
+    var unused = page.eval("document.querySelector('dialog [type=checkbox]').click()");
+    JsonObject first =
+        new JsonObject(download("saved.jsonl", 0, "9").lines().findFirst().orElseThrow());
+    assertThat(first.getMap()).containsAllEntriesOf(stored("saved", "").get(0).getMap());
+  }
+
+  @Test
+  void shouldSayThatADownloadEndsAtItsLimit() throws Exception {
+    // given
+    create("many", 2);
+    write("many", 10_001, i -> JsonObject.of("partition", i % 2, "value", "v"));
+    console.visit("#/topics/many/records?from=newest");
+    console.click("Download…");
+
+    // when
+    String lines = download("many.jsonl", 0, "10,000 records");
+
+    // then
+    page.awaitText("The limit was reached");
+    assertThat(lines.lines().distinct().count()).isEqualTo(10_000);
+  }
+
+  @Test
+  void shouldLeadFromWhyToTheStuckRecordAndSkipIt() throws Exception {
+    // given
+    create("parcels", 2);
+    write(
+        "parcels",
+        8,
+        i ->
+            JsonObject.of(
+                "partition", i < 2 ? 0 : 1, "key", "p" + i, "value", i == 5 ? "{broken" : "{}"));
+    Properties settings = broker.kafkaSettings();
+    settings.putAll(
+        Map.of(
+            "group.id",
+            "packers",
+            "enable.auto.commit",
+            "false",
+            "fetch.max.wait.ms",
+            "10",
+            "auto.offset.reset",
+            "earliest"));
+    try (KafkaConsumer<String, String> packer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      packer.subscribe(List.of("parcels"));
+      assertThat(packer.poll(Duration.ofSeconds(30))).isNotEmpty();
+      packer.commitSync(
+          Map.of(
+              new TopicPartition("parcels", 0), new OffsetAndMetadata(2),
+              new TopicPartition("parcels", 1), new OffsetAndMetadata(3)));
+      TestLoop.until(() -> why("group+packers").containsKey("record"));
+
+      // when
+      console.visit("#/why?about=group+packers");
+      page.awaitText("Open the record");
+      assertUsable("stuck");
+      console.click("Open the record");
+      assertThat(console.text("pre.whole")).isEqualTo("{broken");
+      console.visit("#/groups/packers");
+      console.click("Skip it…");
+
+      // then
+      page.awaitText("Stop its consumers, skip the record here");
+      page.awaitText("{broken");
+      assertUsable("skip");
+      assertThat(page.eval("document.querySelector('dialog .main').disabled")).isEqualTo(true);
+    }
+    page.press("Escape");
+    console.awaitNoDialog();
+    console.click("Skip a record of parcels 1");
+    console.click("Skip the record");
+    page.awaitText("Offset 3 is skipped");
+    assertUsable("group");
+    assertThat(broker.get("/v1/groups/packers").getJsonArray("partitions"))
+        .extracting(each -> ((JsonObject) each).getString("position"))
+        .containsExactly("2", "4");
+    console.visit("#/groups/packers?skip=parcels:1:3");
+    page.awaitText("The group is no longer at offset 3");
+  }
+
+  private static JsonObject why(String about) {
+    try {
+      return broker.get("/v1/why?about=" + about);
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void shouldRegisterCompareAndDeleteSchemas() throws Exception {
+    // given
+    console.visit("#/schemas");
+    console.click("Register a schema");
+    console.fill("[name=subject]", "crew-value");
+    console.fill("dialog textarea", USER.formatted(""));
+    assertUsable("register");
+
+    // when
+    console.click("Register");
+    console.click("Try a new version");
+    console.fill("textarea", USER.formatted(",{\"name\":\"age\",\"type\":\"int\",\"default\":0}"));
+    console.click("Would it fit?");
+    console.click("Register it");
+    page.awaitText("Delete version 2");
+    console.fill("[aria-label='Compare with']", "1");
+
+    // then
+    page.awaitText("From version 1 to 2: 5 lines added, 0 removed.");
+    assertThat(console.text(".difference")).contains("+       \"name\": \"age\",");
+    assertUsable("difference");
+    console.click("Delete version 2…");
+    confirm("crew-value", "Delete version 2");
+    console.awaitNoDialog();
+    page.awaitText("Delete version 1");
+    String versions = "/registry/subjects/crew-value/versions";
+    assertThat(broker.send("GET", versions, "").body()).isEqualTo("[1]");
+    console.click("Delete the subject…");
+    page.awaitText("Producers no longer find its 1 version");
+    assertUsable("delete");
+    confirm("crew-value", "Delete the subject");
+    page.awaitText("Register a schema");
+    assertThat(broker.send("GET", versions, "").statusCode()).isEqualTo(404);
+  }
+
+  /** Seeded random texts against the console's own parser of messages, and its differences. */
+  @Test
+  void shouldKeepAnyJsonAndFindAnyDifference() {
+    // when
+    Object wrong =
+        page.eval(
+            """
+            (async () => {
+              const load = (name) => import(document.querySelector('script[type=module]').src.replace(/[^/]*$/, name));
+              const [{parse}, {difference}] = await Promise.all(['value.js', 'diff.js'].map(load));
+              let seed = 1;
+              const below = (n) => (seed = seed * 48271 % 2147483647) % n;
+              const any = (...all) => all[below(all.length)];
+              const some = (make) => Array.from({length: below(5)}, make);
+              const text = () => JSON.stringify(some(() => any('"', '\\\\', '{', ']', ':', 'valueJson', '"keyJson":', 'ü')).join(''));
+              const json = (depth) => any(text, () => any('1.50', '-0', '9007199254740993', '1E+2', 'null', 'true'),
+                ...depth ? [() => `[${some(() => json(depth - 1))}]`, () => `{ ${some(() => `${text()}: ${json(depth - 1)}`)}}`] : [])();
+              for (let i = 0; i < 3000; i++) {
+                const [keyJson, valueJson, other] = [json(3), json(3), text()];
+                const message = `{"records":[{"keyJson":${keyJson},"name":${other},"valueJson":${valueJson}}]}`;
+                if (JSON.stringify(parse(message).records) !== JSON.stringify([{keyJson, name: JSON.parse(other), valueJson}])) return message;
+                const [before, after] = [0, 1].map(() => some(() => some(() => any('a', 'b', 'c'))).flat());
+                const without = (left) => difference(before, after).filter(([sign]) => sign !== left).map(([, line]) => line).join();
+                if (without('+') !== before.join() || without('-') !== after.join()) return `${before} to ${after}`;
+              }
+              return 'nothing';
+            })()\
+            """);
+
+    // then
+    assertThat(wrong).isEqualTo("nothing");
+  }
+
+  @Test
+  void shouldSetChangeAndRemoveAQuota() throws Exception {
+    // given
+    console.visit("#/quotas");
+    console.click("Set a quota");
+    console.fill("[name=user]", "ann");
+    console.fill("[name=clientId]", "*");
+    console.fill("[name=value]", "1000000");
+    page.awaitText("user ann with each client id may write 1.00 MB a second");
+    assertUsable("quota");
+
+    // when
+    console.click("Set");
+    console.awaitNoDialog();
+    console.click("Change producer_byte_rate of user ann with each client id");
+    console.fill("[name=value]", "2000");
+    page.awaitText("So far it may write 1.00 MB");
+    console.click("Set");
+    console.awaitNoDialog();
+
+    // then
+    page.awaitText("write 2.00 kB a second");
+    assertUsable("quotas");
+    console.click("Remove producer_byte_rate of user ann with each client id");
+    console.click("Remove the quota");
+    page.awaitText("There is no quota");
+  }
+
+  @Test
+  void shouldAbortATransaction() throws Exception {
+    // given
+    create("fees", 1);
+    try (KafkaProducer<String, String> producer = broker.openTransaction("billing-1", "fees", 2)) {
+      write("fees", 1, i -> JsonObject.of("value", "behind it"));
+      console.visit("#/topics/fees/partitions");
+      console.click("Abort it…");
+      page.awaitText("Transactional id");
+      assertUsable("transactions");
+
+      // when
+      console.click("Abort billing-1");
+      page.awaitText("is dropped, in fees");
+      assertUsable("abort");
+      confirm("abort", "Abort the transaction");
+
+      // then
+      page.awaitText("No coordinator has an open transaction");
+      assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
+      assertThat(stored("fees", "?waitMs=20000")).singleElement().asString().contains("behind it");
+    }
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void shouldAcceptALossAndAbortTheTransactionThatItLeftHanging() throws Exception {
+    // given
+    create("taxes", 1);
+    broker.openTransaction("taxes-1", "taxes", 2).close(Duration.ZERO);
+    write("taxes", 1, i -> JsonObject.of("value", "behind it"));
+    broker.close();
+    Files.move(folder.resolve("data/__transaction_state-0"), folder.resolve("gone"));
+    broker.start();
+    var unused = page.await("!document.querySelector('.lost-line')");
+    console.visit("#/why?about=partition+__transaction_state+0");
+
+    // when
+    console.click("Accept the loss…");
+    page.awaitText("is lost.");
+    unused = page.errors();
+    assertUsable("loss");
+    confirm("__transaction_state", "Give up the records");
+    page.awaitText("The loss is accepted");
+    console.visit("#/topics/taxes/partitions");
+    console.click("Abort it…");
+    page.awaitText("from offset 0 on, are dropped");
+    assertUsable("hanging");
+    confirm("abort", "Abort the transaction");
+
+    // then
+    page.awaitText("The transaction is aborted");
+    assertThat(stored("taxes", "?waitMs=20000")).singleElement().asString().contains("behind it");
+  }
+
+  /** Waits until an action has loaded the page again. */
+  private static void reloadBy(Runnable action) {
+    String before = document();
+    action.run();
+    TestLoop.until(() -> !document().equals(before));
+  }
+
+  private static String document() {
+    JsonObject tree = page.send("Page.getFrameTree", new JsonObject()).getJsonObject("frameTree");
+    return tree.getJsonObject("frame").getString("loaderId");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2)
+  void shouldStayLoggedInUntilTheLogOutAndNameMissingRights() throws Exception {
+    // given
+    console.visit("#/users");
+    reloadBy(() -> page.send("Page.reload", new JsonObject()));
+    console.click("Create a user");
+    console.fill("dialog input", "guest");
+    console.fill("dialog [type=password]", "a secret of guest");
+    console.click("Create");
+    page.awaitText("guest can log in");
+    String kept = "JSON.stringify([sessionStorage, localStorage, document.cookie])";
+    assertThat(page.eval(kept))
+        .asString()
+        .doesNotContain(broker.password(), broker.authorization().substring(6));
+
+    // when
+    page.eval("[...document.querySelectorAll('.top button')].at(-1).focus()");
+    reloadBy(() -> page.press("Enter"));
+
+    // then
+    assertThat(page.eval(kept)).isEqualTo("[{},{},\"\"]");
+    console.logIn("guest", "a secret of guest");
+    console.visit("#/quotas");
+    page.awaitText("may not DESCRIBE_CONFIGS cluster");
+    page.awaitText("You lack the right for this");
+    console.visit("#/schemas");
+    console.click("Register a schema");
+    console.fill("[name=subject]", "crew-value");
+    console.fill("dialog textarea", "\"string\"");
+    console.click("Register");
+    assertThat(console.text("dialog .failed"))
+        .contains("may not WRITE topic 'crew'", "You lack the right");
+    var unused = page.errors();
+    assertUsable("refused");
+  }
+}
