@@ -57,9 +57,12 @@ function watch(url, wants, add) {
 }
 
 function useAddress(name, fields) {
+  const own = useRef(location.hash);
   useEffect(() => {
+    if (location.hash !== own.current) return; // somebody has just left
     const q = new URLSearchParams(Object.entries(fields).filter(([, v]) => v));
     history.replaceState(null, '', topicAddress(name, String(q) && `/records?${q}`));
+    own.current = location.hash;
   }, Object.values(fields));
 }
 

@@ -113,7 +113,7 @@ export function useLinked(query, name, read) {
     if (!query.has(name)) return;
     setState(read(query.get(name)));
     query.delete(name);
-    history.replaceState(null, '', location.hash.split('?')[0]);
+    if (location.hash.includes(`?${name}=`)) history.replaceState(null, '', location.hash.split('?')[0]);
   }, [query]);
   return [state, setState];
 }
