@@ -75,10 +75,10 @@ async function complete(topic, found, decodes) {
  * Collects the file.
  * @param {{topic: string, url: string, format: Format, decodes: boolean, signal: {stopped: boolean}}} wish
  * @param {(text: string) => void} progress
- * @returns {Promise<{parts: Blob[], notes: string[]}>} one part for each record; the notes say what the file lacks
+ * @returns {Promise<{parts: string[], notes: string[]}>} one part for each record; the notes say what the file lacks
  */
 async function collect({topic, url, format, decodes, signal}, progress) {
-  /** @type {Blob[]} */
+  /** @type {string[]} */
   const parts = [];
   const notes = new Set();
   let size = 0;
@@ -91,8 +91,8 @@ async function collect({topic, url, format, decodes, signal}, progress) {
       const records = await complete(topic, found, decodes);
       if (records.length < found.length) notes.add('Some records were deleted meanwhile, and are left out.');
       for (const record of records) {
-        const part = new Blob([format.line(record)]);
-        size += part.size;
+        const part = format.line(record);
+        size += new TextEncoder().encode(part).length;
         if (parts.length === MAX_RECORDS || size > MAX_BYTES) return full();
         parts.push(part);
       }

@@ -68,15 +68,14 @@ export default function Quotas() {
   const [removed, setRemoved] = useState(null);
   if (!answer) return html`<${Awaited} title="Quotas" error=${error} /><${Failed} error=${error} again=${again} />`;
   const close = () => { setChanged(null); setRemoved(null); again(); };
-  const action = (/** @type {string} */ label, /** @type {(quota: Quota) => void} */ open) => (/** @type {Quota} */ q) =>
+  const action = (/** @type {Quota} */ q, /** @type {string} */ label, /** @type {(quota: Quota) => void} */ open) =>
     html`<button class="quiet" aria-label="${label} ${q.key} of ${clients(q)}" onClick=${() => open(q)}>${label}…</button>`;
   /** @type {[string, string, (quota: Quota) => unknown][]} */
   const columns = [
     ['Clients', 'wraps', (q) => html`<${Text} of=${clients(q)} />`],
     ['May', 'wraps', limit],
     ['Quota', 'p3', (q) => html`<code>${q.key}</code>`],
-    ['', 'num', action('Change', setChanged)],
-    [' ', 'num', action('Remove', setRemoved)],
+    [' ', 'num w16 wraps', (q) => [action(q, 'Change', setChanged), action(q, 'Remove', setRemoved)]],
   ];
   return html`<div class="title"><h1 tabindex="-1">Quotas</h1><button class="main" onClick=${() => setChanged(NEW)}>Set a quota</button>
       <p class="soft">What clients may use of each broker. The most specific quota applies.</p></div>
