@@ -1,11 +1,14 @@
 package io.millrace.metadata.raft;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.RaftNodeStatus;
 import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.transport.Transport;
@@ -27,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>nothing is sent once the fuse has blown;
  *   <li>a member without a vote sends no vote requests, since the library would count its own vote;
+ *   <li>a member takes the later term for which its pre-vote was refused;
  *   <li>parts of a snapshot that the leader does not have are deleted, see {@link SnapshotInstall};
  *   <li>a member that is far behind reports where its log ends, see {@link RefusedAppend};
  *   <li>a founder, which cannot be a learner, is probed before it becomes a voter again.
@@ -140,10 +144,27 @@ final class RaftLink implements Transport {
         && answeredProbes.replace(RaftMember.idOf(message.getSender()), true) != null) {
       return;
     }
+    if (message instanceof PreVoteResponse refusal && isOfLaterTerm(receiver, refusal)) {
+      receiver.toFollower(refusal.getTerm());
+      receiver.runPreVote();
+      return;
+    }
     if (message instanceof InstallSnapshotRequest snapshot) {
       forgetLater(receiver, snapshot);
     }
     receiver.handle(message instanceof RefusedAppend refused ? refused.rewind(receiver) : message);
+  }
+
+  /**
+   * Whether a voter is beyond the term that this member wants to begin; other answers repeat that
+   * term. If that voter's log is shorter, each would refuse the other for ever.
+   */
+  private static boolean isOfLaterTerm(RaftNodeImpl receiver, PreVoteResponse answer) {
+    RaftState state = receiver.state();
+    return !RaftNodeStatus.isTerminal(receiver.getStatus())
+        && state.preCandidateState() != null
+        && state.isKnownMember(answer.getSender())
+        && answer.getTerm() - 1 > state.term();
   }
 
   private void forgetLater(RaftNodeImpl receiver, InstallSnapshotRequest snapshot) {

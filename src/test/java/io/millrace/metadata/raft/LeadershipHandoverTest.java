@@ -7,6 +7,7 @@ import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,6 +72,42 @@ class LeadershipHandoverTest {
         .isTrue();
     assertThat(time.runUntil(() -> !stopping.isAlive(), AT_ONCE_MS)).isTrue();
     assertThat(history.violations()).isEmpty();
+  }
+
+  /** A successor whose election fails raises its term with every attempt, without a pre-vote. */
+  @Test
+  void shouldElectTheLongerLogBesideAVoterWithALaterTerm() throws IOException {
+    // given
+    List<SimulatedMember> members = start(3);
+    SimulatedMember leader = leader(members);
+    List<SimulatedMember> others = members.stream().filter(member -> member != leader).toList();
+    MemberId behind = others.get(0).id();
+    network.cut(behind.key(), others.get(1).id().key());
+    network.cut(behind.key(), leader.id().key());
+    network.cut(leader.id().key(), behind.key());
+    leader.propose();
+    time.run(ELECTED_MS);
+    network.transportOf("anyone").send(behind.key(), voteRequest(leader.id(), 10));
+    time.run(AT_ONCE_MS);
+
+    // when
+    leader.crash();
+    network.heal();
+
+    // then
+    assertThat(time.runUntil(others.get(1)::leads, ELECTED_MS)).isTrue();
+    assertThat(history.violations()).isEmpty();
+  }
+
+  private static ByteBuffer voteRequest(MemberId sender, int term) {
+    return ByteBuffer.wrap(
+        RaftMessageEncoding.encode(
+            RaftBytesReader.MODELS
+                .createVoteRequestBuilder()
+                .setGroupId(RaftMessageDecoding.GROUP)
+                .setSender(new RaftMember(sender))
+                .setTerm(term)
+                .build()));
   }
 
   @Test
