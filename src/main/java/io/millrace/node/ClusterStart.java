@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * One start of a node in a cluster: what its directory knows, and the comparison with what other
@@ -33,6 +35,7 @@ public final class ClusterStart {
   private final String directoryId;
   private final long starts;
   private final List<BrokerImage> brokers;
+  private final Set<NodeId> voters;
   private final int peersNeeded;
 
   private ClusterStart(
@@ -44,6 +47,11 @@ public final class ClusterStart {
         journal
             .map(found -> List.copyOf(found.metadata().state().cluster().brokers()))
             .orElse(List.of());
+    this.voters =
+        journal.stream()
+            .flatMap(found -> found.voters().stream())
+            .map(MemberId::nodeId)
+            .collect(Collectors.toSet());
     this.peersNeeded =
         journal
             .map(found -> found.peersNeeded(NodeFiles.memberOf(files.identity().orElseThrow())))
@@ -156,7 +164,8 @@ public final class ClusterStart {
   /**
    * Whether enough nodes have been asked for this one to vote. An older copy of a directory has
    * forgotten votes and entries, so it could help to elect a leader that lacks committed ones. The
-   * wait costs nothing: an election needs as many nodes.
+   * wait costs nothing: an election needs as many nodes. Nodes that do not vote by this one's log
+   * count only if one knows its last broker epoch, as any that can be elected does.
    *
    * @param answers of all other nodes that could be asked, one each
    * @throws StreamException DATA_DIRECTORY_INVALID if one knows this node in a later broker epoch
@@ -169,9 +178,14 @@ public final class ClusterStart {
     long latest = known.brokerEpoch() + (known.pending().isEmpty() ? 0 : 1);
     List<NodeIdentity> peers =
         answers.stream().filter(peer -> peer.clusterId().equals(clusterId())).toList();
+    boolean isEpochKnown = false;
     for (NodeIdentity peer : peers) {
       for (NodeIdentity.Broker broker : peer.brokers()) {
-        if (broker.directoryId().equals(directoryId) && broker.incarnation() > latest) {
+        if (!broker.directoryId().equals(directoryId)) {
+          continue;
+        }
+        isEpochKnown |= broker.incarnation() >= known.brokerEpoch();
+        if (broker.incarnation() > latest) {
           throw StartRefusal.olderCopy(
               files.place().path(),
               "it was last used in broker epoch %s, and node %s knows of epoch %s"
@@ -180,7 +194,9 @@ public final class ClusterStart {
         }
       }
     }
-    return peers.size() >= peersNeeded
+    long voting =
+        peers.stream().flatMap(peer -> peer.nodeId().stream()).filter(voters::contains).count();
+    return (isEpochKnown ? peers.size() : voting) >= peersNeeded
         || peers.stream().anyMatch(peer -> peer.controller().isPresent());
   }
 

@@ -168,6 +168,17 @@ class ClusterStartTest {
   }
 
   @Test
+  void shouldNotCountAFormerVoterThatKnowsLessThanItself() throws IOException {
+    // given
+    ClusterStart start = voter().startInCluster();
+
+    // when // then
+    assertThat(start.mayOpenLog(List.of(peer(start, 9, 6)))).isFalse();
+    assertThat(start.mayOpenLog(List.of(peer(start, 9, 7)))).as("it may vote by now").isTrue();
+    assertThat(start.mayOpenLog(List.of(peer(start, 2, 6)))).as("a voter that lags").isTrue();
+  }
+
+  @Test
   void shouldAllowForTheOneEpochThatItHasAskedFor() throws IOException {
     // given
     StoredNode node = voter();
@@ -208,9 +219,13 @@ class ClusterStartTest {
   }
 
   private static NodeIdentity peer(ClusterStart start, long epoch) {
+    return peer(start, 2, epoch);
+  }
+
+  private static NodeIdentity peer(ClusterStart start, int node, long epoch) {
     return new NodeIdentity(
         start.clusterId(),
-        Optional.of(new NodeId(2)),
+        Optional.of(new NodeId(node)),
         "other",
         Optional.empty(),
         Set.of(),
