@@ -71,7 +71,8 @@ public final class StrayRecords implements ProblemSource {
       case UNKNOWN ->
           "The metadata neither assigns a partition to the node nor says that it was deleted or"
               + " moved, so it may be an older copy; with the right metadata the partition returns.";
-      case CUT -> "An unclean election or an accepted loss has cut records off a log.";
+      case CUT ->
+          "An unclean election, a power loss or an accepted loss has cut records off a log.";
       case REPLACED ->
           "A replica was copied again from a leader that may lack some of its records.";
     };

@@ -10,7 +10,7 @@ public record StrayDirectory(TopicPartition name, String path, Reason reason, lo
   public enum Reason {
     /** The metadata does not name the partition for this node; it returns if that changes. */
     UNKNOWN,
-    /** An unclean election or an accepted loss has cut the records off their log. */
+    /** An unclean election, a power loss or an accepted loss has cut the records off their log. */
     CUT,
     /** The replica was copied again from its leader, and may lack records of this earlier copy. */
     REPLACED

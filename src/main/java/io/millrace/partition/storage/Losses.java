@@ -37,6 +37,7 @@ final class Losses {
   private final DataDirectory directory;
   private final Disk disk;
   private final Map<PartitionId, Loss> found = new ConcurrentHashMap<>();
+  private final Map<PartitionId, Long> endsAfterPowerLoss = new ConcurrentHashMap<>();
   private volatile boolean areCheckpointsOlder;
 
   Losses(DataDirectory directory, Disk disk) {
@@ -73,6 +74,9 @@ final class Losses {
     }
     if (gaps.isEmpty()) {
       found.remove(id);
+      if (lastStop == LastStop.MACHINE_DIED && survey.endOffset() >= 0) {
+        endsAfterPowerLoss.put(id, survey.endOffset());
+      }
       return;
     }
     long to = gaps.get(gaps.size() - 1).toOffsetExclusive();
@@ -150,7 +154,14 @@ final class Losses {
         : "it may have had records from offset %d on".formatted(loss.fromOffset());
   }
 
+  /** Where a log that is not recovered from a power loss yet has its first gap, or its end. */
+  Optional<Long> endAfterPowerLoss(PartitionId id) {
+    return Optional.ofNullable(endsAfterPowerLoss.get(id));
+  }
+
+  /** Forgets all findings, which are settled or concern a log that is open now. */
   void forget(PartitionId id) {
+    endsAfterPowerLoss.remove(id);
     found.remove(id);
   }
 }

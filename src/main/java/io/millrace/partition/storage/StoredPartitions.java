@@ -14,6 +14,7 @@ import io.millrace.log.segment.CutRecords;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.LossAcceptance;
+import io.millrace.log.segment.TornSegments;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
@@ -282,7 +283,17 @@ public final class StoredPartitions {
           partition,
           "it is being added, and its files may be those of an earlier assignment");
     }
-    return directory.createPartition(id, name);
+    PartitionDirectory place = directory.createPartition(id, name);
+    Optional<Long> end = losses.endAfterPowerLoss(id);
+    if (end.isPresent()) {
+      TornSegments.keep(disk, place.path(), end.get(), toStray(place));
+    }
+    return place;
+  }
+
+  private CutRecords toStray(PartitionDirectory partition) {
+    PartitionCheckpoint known = directory.checkpointOf(partition.id());
+    return from -> createForCut(KeptDirectories.STRAY, partition, known, from);
   }
 
   /** Frees the partition's name of another topic, and brings its directory back from stray/. */
@@ -356,6 +367,7 @@ public final class StoredPartitions {
 
   /** Called when a log is open, and so recovered. */
   void onOpened(PartitionId id) throws IOException {
+    losses.forget(id);
     if (lastStops.remove(id) == LastStop.MACHINE_DIED) {
       directory.lacksCommitted(id, false);
     }
@@ -385,8 +397,8 @@ public final class StoredPartitions {
     long end = Math.max(known.recoveryPoint(), loss(id).map(RecordLoss::logEndOffset).orElse(0L));
     kept.strayRepairs(id);
     PartitionDirectory partition = directory.claimPartition(id, name);
-    CutRecords cut = from -> createForCut(KeptDirectories.STRAY, partition, known, from);
-    new LossAcceptance(disk, partition.path(), cut).run(known.logStartOffset(), end, leaderEpoch);
+    new LossAcceptance(disk, partition.path(), toStray(partition))
+        .run(known.logStartOffset(), end, leaderEpoch);
     settle(id);
     LOG.warn(
         "loss of records accepted: topic={} partition={} leaderEpoch={}",

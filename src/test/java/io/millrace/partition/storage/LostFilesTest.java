@@ -415,6 +415,21 @@ final class LostFilesTest {
   }
 
   @Test
+  void shouldKeepTheSegmentsBehindAGapThatPassesForATornWrite() throws IOException {
+    // given
+    append(node.log(ID), 20, EPOCH);
+    node.losePower();
+    node.delete(segment(40));
+
+    // when
+    PartitionLog log = node.start(ALONE);
+
+    // then
+    assertThat(Batches.valuesFrom(log, 0)).isEqualTo(values(0, 40));
+    assertThat(node.valuesBelow(STRAY)).isEqualTo(values(50, 55));
+  }
+
+  @Test
   void shouldKeepTheCheckpointOfALogThatWasOpenedWithDamage() throws IOException {
     // given
     node.kill();
