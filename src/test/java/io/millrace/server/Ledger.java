@@ -314,7 +314,11 @@ final class Ledger {
   void onInSync(PartitionId id, NodeId follower) {
     Account account = accounts.get(id);
     if (account != null && account.harmed.isEmpty() && account.accepted.isEmpty()) {
-      BitSet missing = account.missingFrom(world.node(follower).stored().present(account.name));
+      // It may have lost its power since it reported records that were acknowledged only later.
+      BitSet missing =
+          without(
+              account.missingFrom(world.node(follower).stored().present(account.name)),
+              torn.getOrDefault(follower, new BitSet()));
       world.check(
           missing.isEmpty(),
           "InSyncHasAll: node %s is in sync without %s",
