@@ -98,7 +98,7 @@ public final class FetchedPartition {
               asked.fetchOffset(),
               asked.currentLeaderEpoch(),
               // The client will be directed to another replica, so only the position is checked.
-              preferredReplica.isPresent() ? 1 : Math.max(0, asked.partitionMaxBytes()),
+              preferredReplica.isPresent() ? 1 : Math.max(1, asked.partitionMaxBytes()),
               !rack.isEmpty(),
               isolation);
     }

@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static org.apache.kafka.common.message.ApiMessageType.CONSUMER_GROUP_DESCRIBE;
 import static org.apache.kafka.common.message.ApiMessageType.CONSUMER_GROUP_HEARTBEAT;
 import static org.apache.kafka.common.message.ApiMessageType.DESCRIBE_CONFIGS;
+import static org.apache.kafka.common.message.ApiMessageType.DESCRIBE_TOPIC_PARTITIONS;
 import static org.apache.kafka.common.message.ApiMessageType.DESCRIBE_TRANSACTIONS;
 import static org.apache.kafka.common.message.ApiMessageType.FETCH;
 import static org.apache.kafka.common.message.ApiMessageType.JOIN_GROUP;
@@ -31,6 +32,9 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
+import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -126,6 +130,27 @@ class KafkaAnswersIT {
   @Test
   void shouldListNoAbortedTransactionsForAReaderOfUncommittedRecords() throws IOException {
     assertThat(fetch(1_000, 1_000).abortedTransactions()).isNull();
+  }
+
+  @Test
+  void shouldReturnTheFirstBatchWhateverTheLimits() throws IOException {
+    assertThat(fetch(0, 1_000).records().sizeInBytes()).isPositive();
+    assertThat(fetch(1_000, 0).records().sizeInBytes()).isPositive();
+  }
+
+  @Test
+  void shouldLeaveAnUnknownTopicBehindAFullPageToTheNextPage() throws IOException {
+    // given
+    var request = new DescribeTopicPartitionsRequestData().setResponsePartitionLimit(1);
+    request.setTopics(
+        List.of(new TopicRequest().setName(TOPIC), new TopicRequest().setName("unknown")));
+
+    // when
+    var answer = (DescribeTopicPartitionsResponseData) ask(DESCRIBE_TOPIC_PARTITIONS, 0, request);
+
+    // then
+    assertThat(answer.topics()).hasSize(1);
+    assertThat(answer.nextCursor().topicName()).isEqualTo("unknown");
   }
 
   @Test

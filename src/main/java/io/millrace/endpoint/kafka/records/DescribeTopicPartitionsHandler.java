@@ -68,13 +68,13 @@ final class DescribeTopicPartitionsHandler extends ApiHandler<DescribeTopicParti
     for (String name : names) {
       TopicImage topic = access.topic(DESCRIBE, name);
       boolean atCursor = cursor != null && name.equals(cursor.topicName());
-      if (topic == null) {
-        response.topics().mustAdd(missing(name, access));
-        continue;
-      }
       if (room == 0) {
         response.setNextCursor(new Cursor().setTopicName(name).setPartitionIndex(0));
         break;
+      }
+      if (topic == null) {
+        response.topics().mustAdd(missing(name, access));
+        continue;
       }
       int from = atCursor ? Math.min(first, topic.partitions().size()) : 0;
       int to = Math.min(topic.partitions().size(), from + room);

@@ -123,7 +123,7 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
         Math.min(
             call.connection().copiesRecords() ? maxCopiedBytes : maxBytes,
             call.access().quotas().burst(CONSUMER_BYTE_RATE));
-    int wanted = Math.max(0, Math.min(request.maxBytes(), allowed));
+    int wanted = Math.max(1, Math.min(request.maxBytes(), allowed));
     int most = toConvert.isEmpty() ? wanted : Math.min(wanted, ConvertedRecords.MAX_FETCH_BYTES);
     // A preferred replica is told at once. A partition that does not exist has to wait for the
     // others, as in Kafka: some clients go on asking for it, and would do so without a pause.
