@@ -365,7 +365,11 @@ public final class KafkaConnection implements FrameHandler {
         validMs == 0 || maxMs == 0 ? validMs + maxMs : Math.min(validMs, maxMs))) {
       return false;
     }
+    Object rights = access.version();
     access = access.loggedInAs(identity);
+    if (access.version() != rights) {
+      loop.fetchSessions().closeOf(this); // They remember what the client was allowed to read.
+    }
     if (phase == Phase.HANDSHAKE) {
       toOpen();
     }

@@ -207,8 +207,8 @@ class KafkaLoginIT {
     return logIn(client, "PLAIN", "\0" + user + "\0secret");
   }
 
-  private static SaslAuthenticateResponseData logIn(
-      RawKafkaClient client, String mechanism, String text) throws Exception {
+  static SaslAuthenticateResponseData logIn(RawKafkaClient client, String mechanism, String text)
+      throws Exception {
     client.send(
         ApiMessageType.SASL_HANDSHAKE,
         1,
