@@ -11,6 +11,7 @@ import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -49,6 +50,18 @@ public final class PartitionReplication {
     return image != null
         && partition.hasLease()
         && image.inSyncReplicas().containsAll(image.replicas());
+  }
+
+  /** The in-sync replicas beside this one; empty unless it leads. */
+  public Optional<List<NodeId>> inSyncFollowers() {
+    PartitionImage image = partition.image();
+    if (image == null || partition.leading() == null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        image.inSyncReplicas().stream()
+            .filter(node -> !image.leader().equals(Optional.of(node)))
+            .toList());
   }
 
   /**

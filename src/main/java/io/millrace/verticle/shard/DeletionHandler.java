@@ -1,45 +1,47 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.log.LogTask;
 import io.millrace.model.ErrorCode;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.RecordDeletion;
-import io.millrace.verticle.Outbox;
 import java.util.Map;
 
 /**
  * The handler of requests to raise log start offsets. It answers once the new start is
- * checkpointed; otherwise deleted records could reappear after a crash.
+ * checkpointed; otherwise deleted records could reappear after a crash. For the same reason it then
+ * waits for the in-sync followers.
  */
 final class DeletionHandler {
   private final ShardPartitions partitions;
   private final PartitionLogs logs;
   private final FlushScheduler flushes;
-  private final Outbox outbox;
+  private final PendingDeletions pending;
 
   DeletionHandler(
-      ShardPartitions partitions, PartitionLogs logs, FlushScheduler flushes, Outbox outbox) {
+      ShardPartitions partitions,
+      PartitionLogs logs,
+      FlushScheduler flushes,
+      PendingDeletions pending) {
     this.flushes = flushes;
     this.partitions = partitions;
     this.logs = logs;
-    this.outbox = outbox;
+    this.pending = pending;
   }
 
   void handle(ShardRequest.DeleteRecords request) {
     HostedPartition hosted = partitions.get(request.partition()).orElse(null);
     if (hosted == null) {
       MissingPartitionError error = MissingPartitionError.of(partitions, request.partition());
-      answer(request, error.error(), error.reason(), -1);
+      pending.answer(request, error.error(), error.reason(), -1);
       return;
     }
     hosted.maintain(
         () -> begin(hosted, request.beforeOffset()),
         deletion -> finish(hosted, request, deletion),
         failure ->
-            answer(
+            pending.answer(
                 request,
                 ErrorCode.STORAGE_ERROR,
                 "cannot delete old segments; see the server's log",
@@ -62,7 +64,7 @@ final class DeletionHandler {
   private void finish(
       HostedPartition hosted, ShardRequest.DeleteRecords request, RecordDeletion deletion) {
     if (deletion instanceof RecordDeletion.Refused refused) {
-      answer(request, refused.error(), refused.reason(), -1);
+      pending.answer(request, refused.error(), refused.reason(), -1);
       return;
     }
     long logStartOffset = ((RecordDeletion.Raised) deletion).logStartOffset();
@@ -72,19 +74,12 @@ final class DeletionHandler {
         () ->
             HostedPartition.ignoringResult(
                 logs.checkpoint(Map.of(partition.id(), partition.progress()))),
-        done -> answer(request, ErrorCode.NONE, "", logStartOffset),
+        done -> pending.add(request, logStartOffset),
         failure ->
-            answer(
+            pending.answer(
                 request,
                 ErrorCode.STORAGE_ERROR,
                 "cannot store the new log start offset; see the server's log",
                 -1));
-  }
-
-  private void answer(
-      ShardRequest.DeleteRecords request, ErrorCode error, String reason, long logStartOffset) {
-    outbox.reply(
-        request.replyTo(),
-        new ShardReply.RecordsDeleted(request.correlationId(), error, reason, logStartOffset));
   }
 }

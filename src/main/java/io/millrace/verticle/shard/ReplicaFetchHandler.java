@@ -32,6 +32,7 @@ import java.util.concurrent.Executor;
  */
 final class ReplicaFetchHandler {
   private final ShardPartitions partitions;
+  private final PendingDeletions deletions;
   private final Tasks tasks;
   private final Outbox outbox;
   private final TimeSource time;
@@ -41,12 +42,14 @@ final class ReplicaFetchHandler {
 
   ReplicaFetchHandler(
       ShardPartitions partitions,
+      PendingDeletions deletions,
       Tasks tasks,
       Outbox outbox,
       TimeSource time,
       Executor afterwards,
       boolean followersServeReads) {
     this.partitions = partitions;
+    this.deletions = deletions;
     this.tasks = tasks;
     this.outbox = outbox;
     this.time = time;
@@ -55,17 +58,24 @@ final class ReplicaFetchHandler {
   }
 
   void handle(ReplicaFetchRequest request) {
+    deletions.onFetch(request);
     new Pass(request, time.monotonicNanos(), true).run();
   }
 
-  /** Answers the fetches whose wait time is over, or whose follower lacks a high watermark. */
+  /**
+   * Answers the fetches whose wait time is over, or whose follower lacks a high watermark or a log
+   * start offset.
+   */
   void expire() {
+    deletions.settle();
     if (waiting.isEmpty()) {
       return;
     }
     long now = time.monotonicNanos();
     for (Pass pass : List.copyOf(waiting)) {
-      if (now - pass.request.waitUntilNanos() >= 0 || pass.hasNewHighWatermark()) {
+      if (now - pass.request.waitUntilNanos() >= 0
+          || pass.hasNewHighWatermark()
+          || deletions.hasNewsFor(pass.request)) {
         waiting.remove(pass);
         pass.again(false);
       }
@@ -102,6 +112,7 @@ final class ReplicaFetchHandler {
       hasNews |= followersServeReads && readNewHighWatermark;
       if (hasNews || !mayWait || now - request.waitUntilNanos() >= 0) {
         int heldMs = (int) ((now - begunNanos) / 1_000_000);
+        deletions.onReply(request.replica(), results);
         outbox.reply(
             request.replyTo(),
             new ReplicaFetchReply(request.correlationId(), mayWait ? 0 : heldMs, results));

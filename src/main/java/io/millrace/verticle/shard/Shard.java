@@ -102,9 +102,11 @@ final class Shard {
             id -> partitions.get(id).map(HostedPartition::partition),
             environment.replication().lease());
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
+    PendingDeletions pendingDeletions = new PendingDeletions(partitions, outbox, time);
     this.replicaFetches =
         new ReplicaFetchHandler(
             partitions,
+            pendingDeletions,
             tasks,
             outbox,
             time,
@@ -120,7 +122,7 @@ final class Shard {
                 handBack,
                 time,
                 environment.settings().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
-    this.deletions = new DeletionHandler(partitions, logs, flushes, outbox);
+    this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions);
     this.descriptions = new DescriptionHandler(partitions, outbox);
   }
 

@@ -9,6 +9,7 @@ import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
+import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
@@ -53,6 +54,9 @@ final class ShardPair implements AutoCloseable {
   final List<ReplicaFetchRequest> fetches = new ArrayList<>();
 
   final List<ReplicaFetchReply> replies = new ArrayList<>();
+
+  /** The answers to deletions of records. */
+  final List<ShardReply.RecordsDeleted> deleted = new ArrayList<>();
 
   private final Vertx vertx = Vertx.vertx();
   private final TypedBus bus = new TypedBus(vertx);
@@ -139,7 +143,9 @@ final class ShardPair implements AutoCloseable {
   }
 
   private void sendReply(BusReply reply) {
-    if (reply instanceof ReplicaFetchReply fetched) {
+    if (reply instanceof ShardReply.RecordsDeleted answer) {
+      deleted.add(answer);
+    } else if (reply instanceof ReplicaFetchReply fetched) {
       messages.add(
           () -> {
             replies.add(fetched);
@@ -160,6 +166,23 @@ final class ShardPair implements AutoCloseable {
         new ShardRequest.Append(
             0, Addresses.loop(0), Acks.LEADER, List.of(entry), 1, time.monotonicNanos());
     leader.run(() -> leader.onRequest(append));
+  }
+
+  /** Deletes records on the leader, which does all its own work for that at once. */
+  void deleteRecords(int partition, long beforeOffset, long timeoutMs) {
+    long deadlineNanos = time.monotonicNanos() + timeoutMs * 1_000_000;
+    ShardRequest.DeleteRecords request =
+        new ShardRequest.DeleteRecords(
+            0,
+            Addresses.loop(0),
+            new PartitionId(TOPIC, partition),
+            beforeOffset,
+            1,
+            deadlineNanos);
+    leader.run(() -> leader.onRequest(request));
+    while (tasks.waiting() > 0) {
+      leader.run(tasks::runNext);
+    }
   }
 
   /** Delivers the oldest message. */
@@ -204,6 +227,10 @@ final class ShardPair implements AutoCloseable {
                     .sorted()
                     .toList())
         .toList();
+  }
+
+  long followerStartOffset(int partition) {
+    return followerLogs.logs.get(new PartitionId(TOPIC, partition)).startOffset();
   }
 
   long followerEndOffset(int partition) {

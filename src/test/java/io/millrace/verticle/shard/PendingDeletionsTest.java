@@ -1,0 +1,57 @@
+package io.millrace.verticle.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.bus.request.ShardReply.RecordsDeleted;
+import io.millrace.model.ErrorCode;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Deletions of records in a partition with a follower. */
+class PendingDeletionsTest {
+  private static final long TIMEOUT_MS = 4 * ShardPair.TICK_MS;
+
+  private final ShardPair shards = new ShardPair(1, Map.of());
+
+  @BeforeEach
+  void replicate() {
+    shards.produce(0, 10);
+    shards.pass(TIMEOUT_MS);
+  }
+
+  @AfterEach
+  void stop() {
+    shards.close();
+  }
+
+  @Test
+  void shouldAnswerOnceTheFollowerHasTheNewStartThoughItsFetchWaits() {
+    // when
+    shards.deleteRecords(0, 7, TIMEOUT_MS);
+    shards.tick();
+    shards.tick();
+
+    // then
+    assertThat(shards.deleted).as("while the reply is on its way").isEmpty();
+    shards.deliverAll();
+    shards.tick();
+    assertThat(shards.followerStartOffset(0)).isEqualTo(7);
+    assertThat(shards.deleted).containsExactly(new RecordsDeleted(0, ErrorCode.NONE, "", 7));
+  }
+
+  @Test
+  void shouldTimeOutIfAnInSyncFollowerDoesNotFetch() {
+    // when
+    shards.deleteRecords(0, 7, TIMEOUT_MS);
+    for (long ms = 0; ms < TIMEOUT_MS; ms += ShardPair.TICK_MS) {
+      shards.tick();
+    }
+
+    // then
+    assertThat(shards.deleted)
+        .map(RecordsDeleted::error)
+        .containsExactly(ErrorCode.REQUEST_TIMED_OUT);
+  }
+}
