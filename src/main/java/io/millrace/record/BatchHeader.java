@@ -4,6 +4,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -135,11 +136,20 @@ public final class BatchHeader {
     return buffer.getInt(at + LAST_OFFSET_DELTA);
   }
 
-  /** The base timestamp of the first batch in a slice; may block to read from disk. */
-  public static long baseTimestampMs(RecordSlice slice) throws IOException {
-    ByteBuffer header = ByteBuffer.allocate(SIZE_BYTES);
-    slice.readFully(header, 0);
-    return baseTimestampMs(header, 0);
+  /**
+   * The time of the first batch in a slice that has records: its base timestamp where that is a
+   * record's, else that of its newest record. May block to read from disk.
+   */
+  public static OptionalLong firstTimestampMs(RecordSlice slice) throws IOException {
+    for (BatchHeaderIterator batches = new BatchHeaderIterator(slice); batches.advance(); ) {
+      if (batches.recordCount() > 0) {
+        ByteBuffer header = ByteBuffer.allocate(SIZE_BYTES);
+        slice.readFully(header, batches.position());
+        boolean isOfRecord = !hasDeleteHorizon(header, 0) && !isLogAppendTime(header, 0);
+        return OptionalLong.of(isOfRecord ? baseTimestampMs(header, 0) : maxTimestampMs(header, 0));
+      }
+    }
+    return OptionalLong.empty();
   }
 
   public static long baseTimestampMs(ByteBuffer buffer, int at) {

@@ -13,6 +13,7 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,9 +144,10 @@ public final class RecordTimes {
           start.isolation() == Isolation.COMMITTED
               ? CommittedSlice.of(result, slice)
               : CommittedSlice.withoutMarkers(slice);
-      return visible.sizeBytes() == 0
+      OptionalLong timestampMs = BatchHeader.firstTimestampMs(visible);
+      return timestampMs.isEmpty()
           ? new FirstRecord(slice.nextOffset(), FirstRecord.UNKNOWN_MS)
-          : new FirstRecord(start.offset(), BatchHeader.baseTimestampMs(visible));
+          : new FirstRecord(start.offset(), timestampMs.getAsLong());
     } catch (IOException e) {
       // Whoever reads the partition is told what is wrong with it.
       LOG.debug("cannot read the timestamp of a record", e);
