@@ -3,6 +3,7 @@ package io.millrace.quota;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.access.Principal;
+import io.millrace.model.quota.QuotaEntity;
 import io.millrace.model.quota.QuotaImage;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.quota.QuotaPauses;
@@ -11,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -115,10 +117,22 @@ public final class NodeQuotas {
         .recordNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
   }
 
-  /** The pauses that clients had to make in the last minutes. */
+  /** The pauses that clients had to make in the last minutes, by quotas that still apply. */
   public List<QuotaPauses> pauses() {
     long nowNanos = nowNanos();
-    return uses.values().stream().flatMap(use -> use.pauses(nowNanos).stream()).toList();
+    return uses.values().stream()
+        .flatMap(use -> use.pauses(nowNanos).stream())
+        .filter(each -> applies(each.limit()))
+        .toList();
+  }
+
+  private boolean applies(RateLimit limit) {
+    QuotaEntity clients = limit.sharedBy();
+    Optional<RateLimit> present =
+        clients.address().isPresent()
+            ? image().limit(clients.address().get())
+            : image().limit(limit.key(), clients.user().orElse(""), clients.clientId().orElse(""));
+    return present.filter(limit::equals).isPresent();
   }
 
   int limitsInUse() {

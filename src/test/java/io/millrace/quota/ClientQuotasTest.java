@@ -155,4 +155,20 @@ class ClientQuotasTest {
     // then
     assertThat(node.limitsInUse()).isLessThanOrEqualTo(1_001);
   }
+
+  @Test
+  void shouldReportPausesOnlyWhileTheirQuotaApplies() {
+    // given
+    limitUsers(PRODUCER_BYTE_RATE, 1);
+    ClientQuotas client = node.of(ANN);
+    client.use(PRODUCER_BYTE_RATE, 100);
+    assertThat(client.pauseMs(PRODUCER_BYTE_RATE)).isPositive();
+    assertThat(node.pauses()).hasSize(1);
+
+    // when
+    quotas.set(new Quota(QuotaEntity.ofUser("ann"), PRODUCER_BYTE_RATE, 1_000));
+
+    // then
+    assertThat(node.pauses()).isEmpty();
+  }
 }
