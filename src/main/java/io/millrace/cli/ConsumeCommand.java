@@ -1,9 +1,12 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ConsumerSettings;
+import io.millrace.client.OffsetAnswer;
+import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -182,6 +185,7 @@ final class ConsumeCommand implements Callable<Integer> {
     ConsumerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
       schemas = decodes ? client.schemas(registry, settings, session.admin()) : null;
+      settings.putIfAbsent("auto.offset.reset", reset(subscription.start(), session.admin()));
       ends = until == null ? null : ConsumeEnds.find(session.admin(), until, topics, partitions);
     }
     Vertx vertx = CommandVertx.open();
@@ -197,6 +201,27 @@ final class ConsumeCommand implements Callable<Integer> {
       vertx.close();
     }
     return ExitCode.OK;
+  }
+
+  /**
+   * The place to go on at if a position is not in the log: the first record that is left, so that
+   * none is skipped; the end, if the start is there or beyond it.
+   */
+  private static String reset(@Nullable StartPosition start, Admin admin)
+      throws InterruptedException {
+    boolean isAtEnd = start instanceof StartPosition.Latest;
+    if (start instanceof StartPosition.Offsets given) {
+      Map<TopicPartition, OffsetAnswer> ends =
+          AdminSession.await(admin.offsets(given.offsets().keySet(), Admin.LATEST));
+      isAtEnd =
+          given.offsets().entrySet().stream()
+              .anyMatch(each -> isBeyond(each.getValue(), ends.get(each.getKey())));
+    }
+    return isAtEnd ? "latest" : "earliest";
+  }
+
+  private static boolean isBeyond(long offset, @Nullable OffsetAnswer end) {
+    return end == null || offset > end.offset();
   }
 
   private Subscription subscription() {

@@ -154,4 +154,27 @@ class GroupCommandsIT {
         .talk("group", "delete-offsets", "g", "--topic", "plain")
         .assertFailed(1, "GROUP_ID_NOT_FOUND");
   }
+
+  @Test
+  void shouldGoOnWithTheFirstRecordThatIsLeftAndReportWhatWasMissed() {
+    // given
+    broker.done("topic", "create", "cut", "--partitions", "1");
+    broker.pass(utf8(numbers(0, 10)), "produce", "cut");
+    broker.values("cut", "--group", "late", "--max", "2");
+    broker.done("topic", "delete-records", "cut", "--before", "6");
+
+    // when
+    CommandResult member = broker.talk("consume", "cut", "--format=raw", "--group=late");
+    CommandResult alone =
+        broker.talk("consume", "cut", "--format=raw", "--partition=0", "--from=3");
+    CommandResult beyond = broker.talk("consume", "cut", "--partition=0", "--from=99");
+
+    // then
+    assertThat(member.out()).isEqualTo(numbers(6, 10));
+    assertThat(member.err()).contains("no records from offset 2 to 6");
+    assertThat(alone.out()).isEqualTo(numbers(6, 10));
+    assertThat(beyond.out()).isEmpty();
+    assertThat(broker.done("why", "topic", "cut"))
+        .startsWith("Client millrace-cli missed records of topic cut.");
+  }
 }

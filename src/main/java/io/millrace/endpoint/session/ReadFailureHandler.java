@@ -45,6 +45,9 @@ final class ReadFailureHandler {
       truncated(result.lastStableOffset());
       return;
     }
+    if (removed) {
+      stream.onDeletedRecords(cursor, result.logStartOffset());
+    }
     switch (stream.options().whenOutOfRange()) {
       case EARLIEST -> stream.gap(cursor, result.logStartOffset(), removed ? "retention" : "reset");
       case LATEST -> stream.gap(cursor, result.lastStableOffset(), removed ? "retention" : "reset");

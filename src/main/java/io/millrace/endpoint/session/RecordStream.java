@@ -2,6 +2,8 @@ package io.millrace.endpoint.session;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.protocol.stream.ResumeToken;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Gap;
@@ -250,6 +252,22 @@ public final class RecordStream {
     } else if (member != null) {
       member.onDelivered(cursor, 0);
     }
+  }
+
+  /** Remembers, for {@code why}, that the client wanted records that had been deleted. */
+  void onDeletedRecords(StreamCursor cursor, long logStartOffset) {
+    GroupRequest.ClientOrigin origin = session.origin();
+    session
+        .loop()
+        .services()
+        .journal()
+        .refusals()
+        .onDeletedRecords(
+            origin.clientId(),
+            origin.clientHost(),
+            new TopicPartition(cursor.topic, cursor.partition.partition()),
+            cursor.position,
+            logStartOffset);
   }
 
   private void tellGap(StreamCursor cursor, long toOffset, String cause) {
