@@ -7,6 +7,7 @@ import io.millrace.model.StreamException;
 import io.vertx.core.json.JsonArray;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +78,9 @@ final class GroupCommand implements Runnable {
       @Parameters(paramLabel = "GROUP", description = "Which.") String group)
       throws InterruptedException {
     GroupReport report;
-    try (AdminSession session = new AdminSession(client)) {
+    // The lag of Kafka's tools counts up to the high watermark, also behind an open transaction.
+    Map<String, String> settings = client.settings(Map.of("isolation.level", "read_uncommitted"));
+    try (AdminSession session = AdminSession.of(settings)) {
       GroupDetails details = AdminSession.await(session.admin().describeGroup(group));
       report =
           GroupReport.of(

@@ -69,12 +69,17 @@ class BlockingTransactionIT {
                 HttpClient.newHttpClient()
                     .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
                     .body());
+        TerminalRun.run(
+            "group", "reset", "g", "--topic", "payments", "--to-earliest", "-b", address);
+        JsonObject group =
+            partition(TerminalRun.run("group", "describe", "g", "-b", address, "--output", "json"));
         producer.commitTransaction();
 
         // then
         assertThat(text)
             .contains("partition 0: readers of committed records wait at offset 0")
             .containsPattern("transactional id 'billing' \\(producer id \\d+\\), open for \\d+ s");
+        assertThat(group.getLong("lag")).as("by Kafka's formula").isEqualTo(1);
         assertThat(json.getLong("lastStableOffset")).isZero();
         assertThat(json.getLong("highWatermark")).isEqualTo(1);
         assertThat(listed.getLong("lastStableOffset")).isZero();
