@@ -69,6 +69,13 @@ final class InputOptions {
       description = "Between the cells of CSV (default: the one of , ; tab | in the header).")
   private @Nullable String separator;
 
+  @Option(
+      names = "--header-line",
+      paramLabel = "N",
+      description =
+          "The line of CSV that names the columns; those above, such as a title, are skipped.")
+  private long headerLine = 1;
+
   @Option(names = "--numbers", description = "Cells of CSV that are numbers are no text.")
   private boolean numbers;
 
@@ -85,6 +92,8 @@ final class InputOptions {
     boolean isLines = form == InputType.LINES;
     require(spec, isLines || keySeparator == null, "--key-separator is for --input lines");
     require(spec, isLines || !rawLines, "--raw-lines is for --input lines");
+    require(spec, headerLine >= 1, "--header-line counts from 1");
+    require(spec, form == InputType.CSV || headerLine == 1, "--header-line is for --input csv");
     require(spec, form != InputType.FILE || keyField == null, "a whole file has no --key-field");
     require(
         spec,
@@ -96,6 +105,7 @@ final class InputOptions {
         Optional.ofNullable(encoding).map(TextEncoding::named),
         recordKey(spec),
         Optional.ofNullable(separator).map(text -> character(spec, text)),
+        headerLine,
         numbers,
         maxBytes);
   }

@@ -115,7 +115,7 @@ final class SchemaCommand implements Runnable {
         return UserText.read(InputFile.of(file.toString()).open());
       } catch (CharacterCodingException e) {
         throw new StreamException(
-            ErrorCode.INVALID_REQUEST, file + " is not UTF-8; save it as UTF-8", e);
+            ErrorCode.INVALID_REQUEST, file + ": " + e.getMessage() + "; save it as UTF-8", e);
       } catch (IOException e) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST, "cannot read " + file + ": " + e.getMessage(), e);

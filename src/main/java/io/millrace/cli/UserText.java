@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,10 +30,26 @@ final class UserText {
   static String read(InputStream input) throws IOException {
     try (input;
         InputStream utf8 = TextEncoding.toUtf8(input, Optional.empty(), "", note -> {})) {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(utf8.readAllBytes()))
-          .toString();
+      ByteBuffer bytes = ByteBuffer.wrap(utf8.readAllBytes());
+      CharBuffer text = CharBuffer.allocate(bytes.remaining());
+      if (StandardCharsets.UTF_8.newDecoder().decode(bytes, text, true).isError()) {
+        throw new NotUtf8Exception(text.put('?').flip().toString().lines().count());
+      }
+      return text.flip().toString();
+    }
+  }
+
+  /** The failure to decode a text, whose message names the line. */
+  private static final class NotUtf8Exception extends CharacterCodingException {
+    private final long line;
+
+    NotUtf8Exception(long line) {
+      this.line = line;
+    }
+
+    @Override
+    public String getMessage() {
+      return "line " + line + " is not UTF-8";
     }
   }
 

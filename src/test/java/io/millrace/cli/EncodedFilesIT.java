@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -62,6 +63,35 @@ class EncodedFilesIT {
                     broker.http())
                 .out())
         .isEqualTo("{\"a\":true}\n");
+  }
+
+  @Test
+  void shouldRefuseToEncodeWhatIsNoUtf8() throws Exception {
+    // given
+    register("names-value", file("name.avsc", "'string'"), "").succeeded();
+    broker.done("topic", "create", "names", "--partitions", "1");
+    Path latin = Files.writeString(folder.resolve("latin.json"), "\n\"Köln\"\n", ISO_8859_1);
+
+    // when
+    CommandResult sent = broker.talk("produce", "names", "--encode", registry(), latin.toString());
+
+    // then
+    assertThat(sent.err()).contains("line 2: the value is not UTF-8", "nothing is stored");
+    register("latin", latin.toString(), "").assertFailed(1, "latin.json: line 2 is not UTF-8");
+  }
+
+  @Test
+  void shouldCountLinesFromTheTopOfATableBelowATitle() throws Exception {
+    // given
+    broker.done("topic", "create", "titled", "--partitions", "1");
+    String table = file("titled.csv", "Orders, 'all\r\n\r\na;b\r\n1;2\r\n3\r\n");
+
+    // when
+    CommandResult sent = broker.talk("produce", "titled", "--input=csv", "--header-line=3", table);
+
+    // then
+    sent.assertFailed(1, "1 record is stored: go on with --from-line 5");
+    assertThat(broker.values("titled")).isEqualTo("{\"a\":\"1\",\"b\":\"2\"}\n");
   }
 
   @Test

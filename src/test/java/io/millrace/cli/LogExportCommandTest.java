@@ -140,6 +140,7 @@ class LogExportCommandTest {
             Optional.empty(),
             new RecordKey.None(),
             Optional.empty(),
+            1,
             false,
             1 << 20);
     ByteArrayInputStream input = new ByteArrayInputStream(export.getBytes(StandardCharsets.UTF_8));

@@ -6,18 +6,17 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * for.
  */
 final class CsvRecords implements RecordReader {
-  private static final int HEADER_BYTES = 64 * 1024;
-  private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
-
   /** A number as JSON defines it. */
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
@@ -37,6 +33,8 @@ final class CsvRecords implements RecordReader {
   private final RecordKey key;
   private final boolean numbers;
   private final int maxBytes;
+  private final Consumer<String> notes;
+  private final long skippedLines;
   private final List<String> names = new ArrayList<>();
 
   /** Columns up to the last one that has a name. */
@@ -44,42 +42,23 @@ final class CsvRecords implements RecordReader {
 
   private long line;
 
-  CsvRecords(
-      InputStream text, RecordKey key, Optional<Character> separator, boolean numbers, int maxBytes)
-      throws IOException {
-    BufferedInputStream input = new BufferedInputStream(text, HEADER_BYTES);
-    char between = separator.isPresent() ? separator.get() : separatorOf(input);
+  CsvRecords(InputStream text, InputFormat format, Consumer<String> notes) throws IOException {
+    BufferedInputStream input = new BufferedInputStream(text, CsvLayout.LOOK_AT_BYTES);
+    CsvLayout layout = CsvLayout.read(input, format, notes);
     this.rows =
         CsvMapper.builder()
             .enable(CsvParser.Feature.WRAP_AS_ARRAY, CsvParser.Feature.SKIP_EMPTY_LINES)
             .build()
             .readerFor(String[].class)
-            .with(CsvSchema.emptySchema().withColumnSeparator(between))
+            .with(CsvSchema.emptySchema().withColumnSeparator(layout.separator()))
             .readValues(input);
-    this.key = key;
-    this.numbers = numbers;
-    this.maxBytes = maxBytes;
+    this.key = format.key();
+    this.numbers = format.numbers();
+    this.maxBytes = format.maxBytes();
+    this.notes = notes;
+    this.skippedLines = layout.skippedLines();
+    this.line = skippedLines;
     readHeader();
-  }
-
-  /** The separator that the first line has; a comma if it has none. */
-  private static char separatorOf(BufferedInputStream input) throws IOException {
-    String start =
-        new String(Decompression.peek(input, HEADER_BYTES), StandardCharsets.UTF_8).stripLeading();
-    String header = start.lines().findFirst().orElse("").replaceAll("\"[^\"]*\"", "");
-    List<Character> found = new ArrayList<>();
-    for (char each : SEPARATORS) {
-      if (header.indexOf(each) >= 0) {
-        found.add(each);
-      }
-    }
-    if (found.size() > 1) {
-      throw new StreamException(
-          ErrorCode.INVALID_RECORD,
-          "the header has more than one character that may separate its cells; say which one does:"
-              + " --separator ';'");
-    }
-    return found.isEmpty() ? ',' : found.get(0);
   }
 
   private void readHeader() throws IOException {
@@ -101,7 +80,7 @@ final class CsvRecords implements RecordReader {
       if (!rows.hasNextValue()) {
         return null;
       }
-      line = rows.getCurrentLocation().getLineNr();
+      line = skippedLines + rows.getCurrentLocation().getLineNr();
       return rows.nextValue();
     } catch (JsonProcessingException e) {
       if (e.getCause() instanceof StreamException ofText) {
@@ -115,10 +94,26 @@ final class CsvRecords implements RecordReader {
   @Override
   public @Nullable InputRecord next() throws IOException {
     String[] cells = row();
-    while (cells != null && isEmpty(cells)) {
+    while (cells != null && (isEmpty(cells) || isHeaderAgain(cells))) {
       cells = row();
     }
     return cells == null ? null : key.split(object(cells), line);
+  }
+
+  /** Whether a row repeats the header, as where files were joined. */
+  private boolean isHeaderAgain(String[] cells) {
+    if (named < 2 || cells.length != names.size() || !names.contains(cells[0].strip())) {
+      return false;
+    }
+    List<String> again = Stream.of(cells).map(String::strip).toList();
+    if (again.equals(names)) {
+      notes.accept("line " + line + " is the header again and is skipped");
+      return true;
+    } else if (again.containsAll(names)) {
+      throw InputFormat.invalid(
+          line, "is the header again, in another order; send that part alone");
+    }
+    return false;
   }
 
   /** Whether all cells are blank, as in the rows that spreadsheets write below their last one. */
@@ -134,7 +129,13 @@ final class CsvRecords implements RecordReader {
   private byte[] object(String[] cells) throws IOException {
     if (cells.length < named) {
       throw InputFormat.invalid(
-          line, "has " + cells.length + " cells, and the header names " + named + " columns");
+          line,
+          "has "
+              + cells.length
+              + (cells.length == 1 ? " cell" : " cells")
+              + ", and the header names "
+              + named
+              + " columns");
     }
     BoundedBytes bytes = new BoundedBytes(maxBytes, () -> InputFormat.tooLarge(line, maxBytes));
     try (JsonGenerator json = Json.FACTORY.createGenerator(bytes)) {
@@ -145,7 +146,11 @@ final class CsvRecords implements RecordReader {
         if (name.isEmpty() && !cell.isEmpty()) {
           throw InputFormat.invalid(
               line,
-              "has '" + cell + "' in column " + (i + 1) + ", which has no name in the header");
+              "has '"
+                  + cell
+                  + "' in column "
+                  + (i + 1)
+                  + ", which has no name in the header; if a title is taken for the header, name the header's line with --header-line");
         }
         if (!name.isEmpty()) {
           json.writeFieldName(name);

@@ -1,6 +1,8 @@
 package io.millrace.cli.input;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +14,8 @@ import java.util.zip.GZIPInputStream;
 final class Decompression {
   private static final byte[] GZIP = {0x1f, (byte) 0x8b, 8};
   private static final byte[] ZSTD = {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd};
+  private static final byte[] ZIP = {'P', 'K', 3, 4};
+  private static final byte[] OLD_EXCEL = {(byte) 0xd0, (byte) 0xcf, 0x11, (byte) 0xe0};
 
   private Decompression() {}
 
@@ -30,6 +34,15 @@ final class Decompression {
       return new ZstdInputStream(input);
     }
     return input;
+  }
+
+  /** Refuses a spreadsheet's own file, which would only seem to be in another encoding. */
+  static void refuseWorkbook(BufferedInputStream input) throws IOException {
+    if (startsWith(input, ZIP) || startsWith(input, OLD_EXCEL)) {
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD,
+          "this is a workbook, as of Excel, or a ZIP archive; save it as CSV, or unpack it");
+    }
   }
 
   private static void noteUnless(boolean isExpected, String note, Consumer<String> notes) {

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  *     kept, empty lines at the end kept
  * @param encoding of the text; if it is not given, what a byte-order mark says, or else UTF-8
  * @param separator between the cells of CSV; if it is not given, found in the header
+ * @param headerLine of CSV, from 1; the lines above it are skipped
  * @param numbers whether cells of CSV that are numbers become numbers, not text
  * @param maxBytes of a record
  */
@@ -26,6 +27,7 @@ public record InputFormat(
     Optional<Charset> encoding,
     RecordKey key,
     Optional<Character> separator,
+    long headerLine,
     boolean numbers,
     int maxBytes) {
   /** A byte of a record has up to six characters in JSON, as in {@code \\u0000}. */
@@ -42,7 +44,11 @@ public record InputFormat(
     if (raw) {
       return new LineRecords(new LineReader(input, maxBytes, true), key, notes, true);
     }
-    InputStream plain = Decompression.of(new BufferedInputStream(input), name, notes);
+    BufferedInputStream bytes = new BufferedInputStream(input);
+    if (form == InputType.CSV || form == InputType.JSON) {
+      Decompression.refuseWorkbook(bytes);
+    }
+    InputStream plain = Decompression.of(bytes, name, notes);
     if (form == InputType.FILE) {
       return new WholeInput(plain, maxBytes);
     }
@@ -50,7 +56,7 @@ public record InputFormat(
     return switch (form) {
       case LINES -> new LineRecords(new LineReader(text, maxBytes, false), key, notes, false);
       case JSON -> new JsonRecords(checked(text), key, maxBytes);
-      case CSV -> new CsvRecords(checked(text), key, separator, numbers, maxBytes);
+      case CSV -> new CsvRecords(checked(text), this, notes);
       case RECORDS -> new SavedRecords(new LineReader(text, savedMaxBytes(), false));
       case FILE -> throw new IllegalStateException("a whole file has no text");
     };

@@ -3,6 +3,7 @@ package io.millrace.cli.input;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
@@ -23,6 +24,12 @@ final class Json {
           .build();
 
   private Json() {}
+
+  /** The parser's sentence, up to where it names features of the library. */
+  static String reason(JsonProcessingException e) {
+    return String.valueOf(e.getOriginalMessage())
+        .split(": enable `| \\((start marker|not recognized)", 2)[0];
+  }
 
   /** Copies the value that begins at the parser's token, with its numbers as they are written. */
   static void copy(JsonParser from, JsonGenerator to) throws IOException {

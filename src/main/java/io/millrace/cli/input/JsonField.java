@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonField {
   private final String name;
   private boolean found;
+  private String suggestion = "";
   private @Nullable String text;
 
   private JsonField(String name) {
@@ -33,7 +34,8 @@ final class JsonField {
       field.read(json, List.of(name.split("\\.", -1)), line);
     }
     if (!field.found) {
-      throw InputFormat.invalid(line, "has no field '" + name + "' to be its key");
+      throw InputFormat.invalid(
+          line, "has no field '" + name + "' to be its key" + field.suggestion);
     }
     return field.text;
   }
@@ -48,7 +50,7 @@ final class JsonField {
         throw notAnObject(line, ": there is more behind it");
       }
     } catch (JsonProcessingException e) {
-      throw notAnObject(line, ": " + e.getOriginalMessage());
+      throw notAnObject(line, ": " + Json.reason(e));
     } catch (IOException e) {
       throw new UncheckedIOException("bytes in memory cannot be read", e);
     }
@@ -67,6 +69,9 @@ final class JsonField {
   private void readObject(JsonParser parser, List<String> path) throws IOException {
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       boolean isNext = parser.currentName().equals(path.get(0));
+      if (!isNext && parser.currentName().equalsIgnoreCase(name)) {
+        suggestion = "; did you mean '" + parser.currentName() + "'?";
+      }
       JsonToken value = parser.nextToken();
       if (isNext && path.size() == 1) {
         found = true;

@@ -40,7 +40,7 @@ final class JsonRecords implements RecordReader {
       return key.split(element(), line);
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? line : e.getLocation().getLineNr();
-      throw InputFormat.invalid(at, "is not JSON: " + e.getOriginalMessage());
+      throw InputFormat.invalid(at, "is not JSON: " + Json.reason(e));
     }
   }
 

@@ -3,28 +3,32 @@ package io.millrace.cli.input;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reader of lines as bytes. A line ends with LF, which is not part of it, and neither is a CR
- * before that, unless every byte is to be kept.
+ * before that, a byte-order mark at its start or a Ctrl-Z in place of a last line, unless every
+ * byte is to be kept.
  */
 final class LineReader implements Closeable {
   private static final int CHUNK_BYTES = 1 << 16;
+  private static final byte[] MARK =
+      String.valueOf(TextEncoding.MARK).getBytes(StandardCharsets.UTF_8);
 
   private final InputStream input;
   private final int maxLineBytes;
-  private final boolean keepsCarriageReturn;
+  private final boolean keepsAllBytes;
   private final byte[] chunk = new byte[CHUNK_BYTES];
   private int at;
   private int end;
   private long lineNumber;
 
-  LineReader(InputStream input, int maxLineBytes, boolean keepsCarriageReturn) {
+  LineReader(InputStream input, int maxLineBytes, boolean keepsAllBytes) {
     this.input = input;
     this.maxLineBytes = maxLineBytes;
-    this.keepsCarriageReturn = keepsCarriageReturn;
+    this.keepsAllBytes = keepsAllBytes;
   }
 
   /** The number of the line that was read last, from 1. */
@@ -49,19 +53,28 @@ final class LineReader implements Closeable {
       at = complete ? lineEnd + 1 : lineEnd;
       if (complete) {
         lineNumber++;
-        return ended(line);
+        return withoutMark(ended(line));
       }
     }
-    if (line.length == 0) {
+    if (line.length == 0
+        || (!keepsAllBytes && line.length == 1 && line[0] == TextEncoding.END_OF_TEXT)) {
       return null;
     }
     lineNumber++;
-    return line;
+    return withoutMark(line);
   }
 
   private byte[] ended(byte[] line) {
-    boolean isCut = !keepsCarriageReturn && line.length > 0 && line[line.length - 1] == '\r';
+    boolean isCut = !keepsAllBytes && line.length > 0 && line[line.length - 1] == '\r';
     return isCut ? Arrays.copyOf(line, line.length - 1) : line;
+  }
+
+  private byte[] withoutMark(byte[] line) {
+    boolean isMarked =
+        !keepsAllBytes
+            && line.length >= MARK.length
+            && Arrays.equals(line, 0, MARK.length, MARK, 0, MARK.length);
+    return isMarked ? Arrays.copyOfRange(line, MARK.length, line.length) : line;
   }
 
   private byte[] joined(byte[] start, int lineEnd) {

@@ -34,7 +34,7 @@ final class LineRecords implements RecordReader {
   public @Nullable InputRecord next() throws IOException {
     if (emptyLines == 0 && ahead == null) {
       ahead = lines.next();
-      while (!raw && ahead != null && ahead.length == 0) {
+      while (!raw && ahead != null && isEmpty(ahead)) {
         emptyLines++;
         ahead = lines.next();
       }
@@ -50,6 +50,15 @@ final class LineRecords implements RecordReader {
     byte[] line = ahead;
     ahead = null;
     return line == null ? null : record(line);
+  }
+
+  /** A line of spaces has no JSON object, so it is empty where each line must have one. */
+  private boolean isEmpty(byte[] line) {
+    int at = 0;
+    while (key instanceof RecordKey.Field && at < line.length && " \t\r".indexOf(line[at]) >= 0) {
+      at++;
+    }
+    return at == line.length;
   }
 
   private InputRecord record(byte[] line) {

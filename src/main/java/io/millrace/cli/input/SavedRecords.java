@@ -54,7 +54,7 @@ final class SavedRecords implements RecordReader {
       return new InputRecord(
           lines.lineNumber(), fields.key, fields.value, fields.headers, fields.timestampMs);
     } catch (JsonProcessingException e) {
-      throw notSaved(e.getOriginalMessage());
+      throw notSaved(Json.reason(e));
     }
   }
 

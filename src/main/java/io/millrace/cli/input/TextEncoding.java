@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * other text is taken for UTF-8, unless its encoding is given.
  */
 public final class TextEncoding {
+  /** The byte-order mark, which also begins each file within files that were joined. */
+  static final char MARK = '\ufeff';
+
+  /** Ctrl-Z, with which Windows' {@code copy a+b} and old programs end a text. */
+  static final char END_OF_TEXT = 0x1a;
+
   private static final int LOOK_AT = 4;
 
   private TextEncoding() {}
@@ -56,6 +62,7 @@ public final class TextEncoding {
 
   private static @Nullable Charset marked(byte[] start) {
     return switch (markBytes(start)) {
+      case 4 -> Charset.forName(start[0] == 0 ? "UTF-32BE" : "UTF-32LE");
       case 3 -> StandardCharsets.UTF_8;
       case 2 -> start[0] == (byte) 0xff ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_16BE;
       default -> null;
@@ -66,6 +73,8 @@ public final class TextEncoding {
     String first = HexFormat.of().formatHex(start);
     if (first.startsWith("efbbbf")) {
       return 3;
+    } else if (first.equals("fffe0000") || first.equals("0000feff")) {
+      return 4;
     }
     return first.startsWith("fffe") || first.startsWith("feff") ? 2 : 0;
   }

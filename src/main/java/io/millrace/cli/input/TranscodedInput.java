@@ -11,7 +11,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * A stream that converts text of any encoding to UTF-8. It gives all that comes before bytes that
- * are no such text, and then fails with their line.
+ * are no such text, and then fails with their line. Byte-order marks at the start of a line, and a
+ * Ctrl-Z at the end of the text, are left out.
  */
 final class TranscodedInput extends InputStream {
   private static final int CHARACTERS = 8 * 1024;
@@ -55,7 +56,11 @@ final class TranscodedInput extends InputStream {
       int count = input.read(undecoded.array(), undecoded.position(), undecoded.remaining());
       ended = count < 0;
       undecoded.position(undecoded.position() + Math.max(0, count)).flip();
-      isMalformed = decoder.decode(undecoded, characters.clear(), ended).isError();
+      characters.clear();
+      if (previous == TextEncoding.END_OF_TEXT && !ended) {
+        characters.put(previous);
+      }
+      isMalformed = decoder.decode(undecoded, characters, ended).isError();
       if (ended && !isMalformed) {
         decoder.flush(characters);
       }
@@ -74,12 +79,18 @@ final class TranscodedInput extends InputStream {
     return bytes.hasRemaining();
   }
 
+  /** Counts lines and removes marks. A Ctrl-Z is held back until more is read. */
   private void countLines(CharBuffer text) {
+    int kept = 0;
     for (int at = 0; at < text.limit(); at++) {
       char next = text.get(at);
+      if (next != TextEncoding.MARK || (previous != '\n' && previous != '\r')) {
+        text.put(kept++, next);
+      }
       line += next == '\r' || (next == '\n' && previous != '\r') ? 1 : 0;
       previous = next;
     }
+    text.limit(kept > 0 && previous == TextEncoding.END_OF_TEXT ? kept - 1 : kept);
   }
 
   @Override

@@ -49,7 +49,8 @@ record DecimalText(int precision, int scale) {
       }
       return scaled.unscaledValue().toByteArray();
     } catch (NumberFormatException e) {
-      throw new InvalidValueException("is no decimal number");
+      throw new InvalidValueException(
+          "is no decimal number such as -1234.5: " + JsonValues.shown(value));
     } catch (ArithmeticException e) {
       throw new InvalidValueException(
           "is no number with " + scale + " decimal places: " + e.getMessage());

@@ -8,7 +8,9 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +22,8 @@ import java.util.regex.Pattern;
 record IsoTime(Kind kind, long unitsPerSecond) {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final Pattern DIGITS = Pattern.compile("-?[0-9]+");
+  private static final Pattern EXPORTED =
+      Pattern.compile("([-0-9]{10})[T ]([:.0-9]+Z?)(?:([-+][0-9]{2}):?([0-9]{2})?)?");
   private static final long LAST_TIME_AS_DIGITS = 240_000;
   private static final long FIRST_LIKELY_SECOND =
       Instant.parse("1980-01-01T00:00:00Z").getEpochSecond();
@@ -70,10 +74,23 @@ record IsoTime(Kind kind, long unitsPerSecond) {
 
   static Instant parseInstant(String text) throws InvalidValueException {
     try {
-      return Instant.parse(text);
+      return Instant.parse(extended(text));
     } catch (DateTimeException e) {
       throw invalid("time such as 2026-01-31T12:00:00Z", e);
     }
+  }
+
+  /** A time as databases export it, with a space for the T or a short offset, in the usual form. */
+  private static String extended(String text) {
+    Matcher parts = EXPORTED.matcher(text);
+    if (!parts.matches()) {
+      return text;
+    }
+    String offset =
+        parts.group(3) == null
+            ? ""
+            : parts.group(3) + ":" + Objects.requireNonNullElse(parts.group(4), "00");
+    return parts.group(1) + "T" + parts.group(2) + offset;
   }
 
   static int parseDay(JsonNode value) throws InvalidValueException {
@@ -100,8 +117,9 @@ record IsoTime(Kind kind, long unitsPerSecond) {
     String text = value.textValue();
     try {
       return switch (kind) {
-        case TIMESTAMP -> units(Instant.parse(text));
-        case LOCAL_TIMESTAMP -> units(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC));
+        case TIMESTAMP -> units(Instant.parse(extended(text)));
+        case LOCAL_TIMESTAMP ->
+            units(LocalDateTime.parse(extended(text)).toInstant(ZoneOffset.UTC));
         case TIME -> units(LocalTime.parse(text).atDate(LocalDate.EPOCH).toInstant(ZoneOffset.UTC));
       };
     } catch (DateTimeException | ArithmeticException e) {

@@ -20,6 +20,9 @@ import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -95,12 +98,18 @@ final class JsonTree {
    */
   static JsonNode parseValue(ByteBuffer json, int maxBytes) throws IOException {
     long heapBytes = 2L * json.remaining();
+    boolean isAscii = true;
     for (int at = json.position(); at < json.limit(); at++) {
       byte sign = json.get(at);
+      isAscii &= sign >= 0;
       heapBytes += sign == '{' || sign == '[' || sign == ',' || sign == ':' ? NODE_BYTES : 0;
     }
     ValueTooLargeException.requireTree(heapBytes, maxBytes);
     try {
+      if (!isAscii) {
+        // The parser would put replacement characters in place of what it cannot decode.
+        CharBuffer unused = StandardCharsets.UTF_8.newDecoder().decode(json.duplicate());
+      }
       JsonNode tree = MAPPER.readTree(new ByteBufferBackedInputStream(json.duplicate()));
       if (tree.isMissingNode()) {
         throw new InvalidValueException("is empty");
@@ -108,6 +117,8 @@ final class JsonTree {
       return tree;
     } catch (InvalidValueException e) {
       throw e;
+    } catch (CharacterCodingException e) {
+      throw new InvalidValueException("is not UTF-8");
     } catch (JsonProcessingException e) {
       throw new InvalidValueException("is not JSON: " + reason(e));
     } catch (IOException e) {

@@ -24,13 +24,14 @@ final class JsonValues {
 
   static void require(boolean valid, JsonNode value, String expected) throws InvalidValueException {
     if (!valid) {
-      String text = value.toString();
-      throw new InvalidValueException(
-          "must be "
-              + expected
-              + ", not "
-              + (text.length() > 100 ? text.substring(0, 100) + "..." : text));
+      throw new InvalidValueException("must be " + expected + ", not " + shown(value));
     }
+  }
+
+  /** The beginning of a value, for a message. */
+  static String shown(JsonNode value) {
+    String text = value.toString();
+    return text.length() > 100 ? text.substring(0, 100) + "..." : text;
   }
 
   static void writeLong(JsonGenerator out, long value) throws IOException {

@@ -33,7 +33,8 @@ class InputFormatTest {
   }
 
   private static InputFormat format(InputType form, RecordKey key) {
-    return new InputFormat(form, false, Optional.empty(), key, Optional.empty(), false, MAX_BYTES);
+    return new InputFormat(
+        form, false, Optional.empty(), key, Optional.empty(), 1, false, MAX_BYTES);
   }
 
   private List<String> read(InputFormat format, byte[] input) throws IOException {
@@ -94,6 +95,7 @@ class InputFormatTest {
             Optional.of(TextEncoding.named("windows-1252")),
             new RecordKey.Separated(":"),
             Optional.empty(),
+            1,
             false,
             MAX_BYTES);
 
@@ -153,6 +155,7 @@ class InputFormatTest {
             Optional.empty(),
             new RecordKey.None(),
             Optional.empty(),
+            1,
             false,
             MAX_BYTES);
 
@@ -278,6 +281,7 @@ class InputFormatTest {
             Optional.empty(),
             new RecordKey.None(),
             Optional.of(';'),
+            1,
             true,
             MAX_BYTES);
 
@@ -297,7 +301,7 @@ class InputFormatTest {
     assertFails(format(InputType.JSON, none), "[{},\n{]", "line 2 is not JSON");
     assertFails(
         format(InputType.JSON, none), "[\n\"" + "x".repeat(MAX_BYTES) + "\"]", "line 2 is longer");
-    assertFails(format(InputType.CSV, none), "a,b\n1,2\n3\n", "line 3 has 1 cells");
+    assertFails(format(InputType.CSV, none), "a,b\n1,2\n3\n", "line 3 has 1 cell,");
     assertFails(format(InputType.CSV, none), "a,b\n1,2\n3,\"x\" y\n5,6\n", "line 3 is not CSV");
     assertFails(format(InputType.CSV, none), "a,b\r\n\r\n\"x\" y,2\r\n", "line 3 is not CSV");
     assertFails(format(InputType.CSV, none), "a,b\n1,\"x\n3,4\n5,6\n", "line 2 is not CSV");
@@ -306,6 +310,64 @@ class InputFormatTest {
     assertFails(format(InputType.CSV, none), "a,a\n1,2\n", "line 1 names two columns 'a'");
     assertFails(format(InputType.CSV, none), "a,b;c\n1,2\n", "--separator");
     assertFails(format(InputType.FILE, none), "x".repeat(MAX_BYTES + 1), "is longer than");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sep=;\r\na;b\r\n1;2\r\n3;4\r\n",
+        "\"sep=:\"\na:b\n1:2\n3:4\n",
+        "\ufeffa,b\r\n1,2\r\n\ufeff\"a\",b\r\n3,4\r\n\u001a",
+        "a,b\n1,2\n3,4\u001a"
+      })
+  void shouldReadCsvThatExcelHasMarkedOrThatWasJoined(String csv) throws Exception {
+    assertThat(read(format(InputType.CSV, new RecordKey.None()), utf8(csv)))
+        .containsExactly("{\"a\":\"1\",\"b\":\"2\"}", "{\"a\":\"3\",\"b\":\"4\"}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-32LE", "UTF-32BE"})
+  void shouldReadJsonLinesThatWindowsHasJoined(String encoding) throws Exception {
+    // given
+    byte[] joined = "\ufeff{\"id\":1}\r\n \t\r\n\ufeff{\"id\":2}\r\n\u001a".getBytes(encoding);
+
+    // when // then
+    for (InputType form : List.of(InputType.LINES, InputType.JSON)) {
+      assertThat(read(format(form, new RecordKey.Field("id")), joined))
+          .containsExactly("1={\"id\":1}", "2={\"id\":2}");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Orders\n\na;b;c\n1;2;3\n",
+        "Orders,,\n,,\na,b,c\n1,2,3\n",
+        "Exported,today\nBy,ann\na,b,c\n1,2,3\n"
+      })
+  void shouldGiveNoRecordOfATableBelowATitle(String csv) {
+    InputFormat format = format(InputType.CSV, new RecordKey.None());
+    assertThatThrownBy(() -> format.open(new ByteArrayInputStream(utf8(csv)), "", notes::add))
+        .hasMessageStartingWith("line 3 has 3 cells")
+        .hasMessageContaining("--header-line 3");
+  }
+
+  @Test
+  void shouldReadOneColumnThatLooksLikeATableBelowATitleWithANote() throws Exception {
+    assertThat(read(format(InputType.CSV, new RecordKey.None()), utf8("at\n1;2\n3;4\n")))
+        .containsExactly("{\"at\":\"1;2\"}", "{\"at\":\"3;4\"}");
+    assertThat(notes).singleElement().asString().contains("--header-line 2");
+  }
+
+  @Test
+  void shouldNameTheCauseInTheWordsOfUsers() {
+    InputFormat csv = format(InputType.CSV, new RecordKey.Field("id"));
+    assertFails(csv, "PK\3\4\24\0", "Excel", "save it as CSV");
+    assertFails(csv, "sep=;\nid;b\n1;2\n3\n", "line 4 has 1 cell,");
+    assertFails(csv, "id,b\n1,2\nb,id\n3,4\n", "line 3 is the header again");
+    assertFails(csv, "ID,b\n1,2\n", "line 2 has no field 'id'", "did you mean 'ID'?");
+    assertThatThrownBy(() -> read(format(InputType.JSON, new RecordKey.None()), utf8("[NaN]")))
+        .hasMessage("line 1 is not JSON: Non-standard token 'NaN'");
   }
 
   private void assertFails(InputFormat format, String input, String... texts) {

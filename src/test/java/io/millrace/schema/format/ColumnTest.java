@@ -42,6 +42,9 @@ class ColumnTest {
         "['string','int'] | '007' | {'string':'007'}",
         "{'type':'array','items':'int'} | '[1, 2]' | [1,2]",
         "['null',{'type':'int','logicalType':'date'}] | '' | null",
+        "{'type':'long','logicalType':'timestamp-millis'} | '2026-01-31 12:00:00+00' | '2026-01-31T12:00:00Z'",
+        "{'type':'long','logicalType':'timestamp-millis'} | '2026-01-31T17:30:00+0530' | '2026-01-31T12:00:00Z'",
+        "{'type':'long','logicalType':'local-timestamp-millis'} | '2026-01-31 12:00:01' | '2026-01-31T12:00:01'",
         "{'type':'int','logicalType':'date'} | 20260131 | '2026-01-31'",
         "{'type':'long','logicalType':'timestamp-millis'} | 1769860800000 | '2026-01-31T12:00:00Z'"
       })
@@ -56,6 +59,8 @@ class ColumnTest {
       value = {
         "'boolean' | 'maybe' | 'a' must be true or false",
         "'int' | '' | 'a' is missing",
+        "{'type':'bytes','logicalType':'decimal','precision':5} | '1,5' | 'a' is no decimal number such as -1234.5: \"1,5\"",
+        "{'type':'long','logicalType':'timestamp-millis'} | '2026-01-31 12:00:00' | 'a' is no time",
         "'long' | '1.23457E+11' | 'a' must be a 64-bit integer",
         "{'type':'array','items':'int'} | '[1],[2]' | 'a' is not JSON",
         "{'type':'int','logicalType':'date'} | 46053 | 'a' is no date",
