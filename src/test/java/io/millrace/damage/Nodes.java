@@ -2,6 +2,7 @@ package io.millrace.damage;
 
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;

@@ -1,12 +1,13 @@
 package io.millrace.damage;
 
-import static io.millrace.damage.Await.require;
+import static io.millrace.testing.Await.require;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.model.PartitionId;
+import io.millrace.testing.Await;
 import io.millrace.testing.Released;
 import java.io.IOException;
 import java.util.ArrayList;

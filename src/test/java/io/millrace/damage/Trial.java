@@ -1,9 +1,10 @@
 package io.millrace.damage;
 
-import static io.millrace.damage.Await.require;
+import static io.millrace.testing.Await.require;
 
 import io.millrace.damage.DamageCase.Order;
 import io.millrace.damage.Sample.Stop;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

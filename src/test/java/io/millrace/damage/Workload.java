@@ -1,8 +1,9 @@
 package io.millrace.damage;
 
-import static io.millrace.damage.Await.require;
+import static io.millrace.testing.Await.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,20 +1,23 @@
-package io.millrace.damage;
+package io.millrace.testing;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits for conditions, with a deadline. */
-final class Await {
-  static final Duration LIMIT = Duration.ofSeconds(Long.getLong("millrace.sweep.wait.seconds", 45));
+public final class Await {
+  public static final Duration LIMIT =
+      Duration.ofSeconds(Long.getLong("millrace.wait.seconds", 45));
   private static final long POLL_NANOS = 30_000_000;
+  private static final long LONGEST_POLL_NANOS = 400_000_000;
 
   private Await() {}
 
   /** Repeats a step until it returns; its exceptions mean "not yet", its errors end the wait. */
-  static <T> T until(Callable<T> step) {
+  public static <T> T until(Callable<T> step) {
     long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (true) {
+    // The pauses grow, so that many who wait leave the processors to what they wait for.
+    for (long pause = POLL_NANOS; ; pause = Math.min(LONGEST_POLL_NANOS, pause * 3 / 2)) {
       try {
         return step.call();
       } catch (Exception e) {
@@ -22,12 +25,12 @@ final class Await {
           throw new AssertionError("after " + LIMIT.toSeconds() + " s: " + e.getMessage(), e);
         }
       }
-      LockSupport.parkNanos(POLL_NANOS);
+      LockSupport.parkNanos(pause);
     }
   }
 
   /** Says "not yet" to {@link #until} unless the condition holds. */
-  static void require(boolean condition, String otherwise) {
+  public static void require(boolean condition, String otherwise) {
     if (!condition) {
       throw new IllegalStateException(otherwise);
     }

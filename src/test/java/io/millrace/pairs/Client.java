@@ -1,0 +1,65 @@
+package io.millrace.pairs;
+
+import io.millrace.pairs.Message.Stored;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** A user who writes and reads one topic in one {@link Way}. Calls throw what was refused. */
+abstract class Client implements AutoCloseable {
+  final Trial trial;
+  final Login login;
+  final String topic;
+
+  Client(Trial trial, Login login) {
+    this.trial = trial;
+    this.login = login;
+    this.topic = trial.topic();
+  }
+
+  /**
+   * A read of one partition to its end.
+   *
+   * @param offset the start; -1 for the first record that exists
+   * @param last if above 0, the start is so many records before the end
+   */
+  record Read(int partition, long offset, int last, boolean committed) {
+    /** The start as URLs and commands have it. */
+    String from() {
+      return last > 0 ? "last:" + last : offset < 0 ? "earliest" : Long.toString(offset);
+    }
+
+    String isolation() {
+      return committed ? "committed" : "uncommitted";
+    }
+  }
+
+  /** A step that may throw anything. */
+  @FunctionalInterface
+  interface Step {
+    void run() throws Exception;
+  }
+
+  /** Writes records; returns the offset of the first, if the way tells it. */
+  OptionalLong write(int partition, List<Message> messages) throws Exception {
+    throw new UnsupportedOperationException("writing");
+  }
+
+  /** Writes records in a transaction and commits it; returns the offset of the first. */
+  long commit(int partition, List<Message> messages) throws Exception {
+    throw new UnsupportedOperationException("transactions");
+  }
+
+  abstract List<Stored> read(Read read) throws Exception;
+
+  /**
+   * Joins a group, reads committed records to the end, commits and leaves.
+   *
+   * @param beforeLeaving runs after the commit, if the way lets a member stay
+   */
+  List<Stored> readAsMember(String group, Step beforeLeaving) throws Exception {
+    throw new UnsupportedOperationException("groups");
+  }
+
+  @Override
+  public void close() {}
+}

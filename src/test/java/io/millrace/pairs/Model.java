@@ -1,0 +1,138 @@
+package io.millrace.pairs;
+
+import io.millrace.pairs.Message.Stored;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** The model of one partition: each offset that was given out, and what has become of it. */
+final class Model {
+  private final int partition;
+  private final List<Entry> log = new ArrayList<>();
+  private final Set<Long> compacted = new HashSet<>();
+  private long start;
+
+  /** The fate of a write. */
+  enum Outcome {
+    PLAIN,
+    COMMITTED,
+    ABORTED,
+    OPEN
+  }
+
+  /**
+   * @param message null for the marker of a transaction
+   */
+  private record Entry(long offset, Message message, Outcome outcome) {}
+
+  Model(int partition) {
+    this.partition = partition;
+  }
+
+  int partition() {
+    return partition;
+  }
+
+  void append(List<Message> messages, Outcome outcome) {
+    messages.forEach(message -> log.add(new Entry(end(), message, outcome)));
+    if (outcome == Outcome.COMMITTED || outcome == Outcome.ABORTED) {
+      log.add(new Entry(end(), null, outcome));
+    }
+  }
+
+  void deleteBefore(long offset) {
+    start = Math.max(start, offset);
+  }
+
+  /** Keeps the last committed record of each key; returns the number of removed records. */
+  int compact(boolean keepsTombstones) {
+    Map<Buffer, Long> newest = new HashMap<>();
+    read(start, true).forEach(each -> newest.put(each.message().key(), each.offset()));
+    for (Stored each : read(start, false)) {
+      boolean isNewest = newest.getOrDefault(each.message().key(), -1L) == each.offset();
+      if (!isNewest || (each.message().value() == null && !keepsTombstones)) {
+        compacted.add(each.offset());
+      }
+    }
+    return compacted.size();
+  }
+
+  boolean isCompacted() {
+    return !compacted.isEmpty();
+  }
+
+  long start() {
+    return start;
+  }
+
+  /** The high watermark. */
+  long end() {
+    return log.size();
+  }
+
+  /** The end for a reader: of committed records, the last stable offset. */
+  long end(boolean committed) {
+    return log.stream()
+        .filter(each -> committed && each.outcome() == Outcome.OPEN)
+        .mapToLong(Entry::offset)
+        .findFirst()
+        .orElse(end());
+  }
+
+  /** The records that a reader gets from this offset on. */
+  List<Stored> read(long from, boolean committed) {
+    return written(from, end(committed))
+        .filter(each -> !compacted.contains(each.offset()))
+        .filter(each -> !committed || each.outcome() != Outcome.ABORTED)
+        .map(each -> new Stored(partition, each.offset(), each.message()))
+        .toList();
+  }
+
+  private Stream<Entry> written(long from, long toExclusive) {
+    return log.stream()
+        .filter(each -> each.offset() >= Math.max(from, start) && each.offset() < toExclusive)
+        .filter(each -> each.message() != null);
+  }
+
+  /** The offset of the last record that a reader of committed records gets. */
+  long lastRecord() {
+    List<Stored> all = read(start, true);
+    return all.get(all.size() - 1).offset();
+  }
+
+  /** Only a group that reads uncommitted records gets past the last stable offset. */
+  private boolean readsCommitted(long position) {
+    return position <= end(true);
+  }
+
+  /** The lag of a group at this position, as docs/reference/http.md defines it. */
+  long lag(long position) {
+    boolean committed = readsCommitted(position);
+    return read(position, committed).isEmpty() ? 0 : end(committed) - Math.max(position, start);
+  }
+
+  long behindTransaction(long position) {
+    return end() - end(readsCommitted(position));
+  }
+
+  long missed(long position) {
+    return Math.max(0, start - position);
+  }
+
+  /**
+   * The timestamps by which the age of a lag may be measured: that of the first unread record, and
+   * those that compaction has removed before it, whose batch may remain.
+   */
+  LongStream firstUnreadMs(long position) {
+    long first = read(position, readsCommitted(position)).get(0).offset();
+    return written(position, first + 1)
+        .filter(each -> each.offset() == first || compacted.contains(each.offset()))
+        .mapToLong(each -> each.message().timestampMs());
+  }
+}

@@ -1,0 +1,362 @@
+package io.millrace.pairs;
+
+import static io.millrace.model.config.TopicSettings.CLEANUP_POLICY;
+import static io.millrace.model.config.TopicSettings.COMPRESSION_TYPE;
+import static io.millrace.model.config.TopicSettings.DELETE_RETENTION_MS;
+import static io.millrace.model.config.TopicSettings.KEY_SCHEMA_VALIDATION;
+import static io.millrace.model.config.TopicSettings.MAX_MESSAGE_BYTES;
+import static io.millrace.model.config.TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS;
+import static io.millrace.model.config.TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS;
+import static io.millrace.model.config.TopicSettings.MIN_CLEANABLE_DIRTY_RATIO;
+import static io.millrace.model.config.TopicSettings.MIN_INSYNC_REPLICAS;
+import static io.millrace.model.config.TopicSettings.RETENTION_MS;
+import static io.millrace.model.config.TopicSettings.VALIDATE_RECORDS;
+import static io.millrace.model.config.TopicSettings.VALUE_SCHEMA_VALIDATION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.TerminalRun;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.endpoint.Listener;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.pairs.Client.Read;
+import io.millrace.pairs.Model.Outcome;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * The features that a topic may have, a row each. A row turns its feature on, makes it act, fails
+ * if it does not, and tells the model what that has changed.
+ */
+enum Row {
+  SCHEMAS(Feature.SCHEMA_REGISTRY, KEY_SCHEMA_VALIDATION, VALUE_SCHEMA_VALIDATION) {
+    @Override
+    void prepare(Trial trial) throws IOException {
+      trial.set(VALUE_SCHEMA_VALIDATION, true);
+      trial.messages().encodeValues(register(trial, "-value"));
+      if (trial.oneOf(true, false)) {
+        trial.set(KEY_SCHEMA_VALIDATION, true);
+        trial.messages().encodeKeys(register(trial, "-key"));
+      }
+    }
+
+    private UnaryOperator<Buffer> register(Trial trial, String suffix) throws IOException {
+      String path = "/registry/subjects/" + trial.topic() + suffix + "/versions";
+      int id =
+          trial
+              .admin()
+              .http()
+              .send("POST", path, JsonObject.of("schema", "\"bytes\""))
+              .getInteger("id");
+      // The broker looks only at the id, so what follows need not be Avro.
+      return bytes -> Buffer.buffer().appendByte((byte) 0).appendInt(id).appendBuffer(bytes);
+    }
+
+    @Override
+    void act(Trial trial) {
+      Message bare = trial.messages().filler(1).withValue(Buffer.buffer("no schema"));
+      trial.refuse(bare, ErrorCode.INVALID_RECORD);
+    }
+  },
+
+  LIMITS(
+      MAX_MESSAGE_BYTES,
+      MESSAGE_TIMESTAMP_BEFORE_MAX_MS,
+      MESSAGE_TIMESTAMP_AFTER_MAX_MS,
+      VALIDATE_RECORDS) {
+    @Override
+    void prepare(Trial trial) {
+      trial.set(MAX_MESSAGE_BYTES, Trial.SEGMENT_BYTES - 100);
+      trial.set(MESSAGE_TIMESTAMP_BEFORE_MAX_MS, TimeUnit.DAYS.toMillis(2));
+      trial.set(MESSAGE_TIMESTAMP_AFTER_MAX_MS, TimeUnit.HOURS.toMillis(2));
+      trial.set(VALIDATE_RECORDS, true);
+    }
+
+    @Override
+    void act(Trial trial) {
+      trial.refuse(trial.messages().filler(Trial.SEGMENT_BYTES - 100), ErrorCode.MESSAGE_TOO_LARGE);
+      long farMs = trial.oneOf(1L, Long.MAX_VALUE / 2);
+      trial.refuse(trial.messages().filler(1).at(farMs), ErrorCode.INVALID_TIMESTAMP);
+    }
+  },
+
+  COMPRESSION(COMPRESSION_TYPE) {
+    @Override
+    void prepare(Trial trial) {
+      String type = trial.oneOf("gzip", "snappy", "lz4", "zstd");
+      boolean sendsBatches = trial.drawn().writer().listener() != Listener.HTTP;
+      if (sendsBatches && trial.oneOf(true, false)) {
+        trial.compressInProducers(type);
+      } else {
+        trial.set(COMPRESSION_TYPE, type);
+      }
+    }
+
+    /** Producers may leave uncompressed what does not shrink. */
+    @Override
+    void act(Trial trial) throws Exception {
+      Model model = trial.someModel();
+      Message small = trial.messages().filler(1);
+      Buffer zeros = small.value().copy().appendBytes(new byte[Trial.SEGMENT_BYTES / 2]);
+      trial.write(model, List.of(small.withValue(zeros)));
+      int leader = trial.leader(model);
+      Path folder = trial.cluster().data(leader).resolve(trial.partition(model).toString());
+      Trial.eventually(
+          () -> {
+            try (Stream<Path> files = Files.list(folder)) {
+              Path newest =
+                  files
+                      .filter(each -> each.toString().endsWith(".log"))
+                      .max(Path::compareTo)
+                      .orElseThrow();
+              assertThat(TerminalRun.run("log", "dump", newest.toString()))
+                  .containsPattern("gzip|snappy|lz4|zstd");
+            }
+          });
+    }
+  },
+
+  ACLS(Feature.ACCESS_CONTROL) {
+    @Override
+    void prepare(Trial trial) throws Exception {
+      List<AclBinding> acls = new ArrayList<>();
+      for (Client writer : List.of(trial.writer(), trial.bystander())) {
+        acls.add(allow(writer, AclOperation.WRITE, ResourceType.TOPIC));
+        acls.add(allow(writer, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID));
+      }
+      acls.add(allow(trial.reader(), AclOperation.READ, ResourceType.TOPIC));
+      acls.add(allow(trial.reader(), AclOperation.READ, ResourceType.GROUP));
+      trial.cluster().kafka().createAcls(acls).all().get();
+    }
+
+    private AclBinding allow(Client client, AclOperation operation, ResourceType type) {
+      return new AclBinding(
+          new ResourcePattern(type, client.topic, PatternType.PREFIXED),
+          new AccessControlEntry(
+              "User:" + client.login.user(), "*", operation, AclPermissionType.ALLOW));
+    }
+
+    /** A stranger may not write, and who may write may not read. */
+    @Override
+    void act(Trial trial) throws Exception {
+      ErrorCode denied = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      try (Client writer = trial.drawn().writer().open(trial, trial.newUser("stranger"));
+          Client reader = trial.drawn().reader().open(trial, trial.bystander().login)) {
+        Trial.assertRefused(() -> writer.write(0, trial.messages().some()), denied);
+        Trial.assertRefused(() -> reader.read(new Read(0, -1, 0, true)), denied);
+        trial.findings().expect(Trial.client(writer.login), Kind.CLIENT_REFUSED);
+        trial.findings().expect(Trial.client(reader.login), Kind.CLIENT_REFUSED);
+      }
+      trial.findings().expect("topic " + trial.topic(), Kind.CLIENT_REFUSED);
+    }
+  },
+
+  QUOTAS {
+    private static final int BYTES_PER_SECOND = 300;
+
+    /** A client may use 10 s of its quota at once; its next request meets the pause. */
+    @Override
+    void act(Trial trial) throws Exception {
+      Model model = trial.someModel();
+      Read both = new Read(model.partition(), model.end(), 0, true);
+      limit(
+          trial,
+          trial.writer(),
+          "producer_byte_rate",
+          () -> {
+            trial.write(model, List.of(trial.messages().filler(11 * BYTES_PER_SECOND)));
+            trial.write(model, List.of(trial.messages().filler(1)));
+          });
+      limit(trial, trial.reader(), "consumer_byte_rate", () -> trial.checkRead(both));
+    }
+
+    private void limit(Trial trial, Client client, String quota, Client.Step use) throws Exception {
+      setQuota(trial, client, quota, (double) BYTES_PER_SECOND);
+      use.run();
+      String subject = Trial.client(client.login);
+      Trial.eventually(
+          () -> assertThat(trial.admin().http().why(subject).encode()).contains(quota));
+      setQuota(trial, client, quota, null);
+    }
+
+    private void setQuota(Trial trial, Client client, String quota, Double rate) throws Exception {
+      ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", client.login.user()));
+      ClientQuotaAlteration change = new ClientQuotaAlteration(user, List.of(new Op(quota, rate)));
+      trial.cluster().kafka().alterClientQuotas(List.of(change)).all().get();
+    }
+  },
+
+  RETENTION(RETENTION_MS) {
+    /** Everything expires, markers too, up to a segment that begins with a record of the future. */
+    @Override
+    void act(Trial trial) throws Exception {
+      long futureMs = System.currentTimeMillis() + TimeUnit.MINUTES.toMillis(50);
+      for (Model model : trial.models()) {
+        trial.roll(model, first -> first.at(futureMs));
+        model.deleteBefore(model.end() - 1);
+      }
+      trial.alter(RETENTION_MS, 1);
+      trial.awaitOffsets(trial.admin());
+    }
+
+    /** Later rows may delete the record of the future, which alone has kept the others. */
+    @Override
+    void finish(Trial trial) throws Exception {
+      trial.alter(RETENTION_MS, TimeUnit.DAYS.toMillis(5));
+    }
+  },
+
+  COMPACTION(CLEANUP_POLICY, MIN_CLEANABLE_DIRTY_RATIO, DELETE_RETENTION_MS) {
+    @Override
+    void prepare(Trial trial) {
+      boolean deletes = trial.has(RETENTION) || trial.has(DELETED_RECORDS);
+      trial.set(CLEANUP_POLICY, deletes ? "compact,delete" : "compact");
+      trial.set(MIN_CLEANABLE_DIRTY_RATIO, 0);
+      trial.messages().requireKeys();
+    }
+
+    @Override
+    void act(Trial trial) {
+      trial.refuse(trial.messages().filler(1).withKey(null), ErrorCode.INVALID_RECORD);
+    }
+
+    /** Later rows write less than a segment, so nothing more is compacted. */
+    @Override
+    void finish(Trial trial) throws Exception {
+      // Tombstones of replicated partitions stay for half a minute at least.
+      boolean keepsTombstones = trial.has(REPLICAS) || trial.oneOf(true, false);
+      if (!keepsTombstones) {
+        trial.alter(DELETE_RETENTION_MS, 0);
+      }
+      for (Model model : trial.models()) {
+        Message doomed = trial.messages().filler(1);
+        trial.write(model, List.of(doomed, doomed.withValue(null)));
+        trial.roll(model, UnaryOperator.identity());
+        assertThat(model.compact(keepsTombstones)).isPositive();
+      }
+      trial.awaitRecords();
+    }
+  },
+
+  TRANSACTIONS(Feature.TRANSACTIONS) {
+    @Override
+    void act(Trial trial) throws Exception {
+      Model model = trial.someModel();
+      trial.interfere(model, Outcome.ABORTED);
+      trial.commit(model, trial.messages().some());
+    }
+
+    /**
+     * One partition ends with markers and aborted records, the other behind an open transaction.
+     */
+    @Override
+    void finish(Trial trial) throws Exception {
+      Model closed = trial.someModel();
+      Model open = trial.model(1 - closed.partition());
+      trial.commit(closed, trial.messages().some());
+      trial.interfere(closed, Outcome.ABORTED);
+      trial.interfere(open, Outcome.OPEN);
+      trial.write(open, trial.messages().some());
+      trial.findings().expect("topic " + trial.topic(), Kind.OPEN_TRANSACTION);
+    }
+  },
+
+  /** The start of a partition may lie within a batch or a transaction. */
+  DELETED_RECORDS {
+    @Override
+    void finish(Trial trial) throws Exception {
+      for (Model model : trial.models()) {
+        model.deleteBefore(trial.between(model.start() + 1, model.lastRecord()));
+        RecordsToDelete before = RecordsToDelete.beforeOffset(model.start());
+        trial.cluster().kafka().deleteRecords(Map.of(trial.partition(model), before)).all().get();
+      }
+    }
+  },
+
+  REPLICAS(MIN_INSYNC_REPLICAS) {
+    @Override
+    void prepare(Trial trial) {
+      trial.replicate(Cluster.SIZE);
+      trial.set(MIN_INSYNC_REPLICAS, trial.oneOf(2, 3));
+    }
+
+    @Override
+    void act(Trial trial) throws Exception {
+      moveLeader(trial, trial.someModel());
+    }
+
+    @Override
+    void finish(Trial trial) throws Exception {
+      for (Model model : trial.models()) {
+        moveLeader(trial, model);
+      }
+    }
+
+    private void moveLeader(Trial trial, Model model) throws Exception {
+      TopicPartition partition = trial.partition(model);
+      int old = trial.leader(model);
+      List<Integer> replicas =
+          IntStream.range(0, Cluster.SIZE).mapToObj(i -> (old + i) % Cluster.SIZE + 1).toList();
+      Admin kafka = trial.cluster().kafka();
+      kafka
+          .alterPartitionReassignments(
+              Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
+          .all()
+          .get();
+      Trial.eventually(
+          () -> {
+            kafka.electLeaders(ElectionType.PREFERRED, Set.of(partition)).partitions().get();
+            assertThat(trial.leader(model)).as("the leader").isEqualTo(replicas.get(0));
+          });
+    }
+  };
+
+  private final List<Object> covered;
+
+  /**
+   * @param covered the topic settings and the constants of {@link Feature} that the row exercises
+   */
+  Row(Object... covered) {
+    this.covered = List.of(covered);
+  }
+
+  List<Object> covered() {
+    return covered;
+  }
+
+  /** Runs before the topic is created. */
+  void prepare(Trial trial) throws Exception {}
+
+  /** Runs between writes; the order of the rows is drawn. */
+  void act(Trial trial) throws Exception {}
+
+  /** Runs after the writes and before the reads, in the order of the rows. */
+  void finish(Trial trial) throws Exception {}
+}
