@@ -197,6 +197,7 @@ public final class Partition {
       offline = Optional.empty();
     }
     checkHealth();
+    repair.onImage(image);
     if (offline.isEmpty() && repair.isStuck(image)) {
       goOffline("the other replicas went out of sync while this one was being repaired");
       awaitsOtherLeader = true;

@@ -142,7 +142,7 @@ public final class PartitionReplication {
   private FollowerAction onReplicated(
       FollowerRole following, ReplicaReply answer, FollowerRole.Result.Appended appended) {
     partition.noteWritten();
-    partition.repair().onAppended(answer, partition.image());
+    partition.repair().onAppended(answer);
     if (appended.highWatermarkMoved()) {
       partition.onCommitted(appended.bytes(), following.replica().highWatermark());
     }

@@ -52,6 +52,7 @@ final class ReplicaRepair {
   private long damagedFrom;
   private long claimedEnd;
   private long refillTo;
+  private boolean hasUncleanLeader;
   private boolean refilled;
 
   ReplicaRepair(Partition partition, PartitionEnvironment environment) {
@@ -153,17 +154,27 @@ final class ReplicaRepair {
           "waiting for the controller to remove this damaged replica from the in-sync replicas");
     }
     refillTo = Math.max(answer.highWatermark(), partition.highWatermark());
+    onImage(image); // The damage may have been found since it arrived.
     state = State.REFILLING;
     return following.cutDamage();
   }
 
+  /**
+   * Called with each image. The replica may be in sync with an unclean leader, and that leader no
+   * longer marked, before the log is truncated.
+   */
+  void onImage(PartitionImage image) {
+    hasUncleanLeader |= state != State.WHOLE && image.leaderUnclean() && !image.mayLead(self);
+  }
+
   /** Called after records of the leader were appended. */
-  void onAppended(ReplicaReply answer, @Nullable PartitionImage image) {
-    if (image != null && image.leaderUnclean() && !image.mayLead(self)) {
+  void onAppended(ReplicaReply answer) {
+    if (hasUncleanLeader) {
       refillTo = Math.min(refillTo, answer.highWatermark()); // Nobody has the rest any more.
     }
     if (state == State.REFILLING && log.endOffset() >= refillTo) {
       state = State.WHOLE;
+      hasUncleanLeader = false;
       refilled = true;
       LOG.info(
           "replica is repaired: topic={} partition={} endOffset={}",

@@ -31,6 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionReplicationTest {
   private static final NodeId SELF = new NodeId(0);
@@ -236,8 +238,9 @@ class PartitionReplicationTest {
   }
 
   /** Or it would resign at each election until the log had grown to its former length. */
-  @Test
-  void shouldBeRepairedWithWhatAnUncleanLeaderHas() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldBeRepairedWithWhatAnUncleanLeaderHas(boolean isInSyncAgainFirst) throws IOException {
     // given
     follow(OTHER, 2);
     partition.replication().onReplicaAnswer(answer(2, 0, 0), batchOf(2, 2));
@@ -259,6 +262,12 @@ class PartitionReplicationTest {
             true,
             none),
         TopicSettings.of(Map.of()));
+    if (isInSyncAgainFirst) {
+      partition.follow(
+          new PartitionImage(
+              0, Optional.of(OTHER), 3, 10, List.of(SELF, OTHER), List.of(SELF, OTHER)),
+          TopicSettings.of(Map.of()));
+    }
 
     // when
     ((FollowerAction.Truncate) partition.replication().onReplicaAnswer(answer(3, 0, 0), NOTHING))
