@@ -39,6 +39,7 @@ final class KnownDifferences {
             d -> d.isError("CreateTopics", "TOPIC_ALREADY_EXISTS", "INVALID_.*") && d.hasMistake(),
             d -> d.isError(ALTER, "INVALID_CONFIG|INVALID_REQUEST", "UNKNOWN_TOPIC_OR_PARTITION"),
             d -> d.isError("Produce", ERROR, "MESSAGE_TOO_LARGE|INVALID_TIMESTAMP") && !d.asked("transactional_id", null),
+            d -> d.isError("Produce", "UNSUPPORTED_COMPRESSION_TYPE", "INVALID_REQUIRED_ACKS") && d.after("acks"),
             d -> d.isError(ALTER, "INVALID_REQUEST", "INVALID_CONFIG") && d.after("setting twice", "twice"),
             d -> d.isError("DeleteRecords", "POLICY_VIOLATION", "OFFSET_OUT_OF_RANGE") && d.after("offset"),
             d -> d.isError("AlterUserScramCredentials", "RESOURCE_NOT_FOUND", "DUPLICATE_RESOURCE")),
@@ -105,12 +106,15 @@ final class KnownDifferences {
             d -> d.isError("Produce", ERROR, ERROR)
                 && d.after("CUT", "OLD_FORMAT", "UNKNOWN_COMPRESSION", "RECORD_BYTES", "UNKNOWN_FORMAT", "COUNT", "NO_RECORDS",
                 "LAST_OFFSET", "CONTROL", "CHECKSUM", "APPEND_TIME", "TWICE", "EMPTY", "BASE_OFFSET")),
+        row("Malformed records in a batch with a right checksum", d -> d.isError("Produce", ERROR, "NONE") && d.after("RECORD_BYTES")),
         row("`DeleteRecords` inside an open transaction", d -> d.isAt("DeleteRecords .*") && d.entry().has("in_transaction", true)),
         row("The largest timestamp after `DeleteRecords`",
             d -> d.isAt("ListOffsets .*(offset|timestamp|leader_epoch)") && d.entry().has("timestamp", -3)
                 && d.entry().has("has_deleted", true)),
         row("Limits of a fetch",
-            d -> d.is(RECORDS, "absent", ANY) && d.asked("limits_partitions", true),
+            d -> d.is(RECORDS, "absent", ANY) && (d.asked("limits_partitions", true) || d.request().fields().number("max_bytes") <= 200),
+            d -> d.is("Fetch .*aborted_transactions", "null", ANY) && d.beside().list("records").isEmpty()
+                && (d.asked("limits_partitions", true) || d.request().fields().number("max_bytes") <= 200),
             d -> d.isAt(RECORDS) && d.request().fields().number("session_epoch") > 0 && d.request().fields().number("max_bytes") <= 200),
         row("Details of a fetch's answer",
             d -> d.isAt("Fetch .*last_stable_offset") && d.asked("isolation_level", 0) && d.beside().has("high_watermark", d.millrace()),
@@ -161,7 +165,9 @@ final class KnownDifferences {
   private static List<List<Known>> ofGroups() {
     return List.of(
         row("A group that never had members and has no offsets", d -> d.is("ListGroups groups", ".*protocol_type=}", "absent")),
-        row("`DescribeGroups` during a rebalance",
+        row("Descriptions of groups",
+            d -> d.is("ConsumerGroupDescribe groups.members", "absent", ".*instance_id=[a-z]+-instance.*")
+                && d.beside().has("group_state", "Stable") && d.beside().list("members").isEmpty(),
             d -> d.is("DescribeGroups groups.protocol_data", "", ANY) && !d.beside().has("group_state", "Stable"),
             d -> d.is("DescribeGroups groups.members.member_assignment", ANY, "") && d.beside().has("member_metadata", "")),
         row("A static classic member that restarts with other metadata", d -> d.isAt("JoinGroup .*") && d.after("restart with other metadata")),

@@ -23,12 +23,16 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -61,6 +65,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,6 +131,32 @@ class KafkaAnswersIT {
             .setMaxBytes(maxBytes)
             .setTopics(List.of(new FetchTopic().setTopic(TOPIC).setPartitions(List.of(partition))));
     return ((FetchResponseData) ask(FETCH, 12, request)).responses().get(0).partitions().get(0);
+  }
+
+  @Test
+  void shouldRefuseAnAclWithAValueOfFilters() throws IOException {
+    // given
+    var anyOperation =
+        new CreateAclsRequestData.AclCreation()
+            .setResourceType(ResourceType.TOPIC.code())
+            .setResourceName(TOPIC)
+            .setResourcePatternType(PatternType.LITERAL.code())
+            .setPrincipal("User:ann")
+            .setHost("*")
+            .setOperation(AclOperation.ANY.code())
+            .setPermissionType(AclPermissionType.ALLOW.code());
+
+    // when
+    var answer =
+        (CreateAclsResponseData)
+            ask(
+                ApiMessageType.CREATE_ACLS,
+                3,
+                new CreateAclsRequestData().setCreations(List.of(anyOperation)));
+
+    // then
+    assertThat(answer.results().get(0).errorCode()).isEqualTo(Errors.INVALID_REQUEST.code());
+    assertThat(answer.results().get(0).errorMessage()).contains("operation must not be ANY");
   }
 
   @Test

@@ -8,12 +8,14 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
@@ -42,7 +44,7 @@ final class CreateAclsHandler extends ApiHandler<CreateAclsRequestData> {
     for (AclCreation creation : request.creations()) {
       AclCreationResult result = new AclCreationResult();
       try {
-        Acl acl = AclBindings.toAcl(CreateAclsRequest.aclBinding(creation));
+        Acl acl = AclBindings.toAcl(binding(creation));
         call.access().administration().requireEffective(acl);
         valid.add(acl);
         ofValid.add(result);
@@ -62,6 +64,15 @@ final class CreateAclsHandler extends ApiHandler<CreateAclsRequestData> {
               return 0;
             }),
         count -> new CreateAclsResponseData().setResults(results));
+  }
+
+  /** Kafka's classes throw for the values that only filters may have, such as ANY. */
+  private static AclBinding binding(AclCreation creation) {
+    try {
+      return CreateAclsRequest.aclBinding(creation);
+    } catch (IllegalArgumentException e) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "in an ACL, " + e.getMessage(), e);
+    }
   }
 
   private static void fail(AclCreationResult result, Throwable failure) {
