@@ -164,6 +164,9 @@
 # The enabled TLS versions. [list, comma-separated]
 #tls.protocols: "TLSv1.3,TLSv1.2"
 
+# Implementation of TLS, also between nodes; auto is BoringSSL where it can be used, else the JDK's. [choice, one of auto, boringssl, jdk]
+#tls.engine: jdk
+
 # Allows listening on addresses beyond this machine without TLS and client authentication. [boolean, true or false]
 #insecure.allow: false
 

@@ -1,5 +1,7 @@
 package io.millrace.cluster;
 
+import io.millrace.model.StreamException;
+import io.millrace.tls.TlsEngine;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.EventBusOptions;
@@ -27,7 +29,7 @@ final class BusPort {
             .setConnectTimeout(CONNECT_MS)
             .setReconnectAttempts(0)
             .setTrustAll(false);
-    config.tls().ifPresent(tls -> tls.applyTo(options));
+    config.tls().ifPresent(tls -> tls.applyTo(options, tls.engine()));
     return options;
   }
 
@@ -35,10 +37,10 @@ final class BusPort {
    * Uses other certificates for new connections. Vert.x can do that for each server and client, but
    * does not give out those of its event bus.
    */
-  static Future<?> update(EventBus bus, ClusterTls tls) {
+  static Future<?> update(EventBus bus, ClusterTls tls, TlsEngine running) {
     EventBusOptions options = new EventBusOptions();
-    tls.applyTo(options);
     try {
+      tls.applyTo(options, running);
       NetServer server = (NetServer) partOf(bus, "server");
       NetClient client = (NetClient) partOf(bus, "client");
       return Future.all(
@@ -47,7 +49,7 @@ final class BusPort {
               new NetClientOptions(options.toJson())
                   .setHostnameVerificationAlgorithm("")
                   .getSslOptions()));
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException | StreamException e) {
       return Future.failedFuture(e);
     }
   }

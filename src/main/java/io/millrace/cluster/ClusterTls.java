@@ -9,6 +9,7 @@ import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tls.TlsEngine;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
@@ -29,10 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterTls {
   private final PemKeyPair own;
   private final String authority;
+  private final TlsEngine engine;
 
-  private ClusterTls(PemKeyPair own, String authority) {
+  private ClusterTls(SettingValues settings, PemKeyPair own, String authority) {
     this.own = own;
     this.authority = authority;
+    this.engine = TlsEngine.choose(settings, peerCertificates());
   }
 
   /**
@@ -51,6 +54,7 @@ public final class ClusterTls {
     }
     ClusterTls tls =
         new ClusterTls(
+            settings,
             new PemKeyPair(
                     read(settings, ClusterSettings.CLUSTER_TLS_CERTIFICATE, "CERTIFICATE"),
                     read(settings, ClusterSettings.CLUSTER_TLS_KEY, "PRIVATE KEY"))
@@ -110,7 +114,22 @@ public final class ClusterTls {
         : new StreamException(ErrorCode.INVALID_CONFIG, text, cause);
   }
 
-  void applyTo(EventBusOptions options) {
+  /** The engine for these files, if the node starts with them. */
+  public TlsEngine engine() {
+    return engine;
+  }
+
+  /** The other nodes are expected to have such keys as this one or the authority. */
+  private String peerCertificates() {
+    return own.certificates() + authority;
+  }
+
+  /**
+   * @param running the engine that the node has started with
+   * @throws StreamException INVALID_CONFIG if the files need another
+   */
+  void applyTo(EventBusOptions options, TlsEngine running) {
+    running.applyTo(options, peerCertificates());
     options
         .setSsl(true)
         .setKeyCertOptions(

@@ -1,20 +1,15 @@
 package io.millrace.endpoint;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.millrace.model.Metrics;
 import io.millrace.model.Metrics.Sample;
 import io.millrace.model.TimeSource;
-import java.io.ByteArrayInputStream;
+import io.millrace.tls.PemCertificates;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class CertificateMeters {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateMeters.class);
   private static final double DAY_MS = (double) TimeUnit.DAYS.toMillis(1);
-
-  /** A file may hold the key, too. */
-  private static final Pattern CERTIFICATE =
-      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
   private final String listener;
   private final TimeSource time;
@@ -60,25 +51,18 @@ public final class CertificateMeters {
     Map<Name, Long> found = new HashMap<>();
     files.forEach(
         (setting, pem) -> {
-          for (Matcher block = CERTIFICATE.matcher(pem); block.find(); ) {
-            try {
-              X509Certificate each = parse(block.group());
-              found.merge(
-                  new Name(setting, each.getSubjectX500Principal().getName()),
-                  each.getNotAfter().toInstant().toEpochMilli(),
-                  Math::max);
-            } catch (CertificateException e) {
-              LOG.warn("cannot read when a certificate in {} expires: {}", setting, e.getMessage());
-            }
+          for (X509Certificate each : PemCertificates.parse(pem, cause -> warn(setting, cause))) {
+            found.merge(
+                new Name(setting, each.getSubjectX500Principal().getName()),
+                each.getNotAfter().toInstant().toEpochMilli(),
+                Math::max);
           }
         });
     expiriesMs = found;
   }
 
-  private static X509Certificate parse(String pem) throws CertificateException {
-    return (X509Certificate)
-        CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
+  private static void warn(String setting, CertificateException cause) {
+    LOG.warn("cannot read when a certificate in {} expires: {}", setting, cause.getMessage());
   }
 
   private List<Sample> samples() {

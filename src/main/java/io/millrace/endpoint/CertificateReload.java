@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tls.TlsEngine;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServerOptions;
@@ -75,11 +76,12 @@ public final class CertificateReload<T> {
     CertificateMeters meters = new CertificateMeters(metrics, listener.title(), TimeSource.SYSTEM);
     String setting = ListenerSettings.TLS_CERTIFICATE_FILE.name();
     CertificateExpiry expiry = new CertificateExpiry(setting, TimeSource.SYSTEM);
+    TlsEngine engine = ListenerTls.engine(settings, listener.tlsEnable());
     return new CertificateReload<>(
         listener.title(),
         () -> {
           NetServerOptions options = new NetServerOptions();
-          ListenerTls.apply(settings, listener.tlsEnable(), options);
+          ListenerTls.apply(settings, listener.tlsEnable(), engine, options);
           expiry.check(ListenerTls.keyPair(settings, listener.tlsEnable()).certificate(setting));
           return options.getSslOptions();
         },

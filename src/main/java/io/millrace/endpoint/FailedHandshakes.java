@@ -1,7 +1,12 @@
 package io.millrace.endpoint;
 
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.tls.TlsEngine;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +22,10 @@ import org.slf4j.LoggerFactory;
 public final class FailedHandshakes {
   private static final Logger LOG = LoggerFactory.getLogger(FailedHandshakes.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** As in {@code error:10000418:SSL routines:OPENSSL_internal:TLSV1_ALERT_UNKNOWN_CA}. */
+  private static final Pattern BORINGSSL_CODE =
+      Pattern.compile(":OPENSSL_internal:(\\w+?_ALERT_)?(\\w+)");
 
   private final Listener listener;
   private final TimeSource time;
@@ -48,9 +57,30 @@ public final class FailedHandshakes {
         "a TLS handshake failed: listener={} others={} cause={}",
         listener.title(),
         untold,
-        reason.getMessage());
+        describe(reason));
     nextNanos = now + INTERVAL_NANOS;
     untold = 0;
+  }
+
+  /** The reason in words: BoringSSL has codes, and wraps the verdict on a certificate. */
+  private static String describe(Throwable reason) {
+    String message = String.valueOf(reason.getMessage());
+    Throwable wrapped = reason.getCause();
+    if (wrapped != null && message.equals("General OpenSslEngine problem")) {
+      return describe(wrapped);
+    }
+    Matcher code = BORINGSSL_CODE.matcher(message);
+    if (!code.find()) {
+      return message;
+    }
+    String name = code.group(2).toLowerCase(Locale.ROOT);
+    if (code.group(1) != null) {
+      return "Received fatal alert: " + name;
+    }
+    return name.equals("peer_did_not_return_a_certificate")
+        ? "the client sent no certificate; keys other than %s need %s=jdk"
+            .formatted(TlsEngine.BORINGSSL_PEER_KEYS, ListenerSettings.TLS_ENGINE)
+        : name.replace('_', ' ');
   }
 
   private static boolean isClosed(Throwable reason) {

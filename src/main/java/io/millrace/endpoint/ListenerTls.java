@@ -9,6 +9,7 @@ import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tls.TlsEngine;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.NetServerOptions;
@@ -37,14 +38,20 @@ public final class ListenerTls {
    * Enables TLS in a listener's options if its setting says so.
    *
    * @throws StreamException INVALID_CONFIG if a file is missing, unreadable or not PEM, the key is
-   *     not the certificate's, or a protocol is not known
+   *     not the certificate's, a protocol is not known, or the engine cannot be used
    */
   public static void apply(
       SettingValues settings, Setting<Boolean> enable, NetServerOptions options) {
-    if (!settings.get(enable)) {
-      return;
+    if (settings.get(enable)) {
+      apply(settings, enable, engine(settings, enable), options);
     }
+  }
+
+  /** Enables TLS with an engine that was chosen before. */
+  static void apply(
+      SettingValues settings, Setting<Boolean> enable, TlsEngine engine, NetServerOptions options) {
     PemKeyPair own = keyPair(settings, enable);
+    String authorities = authorities(settings, enable);
     options
         .setSsl(true)
         .setKeyCertOptions(
@@ -59,16 +66,21 @@ public final class ListenerTls {
       options
           .setClientAuth(
               clients == TlsClientAuth.REQUIRED ? ClientAuth.REQUIRED : ClientAuth.REQUEST)
-          .setTrustOptions(
-              new PemTrustOptions()
-                  .addCertValue(
-                      bytes(
-                          pem(
-                              settings,
-                              ListenerSettings.TLS_CLIENT_CA_FILE,
-                              "CERTIFICATE",
-                              enable))));
+          .setTrustOptions(new PemTrustOptions().addCertValue(bytes(authorities)));
     }
+    engine.applyTo(options, authorities);
+  }
+
+  /** Chooses the engine for the files as they are now; throws as {@link #apply}. */
+  public static TlsEngine engine(SettingValues settings, Setting<Boolean> enable) {
+    return TlsEngine.choose(settings, authorities(settings, enable));
+  }
+
+  /** The authorities of clients' certificates; empty if clients are asked for none. */
+  private static String authorities(SettingValues settings, Setting<Boolean> enable) {
+    return settings.get(ListenerSettings.TLS_CLIENT_AUTH) == TlsClientAuth.NONE
+        ? ""
+        : pem(settings, ListenerSettings.TLS_CLIENT_CA_FILE, "CERTIFICATE", enable);
   }
 
   /** Reads the listeners' certificates and key; throws as {@link #apply}. */

@@ -3,7 +3,7 @@
  * their memory, the node's state, and the interface by which an endpoint adds routes to the HTTP
  * listener.
  *
- * <p>May import: endpoint.access, access, bus, record, model.*, Vert.x and the Netty below it.
+ * <p>May import: endpoint.access, access, bus, record, tls, model.*, Vert.x and the Netty below it.
  *
  * <p>Threading: said by each class.
  */

@@ -135,8 +135,11 @@ final class PackagePlan {
                   "metadata.file",
                   "metadata.raft",
                   "model.*"),
+          row("tls", "the engine of TLS, for the listeners and the bus")
+              .importing("model", "model.config")
+              .using(VERTX_CORE),
           row("cluster", "joining: discovery, node identity, routes")
-              .importing("model.*")
+              .importing("tls", "model.*")
               .using(HAZELCAST, VERTX),
           generated("bus.message", "messages between verticles of different nodes"),
           row("bus.request", "the messages on the bus, and their addresses")
@@ -230,7 +233,14 @@ final class PackagePlan {
               .using(VERTX),
           row("endpoint", "what every listener shares: TLS, limits, frames")
               .importing(
-                  "endpoint.access", "access.*", "diagnosis", "quota", "bus.*", "record", "model.*")
+                  "endpoint.access",
+                  "access.*",
+                  "diagnosis",
+                  "quota",
+                  "bus.*",
+                  "record",
+                  "tls",
+                  "model.*")
               .using(VERTX),
           row("endpoint.transaction", "transactions that the server writes for clients")
               .importing("bus.*", "record", "model.*")

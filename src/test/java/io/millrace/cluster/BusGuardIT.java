@@ -200,10 +200,32 @@ class BusGuardIT {
     }
   }
 
+  private static Map<String, String> withEngine(String certificate, String engine) {
+    Map<String, String> settings = new HashMap<>(BusNode.tls(certificate));
+    settings.put("tls.engine", engine);
+    return settings;
+  }
+
   @Test
-  void shouldNotTalkToAnotherNodeThanTheOneThatItMeans() throws Exception {
+  void shouldTalkToANodeWithTheOtherEngine() throws Exception {
     // given
-    BusNode one = start(1, BusNode.tls("1"));
+    BusNode one = start(1, withEngine("1", "auto"));
+    BusNode two = start(2, withEngine("2", "jdk"));
+    BusNode.until(() -> one.node().routes().hasRoute("2") && two.node().routes().hasRoute("1"));
+
+    // when
+    one.send(2, 1, 5);
+    two.send(1, 1, 6);
+
+    // then
+    assertThat(List.of(two.receive(), one.receive())).containsExactly(5L, 6L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "jdk"})
+  void shouldNotTalkToAnotherNodeThanTheOneThatItMeans(String engine) throws Exception {
+    // given
+    BusNode one = start(1, withEngine("1", engine));
     Map<String, String> asThree = new HashMap<>(BusNode.tls("3"));
     asThree.put("node.id", "3");
     BusNode impostor = start(2, asThree);

@@ -18,8 +18,15 @@ import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(strings = {"auto", "jdk"})
 class CertificateReloadIT {
+  @Parameter private String engine;
+
   @TempDir private Path files;
 
   private String put(String who, String what) throws IOException {
@@ -53,6 +60,8 @@ class CertificateReloadIT {
         LogLines lines = new LogLines(CertificateReload.class);
         HttpFixture server =
             HttpFixture.ready(
+                "tls.engine",
+                engine,
                 "http.tls.enable",
                 "true",
                 "tls.certificate.file",

@@ -34,6 +34,13 @@ public final class TestTls {
 
   /** What a client needs that trusts the test authority. */
   public static SSLContext client(boolean withCertificate) {
+    return client(withCertificate ? "client" : "");
+  }
+
+  /**
+   * @param who the owner of its certificate; empty for none
+   */
+  public static SSLContext client(String who) {
     try {
       KeyStore trusted = KeyStore.getInstance("PKCS12");
       trusted.load(null, null);
@@ -43,9 +50,8 @@ public final class TestTls {
       trust.init(trusted);
       KeyStore mine = KeyStore.getInstance("PKCS12");
       mine.load(null, null);
-      if (withCertificate) {
-        mine.setKeyEntry(
-            "client", key("client"), new char[0], new Certificate[] {certificate("client")});
+      if (!who.isEmpty()) {
+        mine.setKeyEntry("client", key(who), new char[0], new Certificate[] {certificate(who)});
       }
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -67,7 +73,7 @@ public final class TestTls {
   private static PrivateKey key(String who) throws Exception {
     String text = Files.readString(Path.of(pem(who, "key")), StandardCharsets.US_ASCII);
     String base64 = text.replaceAll("-----[A-Z ]+-----|\\s", "");
-    return KeyFactory.getInstance("EC")
+    return KeyFactory.getInstance(certificate(who).getPublicKey().getAlgorithm())
         .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(base64)));
   }
 }

@@ -44,7 +44,13 @@ final class BrokerProcess implements AutoCloseable {
   /** Starts a broker on free ports and waits until it says that it is ready. */
   static BrokerProcess start(Path data, String... settings)
       throws IOException, InterruptedException {
-    BrokerProcess broker = launch(data, settings);
+    return start(Map.of(), data, settings);
+  }
+
+  /** The same with more variables in its environment. */
+  static BrokerProcess start(Map<String, String> environment, Path data, String... settings)
+      throws IOException, InterruptedException {
+    BrokerProcess broker = new BrokerProcess(java(environment, arguments(data, settings)));
     broker.awaitReady();
     return broker;
   }

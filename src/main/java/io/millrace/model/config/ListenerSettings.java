@@ -50,6 +50,11 @@ public final class ListenerSettings {
                   + " required: others cannot connect.");
   public static final Setting<List<String>> TLS_PROTOCOLS =
       Setting.list("tls.protocols", List.of("TLSv1.3", "TLSv1.2")).doc("The enabled TLS versions.");
+  public static final Setting<TlsEngineChoice> TLS_ENGINE =
+      Setting.choice("tls.engine", TlsEngineChoice.JDK)
+          .doc(
+              "Implementation of TLS, also between nodes; auto is BoringSSL where it can be used,"
+                  + " else the JDK's.");
   public static final Setting<Boolean> INSECURE_ALLOW =
       Setting.bool("insecure.allow", false)
           .doc(
@@ -150,6 +155,13 @@ public final class ListenerSettings {
               .formatted(MAX_CONNECTIONS_PER_IP_OVERRIDES, override));
     }
     return Map.entry(override.substring(0, colon), Integer.parseInt(number));
+  }
+
+  /** The implementation of TLS that is asked for. */
+  public enum TlsEngineChoice {
+    AUTO,
+    BORINGSSL,
+    JDK
   }
 
   /** Whether clients can or must authenticate with a certificate. */

@@ -18,7 +18,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(strings = {"auto", "jdk"})
 class HttpTlsIT {
   private static final String[] TLS = {
     "http.tls.enable", "true",
@@ -26,9 +31,13 @@ class HttpTlsIT {
     "tls.key.file", TestTls.pem("server", "key")
   };
 
-  private static HttpFixture server(String... more) {
+  @Parameter private String engine;
+
+  private HttpFixture server(String... more) {
     return HttpFixture.ready(
-        Stream.of(List.of(TLS), List.of(more)).flatMap(List::stream).toArray(String[]::new));
+        Stream.of(List.of(TLS), List.of("tls.engine", engine), List.of(more))
+            .flatMap(List::stream)
+            .toArray(String[]::new));
   }
 
   private static HttpResponse<String> get(HttpFixture server, boolean withCertificate)

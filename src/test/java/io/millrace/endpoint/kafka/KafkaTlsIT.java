@@ -27,8 +27,13 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's own clients over TLS. */
+@ParameterizedClass
+@ValueSource(strings = {"auto", "jdk"})
 final class KafkaTlsIT {
   private static final String[] TLS = {
     "kafka.tls.enable", "true",
@@ -36,11 +41,16 @@ final class KafkaTlsIT {
     "tls.key.file", TestTls.pem("server", "key")
   };
 
+  @Parameter private String engine;
+
   @TempDir Path data;
 
   private KafkaBroker broker(String... more) {
     return new KafkaBroker(
-        data, Stream.of(List.of(TLS), List.of(more)).flatMap(List::stream).toArray(String[]::new));
+        data,
+        Stream.of(List.of(TLS), List.of("tls.engine", engine), List.of(more))
+            .flatMap(List::stream)
+            .toArray(String[]::new));
   }
 
   private static Properties client(KafkaBroker broker) {
