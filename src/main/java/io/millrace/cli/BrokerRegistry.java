@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The schema registry of the broker that a command talks to. The ids of any other one, such as that
@@ -26,14 +27,15 @@ final class BrokerRegistry {
    * Finds it, on the host of a bootstrap server.
    *
    * @param settings of the client
+   * @param at the registry at a URL
    * @throws StreamException INVALID_CONFIG if another cluster answers there
    */
-  static RegistryOptions find(Map<String, String> settings, Admin admin, LoginOptions login)
+  static RegistryOptions find(
+      Map<String, String> settings, Admin admin, Function<String, RegistryOptions> at)
       throws InterruptedException {
     if ("websocket".equals(settings.get("via"))) {
       String http = addresses(settings).get(0);
-      return new RegistryOptions(
-          url(hasTls(settings), hostOf(http), portOf(http, USUAL_PORT)), login, settings);
+      return at.apply(url(hasTls(settings), hostOf(http), portOf(http, USUAL_PORT)));
     }
     ClusterDetails cluster;
     try {
@@ -45,10 +47,19 @@ final class BrokerRegistry {
         throw new StreamException(
             ErrorCode.INVALID_CONFIG, "say where the broker's registry is with --registry", e);
       }
-      return new RegistryOptions(url(settings, List.of()), login, settings);
+      return at.apply(url(settings, List.of()));
     }
-    RegistryOptions registry = new RegistryOptions(url(settings, cluster.nodes()), login, settings);
-    requireCluster(registry, cluster.clusterId());
+    RegistryOptions registry = at.apply(url(settings, cluster.nodes()));
+    try {
+      requireCluster(registry, cluster.clusterId());
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.CONNECTION_LOST || !registry.hasUnusedTlsFiles()) {
+        throw e;
+      }
+      // Nodes do not advertise whether their HTTP port has TLS.
+      registry = at.apply(registry.url().replaceFirst("^http:", "https:"));
+      requireCluster(registry, cluster.clusterId());
+    }
     return registry;
   }
 

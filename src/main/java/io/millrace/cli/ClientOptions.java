@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Options of every command that talks to a broker: its address, and settings of the client. */
 final class ClientOptions {
@@ -22,6 +25,9 @@ final class ClientOptions {
           "The broker's TCP address (default: MILLRACE_BOOTSTRAP_SERVER, or else 127.0.0.1:7070);"
               + " over WebSocket its HTTP address (default: 127.0.0.1:8080).")
   private @Nullable String bootstrapServer;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   @Mixin private LoginOptions login = new LoginOptions();
 
@@ -47,7 +53,18 @@ final class ClientOptions {
     }
     LoginOptions.override(settings, login.settings(System.getenv()));
     LoginOptions.override(settings, properties);
+    String tls = settings.get(ClientSettings.TLS_ENABLED.name());
+    if (tls == null ? namesHttpsRegistry() : tls.equals("false")) {
+      // They are for the registry alone. Otherwise the client takes them for a forgotten
+      // tls.enabled.
+      settings.keySet().removeAll(RegistryTls.FILES);
+    }
     return settings;
+  }
+
+  private boolean namesHttpsRegistry() {
+    OptionSpec option = command == null ? null : command.findOption("--registry");
+    return option != null && RegistryOptions.isHttps(RegistryOptions.url(option.getValue()));
   }
 
   /**
@@ -59,8 +76,9 @@ final class ClientOptions {
       throws InterruptedException {
     return new RegistrySchemas(
         registry == null && System.getenv(RegistryOptions.VARIABLE) == null
-            ? BrokerRegistry.find(settings, admin, login)
-            : new RegistryOptions(registry, login, settings));
+            ? BrokerRegistry.find(
+                settings, admin, url -> new RegistryOptions(url, login, settings, properties))
+            : new RegistryOptions(registry, login, settings, properties));
   }
 
   /** See {@link LoginOptions#authorization}. */

@@ -22,12 +22,7 @@ final class LoginFile {
    * @throws StreamException INVALID_CONFIG if the file cannot be read or has no log-in
    */
   static Map<String, String> read(Path file) {
-    Properties given;
-    try {
-      given = UserText.properties(file);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new StreamException(ErrorCode.INVALID_CONFIG, file + " cannot be read: " + e, e);
-    }
+    Properties given = properties(file);
     Map<String, String> settings = new HashMap<>();
     copy(given, "sasl.jaas.config", settings, "sasl.jaas.config");
     copy(given, "sasl.mechanism", settings, "sasl.mechanism");
@@ -39,11 +34,31 @@ final class LoginFile {
       settings.put("tls.enabled", "true");
     }
     copy(given, "tls.enabled", settings, "tls.enabled");
-    if ("true".equals(settings.get("tls.enabled"))
-        && "PEM".equals(given.getProperty("ssl.truststore.type"))) {
+    if ("true".equals(settings.get("tls.enabled"))) {
+      settings.putAll(trust(given));
+    }
+    return settings;
+  }
+
+  /** The setting of the file's trusted certificates, whether or not the TCP port has TLS. */
+  static Map<String, String> trust(Path file) {
+    return trust(properties(file));
+  }
+
+  private static Map<String, String> trust(Properties given) {
+    Map<String, String> settings = new HashMap<>();
+    if ("PEM".equals(given.getProperty("ssl.truststore.type"))) {
       copy(given, "ssl.truststore.location", settings, "tls.trust.pem");
     }
     return settings;
+  }
+
+  private static Properties properties(Path file) {
+    try {
+      return UserText.properties(file);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StreamException(ErrorCode.INVALID_CONFIG, file + " cannot be read: " + e, e);
+    }
   }
 
   private static void copy(Properties from, String name, Map<String, String> to, String newName) {

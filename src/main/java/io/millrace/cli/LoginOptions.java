@@ -124,6 +124,11 @@ final class LoginOptions {
         .or(() -> Optional.ofNullable(login).map(LoginOptions::basic));
   }
 
+  /** See {@link LoginFile#trust(Path)}. */
+  Map<String, String> trust() {
+    return login == null ? Map.of() : LoginFile.trust(login);
+  }
+
   private static String basic(Path file) {
     Matcher credentials = CREDENTIALS.matcher(LoginFile.read(file).getOrDefault(JAAS, ""));
     if (!credentials.find()) {

@@ -1,7 +1,9 @@
 package io.millrace.cli;
 
+import io.millrace.client.ClientSettings;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -11,8 +13,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,18 +40,29 @@ final class RegistryOptions {
 
   @Mixin private LoginOptions login = new LoginOptions();
 
+  @Option(
+      names = "--property",
+      paramLabel = "NAME=VALUE",
+      description = "A client setting, such as tls.trust.pem=ca.pem; may be repeated.")
+  private Map<String, String> properties = new LinkedHashMap<>();
+
   /** Those of the client beside which the registry is asked; null if there is none. */
   private @Nullable Map<String, String> settings;
 
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  private @Nullable HttpClient client;
 
   RegistryOptions() {}
 
   RegistryOptions(String url, @Nullable Path login) {
-    this(url, new LoginOptions(login), Map.of());
+    this(url, new LoginOptions(login), Map.of(), Map.of());
   }
 
-  RegistryOptions(@Nullable String url, LoginOptions login, Map<String, String> settings) {
+  RegistryOptions(
+      @Nullable String url,
+      LoginOptions login,
+      Map<String, String> settings,
+      Map<String, String> properties) {
+    this.properties = properties;
     this.settings = settings;
     this.url = url;
     this.login = login;
@@ -56,8 +73,22 @@ final class RegistryOptions {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
+  static boolean isHttps(String url) {
+    return url.toLowerCase(Locale.ROOT).startsWith("https:");
+  }
+
+  /** Whether the user has given files for TLS, although the address has none. */
+  boolean hasUnusedTlsFiles() {
+    return !isHttps(url()) && !RegistryTls.files(login, properties).isEmpty();
+  }
+
   String url() {
-    String chosen = url == null ? System.getenv(VARIABLE) : url;
+    return url(url);
+  }
+
+  /** The address that counts if the option has this value. */
+  static String url(@Nullable String option) {
+    String chosen = option == null ? System.getenv(VARIABLE) : option;
     return chosen == null ? "http://127.0.0.1:8080/registry" : chosen.replaceFirst("/+$", "");
   }
 
@@ -98,12 +129,9 @@ final class RegistryOptions {
         .ifPresent(value -> request.header("Authorization", value));
     HttpResponse<String> response;
     try {
-      response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      response = client().send(request.build(), HttpResponse.BodyHandlers.ofString());
     } catch (IOException e) {
-      throw new StreamException(
-          ErrorCode.CONNECTION_LOST,
-          "no registry answers at " + url() + "; say where it is with --registry",
-          e);
+      throw new StreamException(ErrorCode.CONNECTION_LOST, whyUnreachable(e), e);
     }
     if (response.statusCode() >= FIRST_ERROR_STATUS) {
       throw new StreamException(
@@ -111,6 +139,28 @@ final class RegistryOptions {
           message(response));
     }
     return response.body();
+  }
+
+  private HttpClient client() throws InterruptedException {
+    if (client == null) {
+      HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
+      Map<String, String> files = isHttps(url()) ? RegistryTls.files(login, properties) : Map.of();
+      client = (files.isEmpty() ? builder : builder.sslContext(RegistryTls.context(files))).build();
+    }
+    return client;
+  }
+
+  private String whyUnreachable(IOException failure) {
+    String why = "no registry answers at " + url() + "; say where it is with --registry";
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return "the certificate of the registry at %s is not accepted: %s; a private authority is named with --property %s=FILE"
+            .formatted(url(), cause.getMessage(), RegistryTls.TRUST);
+      } else if (cause instanceof SSLException) {
+        why = "TLS with the registry at %s failed: %s".formatted(url(), cause.getMessage());
+      }
+    }
+    return why;
   }
 
   private static String message(HttpResponse<String> response) {
@@ -128,6 +178,9 @@ final class RegistryOptions {
     }
     Map<String, String> saved = SavedClientSettings.read(System.getenv());
     LoginOptions.override(saved, login.settings(System.getenv()));
+    // A misspelt name is refused.
+    SettingValues unused = SettingValues.of(ClientSettings.all(), properties);
+    LoginOptions.override(saved, properties);
     return saved;
   }
 }
