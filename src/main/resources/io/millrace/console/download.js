@@ -11,7 +11,7 @@ const MAX_RECORDS = 10000;
 const MAX_BYTES = 50e6;
 /** Records are completed so many at a time, which bounds what is read beyond the limit in bytes. */
 const STEP = 50;
-const COLUMNS = ['partition', 'offset', 'timestamp', 'key', 'value', 'headers', 'keyFormat', 'valueFormat'];
+const COLUMNS = ['partition', 'offset', 'timestamp', 'key', 'value', 'headers', 'keyFormat', 'valueFormat', 'keySchemaError', 'schemaError'];
 
 /**
  * A cell of CSV. Spreadsheets run what begins like a formula, unless an apostrophe is before it.
@@ -35,7 +35,8 @@ const formatOf = (record, part) => record[`${part}Base64`] !== undefined ? 'base
 function csv(label, separator) {
   const row = (/** @type {string[]} */ cells) => `${cells.map(cell).join(separator)}\r\n`;
   const line = (/** @type {Json} */ r) => row([String(r.partition), r.offset, new Date(Number(r.timestampMs)).toJSON() ?? r.timestampMs,
-    r.keyBase64 ?? r.key ?? '', r.valueBase64 ?? r.value ?? '', r.headers.length ? JSON.stringify(r.headers) : '', formatOf(r, 'key'), formatOf(r, 'value')]);
+    r.keyBase64 ?? r.key ?? '', r.valueBase64 ?? r.value ?? '', r.headers.length ? JSON.stringify(r.headers) : '', formatOf(r, 'key'), formatOf(r, 'value'),
+    r.keySchemaError ?? '', r.schemaError ?? '']);
   return {label, extension: 'csv', type: 'text/csv', head: `\ufeff${row(COLUMNS)}`, line};
 }
 

@@ -10,6 +10,8 @@ const ROWS = 200;
 const PAGE = 50;
 /** A search pauses after so many records. */
 const SCANNED = 3e7;
+/** So many pages are remembered for turning back. */
+const TRAIL = 200;
 const LOOK_MS = 2000;
 const WAYS = [['live', 'Live'], ['newest', 'Newest'], ['timestamp', 'time', 'From a '], ['offset', 'offset', 'From an '], ['earliest', 'start', 'From the ']];
 
@@ -17,11 +19,11 @@ const WAYS = [['live', 'Live'], ['newest', 'Newest'], ['timestamp', 'time', 'Fro
  * Searches for a page, and tells it as it grows. A page lies between two places in all partitions, `older` and `newer`, from which
  * its neighbours are searched: so no record is left out or shown twice, whatever is written meanwhile.
  * @param {string} url
- * @param {{from: string, next: string, isNewestFirst: boolean}} step
+ * @param {{from: string, next: string, isNewestFirst: boolean, trail?: object[]}} step `trail` has the pages that led here, the last one first
  * @param {{stopped: boolean}} signal
  * @param {(page: object) => void} progress
  */
-async function search(url, {from, next, isNewestFirst}, signal, progress) {
+async function search(url, {from, next, isNewestFirst, trail = []}, signal, progress) {
   const [onward, back] = from === 'newest' ? ['older', 'newer'] : ['newer', 'older'];
   const found = [];
   let scanned = 0;
@@ -32,7 +34,8 @@ async function search(url, {from, next, isNewestFirst}, signal, progress) {
     start ??= piece.previous;
     const {done, missing} = piece;
     const over = done || found.length >= PAGE || scanned > SCANNED;
-    progress({records: isNewestFirst === (onward === 'older') ? [...found] : found.toReversed(), scanned, reached: piece.reachedMs, busy: !over, over, done, missing, onward, [onward]: piece.next, [back]: start});
+    progress({records: isNewestFirst === (onward === 'older') ? [...found] : found.toReversed(), scanned, reached: piece.reachedMs, busy: !over, over, done, missing, onward, [onward]: piece.next, [back]: start,
+      trail, again: {from, next: start}});
     if (over) return;
   }
 }
@@ -106,7 +109,13 @@ export function Records({topic, query, writeLike}) {
   if (turned && turned.question !== question) setTurned(null);
   const turn = turned?.question === question ? turned : null;
   const isNewestFirst = from === 'newest';
-  const turnTo = (side) => { setOpen(null); setTurned({question, from: side === 'older' ? 'newest' : 'earliest', next: state[side]}); };
+  // The page that was left is searched as before: from its other end, records of equal or unordered times would make another one.
+  const turnTo = (side) => {
+    const [left] = state.trail;
+    setOpen(null);
+    setTurned(left && left.side !== side ? {question, ...left, trail: state.trail.slice(1)}
+      : {question, from: side === 'older' ? 'newest' : 'earliest', next: state[side], trail: [{...state.again, side}, ...state.trail].slice(0, TRAIL)});
+  };
   useEffect(() => {
     const signal = {stopped: false};
     const stop = () => { signal.stopped = true; };

@@ -13,9 +13,15 @@ import {decode} from './value.js';
  * @returns {Promise<{record?: Json, offset?: string, damaged?: Json}>} no offset if there is nothing
  */
 async function next({topic, partition, position, startOffset}) {
-  const from = BigInt(startOffset ?? 0) > BigInt(position) ? startOffset : position;
-  const {records: [record], gaps} = await read(topic, partition, from, 1, 'schema');
-  return gaps ? {damaged: gaps[0], offset: String(BigInt(gaps[0].toOffset) - 1n)} : {record, offset: record?.offset};
+  let from = BigInt(startOffset ?? 0) > BigInt(position) ? startOffset : position;
+  for (;;) {
+    const {records: [record], gaps, nextOffset, endOffset} = await read(topic, partition, from, 1, 'schema');
+    if (gaps) return {damaged: gaps[0], offset: String(BigInt(gaps[0].toOffset) - 1n)};
+    // A page can be empty before the end, as where compaction has removed its records.
+    if (record || BigInt(nextOffset) >= BigInt(endOffset)) return {record, offset: record?.offset};
+    if (nextOffset === from) throw new Error(`Offset ${count(from)} cannot be read now.`);
+    from = nextOffset;
+  }
 }
 
 /** @param {{topic: string, record: Json}} props */

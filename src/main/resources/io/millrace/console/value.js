@@ -152,12 +152,12 @@ export function hex(bytes, limit = 4096) {
 /**
  * A record as JSON on one line. What a schema has decoded is JSON beside the schema's id; the rest is as `POST .../records` takes it again.
  * @param {Record<string, any>} record
- * @param {boolean} [isSaved] for a file: with its offset, and a text stays a text even if it is JSON
+ * @param {boolean} [isSaved] for a file: with its offset and why it was not decoded, and a text stays a text even if it is JSON
  */
 export function asJson(record, isSaved) {
   const json = (name) => record[name] === undefined ? [] : `"${name}":${JSON.stringify(record[name])}`;
   const part = (name, isJson) => isJson ? `"${name}Json":${record[name]}` : [json(name), json(`${name}Base64`)];
   const isBare = !isSaved && decode(record).json && /^\S.*\S$/.test(record.value);
   return `{${[json('partition'), isSaved ? json('offset') : [], json('timestampMs'), part('key', record.isKeyDecoded), part('value', record.isValueDecoded || isBare),
-    ['headers', 'keySchemaId', 'schemaId', 'keyMessageType', 'messageType', 'keyUnknownFields', 'unknownFields'].map(json)].flat(2).join(',')}}`;
+    ['headers', 'keySchemaId', 'schemaId', 'keyMessageType', 'messageType', 'keyUnknownFields', 'unknownFields', ...isSaved ? ['keySchemaError', 'schemaError'] : []].map(json)].flat(2).join(',')}}`;
 }

@@ -25,9 +25,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +62,8 @@ class ConsoleTasksIT {
             "0",
             "cluster.name",
             "flights-production-eu",
+            "log.cleaner.backoff.ms",
+            "100",
             "problem.delay.ms",
             "100",
             "transaction.state.log.num.partitions",
@@ -307,6 +311,27 @@ class ConsoleTasksIT {
   }
 
   @Test
+  void shouldReturnToThePageThatWasLeft() throws Exception {
+    // given
+    create("ties", 3);
+    long now = System.currentTimeMillis();
+    write(
+        "ties",
+        230,
+        i -> JsonObject.of("partition", i % 3, "timestampMs", now - i * i % 97, "value", "" + i));
+    console.visit("#/topics/ties/records?from=newest");
+
+    // when
+    List<String> first = awaitPage(List.of());
+    List<String> second = turn("Older", first);
+    List<String> third = turn("Older", second);
+
+    // then
+    assertThat(turn("Newer", third)).isEqualTo(second);
+    assertThat(turn("Newer", second)).isEqualTo(first);
+  }
+
+  @Test
   void shouldTurnBackFromAnOffset() throws Exception {
     // given
     create("steps", 1);
@@ -363,7 +388,7 @@ class ConsoleTasksIT {
         .startsWith("\uFEFF\"partition\",\"offset\",\"timestamp\",\"key\",\"value\"")
         .contains(formulas.stream().map(each -> ",\"'%1$s\",\"'%1$s\",".formatted(each)).toList())
         .contains(text.replace("\"", "\"\""), DIGITS.replace("\"", "\"\""))
-        .endsWith("\"'+/8=\",\"\",\"null\",\"base64\"\r\n");
+        .endsWith("\"'+/8=\",\"\",\"null\",\"base64\",\"\",\"\"\r\n");
     Files.delete(folder.resolve("saved.csv"));
     assertThat(download("saved.csv", 2, "9")).contains(";\"'=1+1\";\"'=1+1\";");
     // and: as stored
@@ -372,6 +397,69 @@ class ConsoleTasksIT {
     JsonObject first =
         new JsonObject(download("saved.jsonl", 0, "9").lines().findFirst().orElseThrow());
     assertThat(first.getMap()).containsAllEntriesOf(stored("saved", "").get(0).getMap());
+  }
+
+  @Test
+  void shouldDownloadWhyARecordWasNotDecoded() throws Exception {
+    // given: a key and a value that name schemas which do not exist
+    create("odd", 1);
+    write("odd", 1, i -> JsonObject.of("keyBase64", "AAAPQj4C", "valueBase64", "AAAPQj8C"));
+    JsonObject read = stored("odd", "?decode=schema").get(0);
+    console.visit("#/topics/odd/records?from=earliest");
+    console.click("Download…");
+
+    // when
+    JsonObject line = new JsonObject(download("odd.jsonl", 0, "1 record"));
+    String csv = download("odd.csv", 1, "1 record");
+
+    // then
+    for (String member : List.of("keySchemaError", "schemaError")) {
+      assertThat(line.getString(member)).isNotEmpty().isEqualTo(read.getString(member));
+      assertThat(csv).contains(member, read.getString(member));
+    }
+  }
+
+  @Test
+  void shouldSkipTheRecordBehindCompactedAndAbortedOnes() throws Exception {
+    // given
+    broker.post(
+        "/v1/topics/gates",
+        "{\"partitions\":1,\"settings\":{\"cleanup.policy\":\"compact\",\"segment.bytes\":\"1024\",\"min.cleanable.dirty.ratio\":\"0.01\"}}");
+    Properties settings = broker.kafkaSettings();
+    settings.put("group.id", "boards");
+    try (KafkaConsumer<String, String> board =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      board.commitSync(Map.of(new TopicPartition("gates", 0), new OffsetAndMetadata(0)));
+    }
+    settings.put("transactional.id", "gates");
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("gates", "aborted", "x")).get();
+      producer.abortTransaction();
+    }
+    TestLoop.until(() -> "2".equals(get("/v1/topics/gates/records").getString("endOffset")));
+    for (String key : List.of("a", "a", "a", "b")) {
+      write("gates", 1, i -> JsonObject.of("key", key, "value", "x".repeat(700)));
+    }
+    TestLoop.until(
+        () ->
+            "4"
+                .equals(
+                    get("/v1/topics/gates/find?from=earliest")
+                        .getJsonArray("records")
+                        .getJsonObject(0)
+                        .getString("offset")));
+    assertThat(stored("gates", "?offset=0&max=1")).as("the first page").isEmpty();
+
+    // when
+    console.visit("#/groups/boards?skip=gates:0:0");
+    page.awaitText("goes on at offset 5");
+    console.click("Skip the record");
+
+    // then
+    page.awaitText("Offset 4 is skipped");
   }
 
   @Test
@@ -419,7 +507,7 @@ class ConsoleTasksIT {
           Map.of(
               new TopicPartition("parcels", 0), new OffsetAndMetadata(2),
               new TopicPartition("parcels", 1), new OffsetAndMetadata(3)));
-      TestLoop.until(() -> why("group+packers").containsKey("record"));
+      TestLoop.until(() -> get("/v1/why?about=group+packers").containsKey("record"));
 
       // when
       console.visit("#/why?about=group+packers");
@@ -449,9 +537,9 @@ class ConsoleTasksIT {
     page.awaitText("The group is no longer at offset 3");
   }
 
-  private static JsonObject why(String about) {
+  private static JsonObject get(String path) {
     try {
-      return broker.get("/v1/why?about=" + about);
+      return broker.get(path);
     } catch (Exception e) {
       throw new AssertionError(e);
     }
