@@ -13,7 +13,7 @@ const RETRY_MS = 1000;
  * @param {string} offset
  * @param {number} max
  * @param {string} decode `schema` or `none`
- * @returns {Promise<{records: Json[], gaps?: Json[]}>}
+ * @returns {Promise<{records: Json[], gaps?: Json[], nextOffset: string, endOffset: string}>} `records` can be empty before the end
  */
 export async function read(topic, partition, offset, max, decode) {
   const answer = await request('GET', `v1/topics/${encodeURIComponent(topic)}/records?partition=${partition}&offset=${offset}&max=${max}&decode=${decode}`);
