@@ -95,6 +95,9 @@ final class Ledger {
   /** Records that were not synced at a power loss, and that the node's recovery may cut off. */
   private final Map<NodeId, BitSet> torn = new HashMap<>();
 
+  /** The same, also after those recoveries. */
+  private final Map<NodeId, BitSet> everTorn = new HashMap<>();
+
   private final SimulatedOffsets offsets = new SimulatedOffsets();
   private int acknowledged;
   private int newest = -1;
@@ -117,9 +120,22 @@ final class Ledger {
       Account account = accounts.computeIfAbsent(id, none -> new Account(name));
       account.entries.put(entry.number(), entry);
       account.owed.set(entry.number());
+      noteEarlierLosses(account, entry.number());
       acknowledged++;
       newest = Math.max(newest, entry.number());
     }
+  }
+
+  /** A replica may report a record and lose its power before a slower one has it too. */
+  private void noteEarlierLosses(Account account, int number) {
+    everTorn.forEach(
+        (node, records) -> {
+          if (records.get(number) && !copies(world.node(node), account).get(number)) {
+            account.harmed.set(number);
+            account.harmedNodes.add(node);
+            account.possiblyLost.computeIfAbsent(node, none -> new BitSet()).set(number);
+          }
+        });
   }
 
   /** Notes that an operator has asked for the deletion of a topic. */
@@ -217,6 +233,7 @@ final class Ledger {
               new StoredRecords(node.disk().afterPowerLoss(Loss.ALL_DROPPED, 0)).anywhere();
           torn.computeIfAbsent(node.id(), none -> new BitSet())
               .or(without(node.stored().anywhere(), synced));
+          everTorn.computeIfAbsent(node.id(), none -> new BitSet()).or(torn.get(node.id()));
           node.reboot(loss);
         });
   }
@@ -314,11 +331,7 @@ final class Ledger {
   void onInSync(PartitionId id, NodeId follower) {
     Account account = accounts.get(id);
     if (account != null && account.harmed.isEmpty() && account.accepted.isEmpty()) {
-      // It may have lost its power since it reported records that were acknowledged only later.
-      BitSet missing =
-          without(
-              account.missingFrom(world.node(follower).stored().present(account.name)),
-              torn.getOrDefault(follower, new BitSet()));
+      BitSet missing = account.missingFrom(world.node(follower).stored().present(account.name));
       world.check(
           missing.isEmpty(),
           "InSyncHasAll: node %s is in sync without %s",
