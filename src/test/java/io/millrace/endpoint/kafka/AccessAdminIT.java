@@ -86,14 +86,14 @@ final class AccessAdminIT {
   void shouldRefuseOnlyTheAclsThatCannotBe() {
     // given
     AclBinding valid = acl(PatternType.LITERAL, "refused", "User:ann");
-    AclBinding group = acl(PatternType.LITERAL, "refused", "Group:admins");
+    AclBinding role = acl(PatternType.LITERAL, "refused", "Role:admins");
 
     // when
-    Map<AclBinding, KafkaFuture<Void>> created = admin.createAcls(List.of(valid, group)).values();
+    Map<AclBinding, KafkaFuture<Void>> created = admin.createAcls(List.of(valid, role)).values();
 
     // then
     KafkaBroker.await(created.get(valid));
-    assertThatThrownBy(() -> created.get(group).get())
+    assertThatThrownBy(() -> created.get(role).get())
         .hasCauseInstanceOf(InvalidRequestException.class)
         .hasMessageContaining("expected User:NAME");
     KafkaBroker.await(admin.deleteAcls(List.of(valid.toFilter())).all());
