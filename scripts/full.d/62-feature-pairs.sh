@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs FeaturePairsIT with more seeds, each on a new cluster: every pair of a topic's features and of the ways to write and to read.
+# Runs FeaturePairsIT with all cases of more seeds, each on a new cluster: every pair of a topic's features and of the ways to write and to read.
 # A failure names its seed and case.
 #
 # Environment: PAIRS_SEED (ten times the day of the year), the first seed; PAIRS_SEEDS (10), how many.
@@ -10,5 +10,5 @@ read -ra flags <<<"${MAVEN_FLAGS:-}"
 first=${PAIRS_SEED:-$((10 * $(date +%-j)))}
 for ((seed = first; seed < first + ${PAIRS_SEEDS:-10}; seed++)); do
   echo "pairs: seed $seed"
-  mvn --batch-mode --no-transfer-progress "${flags[@]}" test -Dtest=FeaturePairsIT -Dmillrace.pairs.seed="$seed"
+  mvn --batch-mode --no-transfer-progress "${flags[@]}" test -Dtest=FeaturePairsIT -Dmillrace.pairs.seed="$seed" -Dmillrace.pairs.cases='.*'
 done

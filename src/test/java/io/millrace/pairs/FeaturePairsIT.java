@@ -21,11 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
  * on one cluster, and holds their records, the lag of their groups and {@code why} against a model.
  *
  * <p>A failure names its seed and case. {@code -Dmillrace.pairs.seed=7 -Dmillrace.pairs.cases=12}
- * runs that one alone; the cases are a pattern.
+ * runs that one alone; the cases are a pattern. By default the first ten run, of which the first
+ * has all features.
  */
 class FeaturePairsIT {
   private static final long SEED = Long.getLong("millrace.pairs.seed", 1);
-  private static final String CASES = System.getProperty("millrace.pairs.cases", ".*");
+  private static final String CASES = System.getProperty("millrace.pairs.cases", "[0-9]");
 
   /** The cases that run side by side; each waits most of its time. */
   private static final int LANES = Integer.getInteger("millrace.pairs.lanes", 15);
