@@ -39,6 +39,10 @@ final class StoppedReaderIT {
   private static final long MAX_GROWTH_BYTES = 32L << 20;
   private static final double LEAST_RATE = 0.9;
 
+  /** Garbage in a large one would count as growth until its first collection. */
+  private static final Map<String, String> SMALL_YOUNG_GENERATION =
+      Map.of("JDK_JAVA_OPTIONS", "-Xmn16m");
+
   /** Shorter runs say nothing about rates. */
   private static final int MIB_FOR_RATES = 1_024;
 
@@ -51,7 +55,7 @@ final class StoppedReaderIT {
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void shouldKeepLittleForAReaderThatStopsAndGiveItEverythingLater() throws Exception {
-    try (BrokerProcess started = BrokerProcess.start(data)) {
+    try (BrokerProcess started = BrokerProcess.start(SMALL_YOUNG_GENERATION, data)) {
       // given
       broker = started;
       createTopic("warm-up");
