@@ -53,6 +53,7 @@ final class KnownDifferences {
             d -> d.isAt("DescribeTopicPartitions .*") && d.asked("name", "")),
         row("Unknown types and operations, and an epoch without a member",
             d -> d.isError(".*Acls", "connection closed", ANY) && d.hasMistake(),
+            d -> d.isError("CreateAcls", "UNKNOWN_SERVER_ERROR", "INVALID_REQUEST") && d.hasMistake(),
             d -> d.isError(ALTER, "UNKNOWN_SERVER_ERROR", ERROR) && d.after("operation"),
             d -> d.isError("OffsetFetch", "UNKNOWN_SERVER_ERROR", ANY) && d.asked("member_id", null) && !d.asked("member_epoch", -1),
             d -> d.isAt("ElectLeaders .*") && d.after("type")),
