@@ -177,13 +177,14 @@ public final class ClientLogins {
     return Identity.of(certificates.of(session));
   }
 
-  /** Whether log-ins by this mechanism can be checked now: for tokens, keys are needed. */
-  public boolean canCheck(String mechanism) {
-    if (!mechanism.equals(TokenExchange.MECHANISM) || !acceptsTokens()) {
-      return true;
-    }
-    tokenKeys.values().forEach(TokenKeys::retry);
-    return issuers.all().stream().anyMatch(TokenValidator::hasKeys);
+  /**
+   * Completes when log-ins by this mechanism can be checked. Tokens need the keys of an issuer, so
+   * they wait for the fetch at the start, and fail if no issuer has answered yet.
+   */
+  public Future<?> awaitReady(String mechanism) {
+    return mechanism.equals(TokenExchange.MECHANISM) && acceptsTokens()
+        ? Future.any(tokenKeys.values().stream().map(TokenKeys::awaitAny).toList())
+        : Future.succeededFuture();
   }
 
   /** The names that tokens give to users and groups on this node. */

@@ -30,6 +30,7 @@ final class TokenKeys {
   private final TokenValidator tokens;
   private final KeySource source;
   private final TimeSource time;
+  private final Future<Void> first;
   private Future<Void> last = Future.succeededFuture();
   private @Nullable Future<Void> next;
   private long lastNanos;
@@ -39,8 +40,7 @@ final class TokenKeys {
     this.tokens = tokens;
     this.source = new KeySource(tokens.settings());
     this.time = time;
-    this.lastNanos = time.monotonicNanos() - SHORTEST_INTERVAL_NANOS;
-    refresh();
+    this.first = fetch();
     vertx.setPeriodic(
         tokens.settings().get(SecuritySettings.OAUTH_JWKS_REFRESH_MS), now -> refresh());
   }
@@ -51,8 +51,14 @@ final class TokenKeys {
     }
   }
 
+  /** Completes when there are any keys; fails as {@link #awaitKeyOf}. */
+  Future<Void> awaitAny() {
+    retry();
+    return tokens.hasKeys() ? Future.succeededFuture() : onCallersContext(first);
+  }
+
   /** Tries again in the background if the last fetch has failed. */
-  synchronized void retry() {
+  private synchronized void retry() {
     if (last.failed()) {
       refresh();
     }

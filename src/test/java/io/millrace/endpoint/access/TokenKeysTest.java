@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,6 +33,7 @@ class TokenKeysTest {
   private final AtomicInteger requests = new AtomicInteger();
   private volatile TestIssuer issuer = new TestIssuer("first");
   private volatile int status = 200;
+  private volatile CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
   private SettingValues settings;
   private HttpServer server;
   private TokenValidator tokens;
@@ -44,6 +46,7 @@ class TokenKeysTest {
         "/jwks",
         exchange -> {
           requests.incrementAndGet();
+          answers.join();
           byte[] body = issuer.jwks().getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, body.length);
           exchange.getResponseBody().write(body);
@@ -137,7 +140,32 @@ class TokenKeysTest {
     time.advanceMs(10_000);
 
     // then
-    EndpointFixture.until(() -> logins.canCheck("OAUTHBEARER"));
+    EndpointFixture.until(() -> logins.awaitReady("OAUTHBEARER").succeeded());
+  }
+
+  @Test
+  void shouldLetKafkasClientsWaitForTheFetchAtTheStart() {
+    // given
+    answers = new CompletableFuture<>();
+    Future<?> ready = logins().awaitReady("OAUTHBEARER");
+    boolean wasComplete = ready.isComplete();
+
+    // when
+    answers.complete(null);
+
+    // then
+    assertThat(wasComplete).isFalse();
+    TestLoop.get(ready);
+  }
+
+  @Test
+  void shouldTurnKafkasClientsAwayWhenTheFetchAtTheStartFails() {
+    // given
+    status = 503;
+
+    // when // then
+    assertThatThrownBy(() -> TestLoop.get(logins().awaitReady("OAUTHBEARER")))
+        .hasStackTraceContaining("no keys");
   }
 
   @Test

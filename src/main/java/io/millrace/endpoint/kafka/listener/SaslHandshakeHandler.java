@@ -23,12 +23,15 @@ final class SaslHandshakeHandler extends ApiHandler<SaslHandshakeRequestData> {
 
   @Override
   protected void handle(SaslHandshakeRequestData request, KafkaCall call) {
+    loop.logins()
+        .awaitReady(request.mechanism())
+        .onSuccess(ready -> call.guarded(() -> begin(request, call)))
+        // Clients try again after a closed connection, while they take an error for final.
+        .onFailure(cause -> call.close("cannot check a log-in: " + cause));
+  }
+
+  private void begin(SaslHandshakeRequestData request, KafkaCall call) {
     KafkaConnection connection = call.connection();
-    if (!loop.logins().canCheck(request.mechanism())) {
-      // Clients try again, while they take an error for final.
-      call.close("log-ins by " + request.mechanism() + " cannot be checked at the moment");
-      return;
-    }
     List<String> mechanisms = Authenticator.mechanisms(connection.isConfidential());
     SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(mechanisms);
     if (mechanisms.contains(request.mechanism())) {
