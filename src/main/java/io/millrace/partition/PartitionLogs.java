@@ -25,7 +25,8 @@ public interface PartitionLogs {
    *
    * @param image assigns the partition to this node
    * @return a task that fails with {@link io.millrace.log.LostRecordsException} if files are lost
-   *     otherwise
+   *     otherwise, and with {@link NameInUseException} until an older topic of this name is given
+   *     up by {@link #remove}
    */
   LogTask<OpenedLog> open(
       PartitionId id, TopicPartition name, SettingValues topicSettings, ClusterImage image);

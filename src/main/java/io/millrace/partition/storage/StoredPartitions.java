@@ -23,6 +23,7 @@ import io.millrace.model.StrayDirectory.Reason;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.partition.NameInUseException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -305,8 +306,11 @@ public final class StoredPartitions {
     }
     PartitionDirectory occupant = directory.readPartition(name).orElse(null);
     if (occupant != null && !occupant.id().equals(id)) {
-      if (assigned.getOrDefault(occupant.id(), -1L) > image.version()) {
-        throw new IOException(occupant.path() + " belongs to a newer topic of the same name");
+      Long heldSince = assigned.get(occupant.id());
+      if (heldSince != null) {
+        throw heldSince > image.version()
+            ? new IOException(occupant.path() + " belongs to a newer topic of the same name")
+            : new NameInUseException(occupant.path() + " is still open for a deleted topic");
       }
       remove(occupant.id(), image, self);
       occupant = null;

@@ -258,6 +258,7 @@ final class Shard {
   void onFlushTick() {
     flushes.run();
     if (!stopping) {
+      partitions.retryPostponed();
       upkeep.runPieces();
       replicaFetches.expire();
       if (inSync != null) {

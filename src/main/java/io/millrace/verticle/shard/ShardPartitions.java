@@ -16,6 +16,7 @@ import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.partition.NameInUseException;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionEnvironment;
 import io.millrace.partition.PartitionLogs.OpenedLog;
@@ -229,6 +230,15 @@ final class ShardPartitions {
     }
   }
 
+  /** Opens the logs again that wait for their name, which another shard may hold. */
+  void retryPostponed() {
+    Following following = current;
+    while (following != null && !following.postponed.isEmpty()) {
+      following.postponed.remove().run();
+      following.stepDone();
+    }
+  }
+
   private void reopenOffline(Following following) {
     for (PartitionId id : offline.due(environment.time().monotonicNanos())) {
       TopicImage topic = image.topic(id.topicId()).orElse(null);
@@ -356,6 +366,10 @@ final class ShardPartitions {
           following.stepDone();
         },
         failure -> {
+          if (failure instanceof NameInUseException) {
+            following.postponed.add(() -> open(id, name, partition, settings, following));
+            return;
+          }
           offline.add(id, name, partition, failure, environment.time().monotonicNanos());
           if (offline.hasLostRecords(id) && mayLoseRecords(name, settings)) {
             acceptLoss(id, name, partition, settings, following);
@@ -445,6 +459,7 @@ final class ShardPartitions {
     private final Runnable whenFollowed;
     private final List<PartitionId> removed = new ArrayList<>();
     private final List<HostedPartition> closing = new ArrayList<>();
+    private final ArrayDeque<Runnable> postponed = new ArrayDeque<>();
     private int steps = 1;
 
     Following(ClusterImage next, Runnable whenFollowed) {

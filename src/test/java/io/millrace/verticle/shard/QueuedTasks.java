@@ -43,6 +43,10 @@ final class QueuedTasks implements Tasks {
     queue.remove().accept(null);
   }
 
+  void runLast() {
+    queue.removeLast().accept(null);
+  }
+
   void failNext(IOException failure) {
     queue.remove().accept(failure);
   }

@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -211,11 +212,40 @@ final class ShardStorageTest {
     assertThat(Batches.valuesFrom(log(), 0)).hasSize(3);
   }
 
+  @Test
+  void shouldTakeTheNameOfADeletedTopicOnlyWhenItsLogIsClosed() throws IOException {
+    // given
+    time.advanceMs(300_000);
+    upkeep.run(); // Its retention is about to delete the first segment.
+    PartitionId again = new PartitionId(new TopicId(2, 2), 0);
+    AtomicBoolean isApplied = new AtomicBoolean();
+
+    // when
+    partitions.follow(image(again, 0, BOTH, false), () -> isApplied.set(true));
+    tasks.runLast();
+    tasks.runAll();
+    partitions.retryPostponed();
+    tasks.runAll();
+
+    // then
+    assertThat(isApplied).isTrue();
+    assertThat(partitions.get(again).orElseThrow().partition().log().endOffset()).isZero();
+    assertThat(disk.list(FIRST_SEGMENT.getParent()))
+        .filteredOn(file -> file.startsWith("0"))
+        .containsExactly(FIRST_SEGMENT.getFileName().toString());
+  }
+
   private PartitionLog log() {
     return partitions.get(ID).orElseThrow().partition().log();
   }
 
   private void follow(int leaderEpoch, List<NodeId> inSync, boolean isUnclean) {
+    partitions.follow(image(ID, leaderEpoch, inSync, isUnclean), () -> {});
+    tasks.runAll();
+  }
+
+  private ClusterImage image(
+      PartitionId id, int leaderEpoch, List<NodeId> inSync, boolean isUnclean) {
     imageVersion++;
     PartitionImage partition =
         new PartitionImage(
@@ -234,9 +264,8 @@ final class ShardStorageTest {
         TopicSettings.of(
             Map.of("segment.bytes", "1024", "retention.bytes", "500", "retention.ms", "-1"));
     TopicImage topic =
-        new TopicImage(ID.topicId(), new TopicName("orders"), List.of(partition), settings, false);
-    partitions.follow(ClusterImage.empty().withTopic(topic).withVersion(imageVersion), () -> {});
-    tasks.runAll();
+        new TopicImage(id.topicId(), new TopicName("orders"), List.of(partition), settings, false);
+    return ClusterImage.empty().withTopic(topic).withVersion(imageVersion);
   }
 
   private void fetchAll() {
