@@ -3,7 +3,7 @@ package io.millrace.cli;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
-/** Options that {@code bench produce} and {@code bench consume} share. */
+/** Options that the {@code bench} commands with a number of records share. */
 final class BenchOptions {
   @Option(
       names = "--records",

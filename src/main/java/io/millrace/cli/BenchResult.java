@@ -5,8 +5,8 @@ import java.io.PrintWriter;
 import org.HdrHistogram.Histogram;
 
 /**
- * The result of {@code bench produce} or {@code bench consume}. Megabytes and gigabytes are powers
- * of ten and count values only.
+ * The result of a {@code bench} command with a number of records. Megabytes and gigabytes are
+ * powers of ten and count values only.
  *
  * @param latencyUs microseconds; empty if none was measured
  */

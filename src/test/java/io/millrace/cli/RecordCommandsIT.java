@@ -231,6 +231,25 @@ class RecordCommandsIT {
     assertThat(JSON.readTree(consumed).get("records").asLong()).isPositive();
   }
 
+  @Test
+  void shouldMeasureFromSendToReceipt() throws Exception {
+    // given
+    broker.done("topic", "create", "timed", "--partitions", "2");
+    broker.pass(utf8(numbers(0, 3)), "produce", "timed");
+    String usual = "bench end-to-end timed --warm-up 100 --output json --records ";
+
+    // when
+    JsonNode result = JSON.readTree(broker.done((usual + "300").split(" ")));
+    CommandResult tooSmall = broker.talk((usual + "300 --record-size 7").split(" "));
+    CommandResult tooMany = broker.talk((usual + Integer.MAX_VALUE).split(" "));
+
+    // then
+    assertThat(result.get("records").asLong()).isEqualTo(300);
+    assertThat(result.get("latencyMs").get("p50").asDouble()).isPositive();
+    assertThat(tooSmall.err()).contains("--record-size at least 8");
+    assertThat(tooMany.err()).contains("their sum at most");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"json", "avro"})
   void shouldMeasureHowMuchReachesManyConsumers(String format) throws Exception {

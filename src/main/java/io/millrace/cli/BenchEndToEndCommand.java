@@ -1,0 +1,191 @@
+package io.millrace.cli;
+
+import io.millrace.client.BlockingProducer;
+import io.millrace.client.Consumer;
+import io.millrace.client.ConsumerSettings;
+import io.millrace.client.Producer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.client.ProducerSettings;
+import io.millrace.client.RecordMetadata;
+import io.millrace.client.StartPosition;
+import io.millrace.client.Subscription;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code bench end-to-end} command: writes at a fixed rate and reads at the same time. */
+@Command(
+    name = "end-to-end",
+    description =
+        "Send records at a fixed rate, idempotent and with acks=all, and read them. Measures the"
+            + " time from send to receipt, and fails unless each record arrives once.",
+    sortOptions = false)
+final class BenchEndToEndCommand implements Callable<Integer> {
+  private static final long PATIENCE_MS = 30_000;
+
+  /** Records are sent in bursts, since a wake-up costs more than a record. */
+  private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+  @Mixin private BenchOptions bench;
+  @Mixin private OutputOption output;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "TOPIC",
+      description = "Where to send and read; the topic must exist.")
+  private String topic;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "PER_SECOND",
+      description = "Records a second (default: ${DEFAULT-VALUE}).",
+      defaultValue = "100000")
+  private int rate;
+
+  @Option(
+      names = "--record-size",
+      paramLabel = "BYTES",
+      description = "Bytes of each value, at least 8 (default: ${DEFAULT-VALUE}).",
+      defaultValue = "100")
+  private int recordSizeBytes;
+
+  @Option(
+      names = "--batch-size",
+      paramLabel = "BYTES",
+      description = "batch.size (default: ${DEFAULT-VALUE}).",
+      defaultValue = "131072")
+  private int batchSizeBytes;
+
+  @Option(
+      names = "--linger",
+      paramLabel = "MS",
+      description = "linger.ms (default: ${DEFAULT-VALUE}).",
+      defaultValue = "5")
+  private int lingerMs;
+
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    requireUsable();
+    Map<String, String> reading = client.settings(Map.of());
+    Map<String, String> writing =
+        client.settings(
+            Map.of(
+                "batch.size",
+                Integer.toString(batchSizeBytes),
+                "linger.ms",
+                Integer.toString(lingerMs)));
+    ConsumerSettings.of(reading);
+    ProducerSettings.of(writing);
+    AdminSession.requireBroker(reading);
+    Vertx vertx = CommandVertx.open();
+    try {
+      Consumer consumer = Consumer.create(vertx, reading).exceptionHandler(this::fail);
+      AdminSession.await(
+          consumer.subscribe(Subscription.topics(topic).from(StartPosition.latest())));
+      try (BlockingProducer producer = BlockingProducer.of(Producer.create(vertx, writing))) {
+        measure(producer, consumer);
+      }
+      AdminSession.await(consumer.close());
+    } finally {
+      vertx.close();
+    }
+    return ExitCode.OK;
+  }
+
+  private void requireUsable() {
+    if (rate < 1 || recordSizeBytes < NumberedRecords.LEAST_BYTES) {
+      throw new ParameterException(
+          spec.commandLine(), "--rate must be at least 1, and --record-size at least 8");
+    }
+    if (bench.records() < 1
+        || bench.warmUp() < 0
+        || bench.records() > Integer.MAX_VALUE - bench.warmUp()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--records must be at least 1, --warm-up at least 0, and their sum at most "
+              + Integer.MAX_VALUE);
+    }
+  }
+
+  private void measure(BlockingProducer producer, Consumer consumer)
+      throws IOException, InterruptedException {
+    int warmUp = (int) bench.warmUp();
+    int total = warmUp + (int) bench.records();
+    int run = ThreadLocalRandom.current().nextInt();
+    NumberedRecords records =
+        new NumberedRecords(run, recordSizeBytes, rate, warmUp, total, System.nanoTime());
+    consumer.chunkHandler(chunk -> records.onReceived(chunk, System.nanoTime()));
+    send(producer, records, 0, warmUp);
+    BrokerCost before = bench.brokerCost();
+    send(producer, records, warmUp, total);
+    producer.flush();
+    requireNoFailure();
+    records.awaitAll(PATIENCE_MS);
+    requireNoFailure();
+    records
+        .result(bench.brokerCost().since(before))
+        .print(spec.commandLine().getOut(), output.isJson());
+    if (records.lost() > 0 || records.repeated() > 0) {
+      throw new IllegalStateException(
+          "%,d acknowledged records did not arrive, and %,d arrived again"
+              .formatted(records.lost(), records.repeated()));
+    }
+  }
+
+  private void send(BlockingProducer producer, NumberedRecords records, int from, int toExclusive)
+      throws InterruptedException {
+    BiConsumer<RecordMetadata, @Nullable Throwable> whenSent = (metadata, cause) -> fail(cause);
+    long now = System.nanoTime();
+    for (int number = from; number < toExclusive && failure.get() == null; number++) {
+      long due = records.dueNanos(number);
+      if (due - now > 0) {
+        now = await(due);
+      }
+      var unused =
+          producer
+              .send(new ProducerRecord(topic, null, records.value(number)))
+              .whenComplete(whenSent);
+    }
+  }
+
+  /** Returns the time after the wait. */
+  private static long await(long dueNanos) {
+    long now = System.nanoTime();
+    while (dueNanos - now > 0) {
+      LockSupport.parkNanos(Math.max(LEAST_PAUSE_NANOS, dueNanos - now));
+      now = System.nanoTime();
+    }
+    return now;
+  }
+
+  private void fail(@Nullable Throwable cause) {
+    if (cause != null) {
+      failure.compareAndSet(null, cause);
+    }
+  }
+
+  private void requireNoFailure() {
+    Throwable cause = failure.get();
+    if (cause != null) {
+      throw new IllegalStateException("the run failed: " + cause.getMessage(), cause);
+    }
+  }
+}

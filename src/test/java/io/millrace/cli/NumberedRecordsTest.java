@@ -1,0 +1,52 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.ConsumerRecord;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class NumberedRecordsTest {
+  private static final long MS = 1_000_000;
+
+  /** Four records, one each millisecond; the first is not measured. */
+  private final NumberedRecords records = new NumberedRecords(7, 20, 1_000, 1, 4, 0);
+
+  @Test
+  void shouldCountLostAndRepeatedRecordsAndSkipThoseOfOthers() throws InterruptedException {
+    // given
+    ByteBuffer ofAnotherRun = new NumberedRecords(8, 20, 1_000, 1, 4, 0).value(3);
+
+    // when
+    receive(9 * MS, records.value(0), records.value(2), records.value(2), ofAnotherRun, null);
+    records.awaitAll(1);
+
+    // then
+    assertThat(records.lost()).isEqualTo(2);
+    assertThat(records.repeated()).isOne();
+  }
+
+  @Test
+  void shouldMeasureFromWhenARecordWasDueAndNotTheWarmUp() throws IOException {
+    // when
+    receive(4 * MS, records.value(0), records.value(1), records.value(2), records.value(3));
+    BenchResult result = records.result(BrokerCost.of(0));
+
+    // then
+    assertThat(result.records()).isEqualTo(3);
+    assertThat(result.nanos()).isEqualTo(3 * MS);
+    assertThat(result.latencyUs().getMinValue()).isEqualTo(1_000);
+    assertThat(result.latencyUs().getMaxValue()).isBetween(3_000L, 3_001L);
+  }
+
+  private void receive(long nanos, ByteBuffer... values) {
+    records.onReceived(
+        Arrays.stream(values)
+            .map(value -> new ConsumerRecord("t", 0, 0, 0, null, value, List.of()))
+            .toList(),
+        nanos);
+  }
+}
