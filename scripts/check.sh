@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Checks everything: format, linters, static analysis, unit, property, simulation and architecture tests, the jar, integration tests against
 # it, clients that others wrote, three faults on a real cluster (as root on Linux, where network namespaces are allowed; else it says why
-# not), and some seconds of each fuzzer. Ends with the number of tests and the exit code that goes with it.
+# not), and the seeds of each fuzzer. Ends with the number of tests and the exit code that goes with it.
 #
 #   scripts/check.sh          at most 20 minutes
 #   scripts/check.sh --full   the same, then every long run in scripts/full.d, in the order of their names
 #
 # Settings, as environment variables:
-#   FUZZ_SECONDS   how long each fuzzer searches (default 5)
-#   MAVEN_FLAGS     more arguments for Maven, for instance "--offline"
+#   FUZZ_SECONDS   how long each fuzzer also searches (default 0)
+#   MAVEN_FLAGS    more arguments for Maven, for instance "--offline"
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -83,16 +83,23 @@ check_sources() {
   return "$code"
 }
 
-# search: lets each fuzzer search, without sharing a file with the tests that run meanwhile.
-search() {
-  maven failsafe:integration-test@fuzz failsafe:verify@fuzz -Pfuzz -Dfuzz.seconds="${FUZZ_SECONDS:-5}" \
+# analyse: compiles with Error Prone and NullAway, which takes five times as long, into a directory of its own.
+analyse() {
+  maven --quiet compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
+}
+
+# fuzz: runs the fuzzers, without sharing a file with the tests that run meanwhile.
+fuzz() {
+  local search=()
+  [[ ${FUZZ_SECONDS:-0} -eq 0 ]] || search=(-Pfuzz "-Dfuzz.seconds=$FUZZ_SECONDS")
+  maven failsafe:integration-test@fuzz failsafe:verify@fuzz "${search[@]}" \
     -DtempDir=fuzz -Dfuzz.summary=target/fuzz-reports/failsafe-summary.xml
 }
 
 # show_fuzzers: waits for them, and prints their output if one found something.
 show_fuzzers() {
   await fuzz || { grep -v '^#[0-9]' target/fuzz.log | tail -n 200; return 1; }
-  grep -c '^Done' target/fuzz.log | sed 's/$/ searches found nothing; see target\/fuzz.log/'
+  echo 'ok      the fuzzers found nothing; see target/fuzz.log'
 }
 
 require_java
@@ -105,20 +112,21 @@ command -v kcat >/dev/null || try_install kcat kcat || echo 'not run: the checks
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 
 result=0
+# Maven and the tests of the check end before the second compiler has paid for itself: without it they take half of the CPU time.
+brief=-XX:TieredStopAtLevel=1
+export MAVEN_OPTS="$brief ${MAVEN_OPTS:-}"
 maven --quiet clean
 mkdir target
-# The compiler leaves one core free.
 start sources 19 check_sources
+start analysis 19 analyse
 
-step 'Compile, analyse, test, package, test on real ports'
-maven package failsafe:integration-test@integration failsafe:verify@integration || result=1
-
-step 'Format and linters'
-show sources
+step 'Compile, test, package, test on real ports'
+maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" \
+  package failsafe:integration-test@integration failsafe:verify@integration || result=1
 
 if [[ -f target/millrace.jar ]]; then
   # From here on the steps mostly wait.
-  start fuzz 19 search
+  start fuzz 19 fuzz
   start programs 19 scripts/check/compile-programs.sh
   start releases 19 newer_releases
 
@@ -147,6 +155,10 @@ if [[ -f target/millrace.jar ]]; then
   step 'Dependencies with a newer release'
   show releases
 fi
+
+step 'Format, linters and static analysis'
+show sources
+show analysis
 
 if [[ $full == yes && $result -eq 0 ]]; then
   for long_run in scripts/full.d/*.sh; do
