@@ -281,7 +281,10 @@ final class LogRecovery {
     if (unsynced != null) {
       unsynced.sync();
     }
-    if (found.isEmpty() || !found.get().equals(epochs)) {
+    // Epochs that begin behind damage would say that the log begins there. Its repair writes them.
+    boolean lacksStart =
+        damage != null && epochs.at(segments.get(0).baseOffset()) == EpochTable.NO_EPOCH;
+    if (!lacksStart && (found.isEmpty() || !found.get().equals(epochs))) {
       CheckedFile.replace(disk, directory.resolve(EpochTable.FILE_NAME), epochs.toFile());
     }
     disk.syncDirectory(directory);

@@ -95,8 +95,8 @@ final class Losses {
 
   /**
    * The start of a log without a checkpoint, if its leader epochs begin before its first segment:
-   * they follow retention with the next flush. A later start proves nothing, since epochs that were
-   * rebuilt leave a damaged segment out.
+   * they follow retention with the next flush. A later start proves nothing, since epochs that an
+   * earlier release rebuilt leave a damaged segment out.
    */
   private OptionalLong lostStart(PartitionDirectory partition) throws IOException {
     long first = LogSurvey.of(disk, partition.path()).firstOffset();

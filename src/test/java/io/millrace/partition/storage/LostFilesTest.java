@@ -521,6 +521,23 @@ final class LostFilesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNoticeTheLossOfAFirstSegmentThatWasDamaged(boolean hasEpochs) throws IOException {
+    // given
+    node.kill();
+    node.delete(hasEpochs ? CHECKPOINTS : FOLDER.resolve(StateFiles.EPOCHS));
+    node.disk.flipByte(segment(0), 100);
+    node.start(ALONE);
+    node.kill();
+
+    // when
+    node.delete(segment(0));
+
+    // then
+    assertThat(refusal(ALONE)).hasMessageContaining(segment(0) + " is missing");
+  }
+
+  @ParameterizedTest
   @ValueSource(longs = {10, 30})
   void shouldNoticeALostFirstOrLastSegmentWithoutCheckpoints(long lost) throws IOException {
     // given
