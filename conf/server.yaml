@@ -164,8 +164,8 @@
 # The enabled TLS versions. [list, comma-separated]
 #tls.protocols: "TLSv1.3,TLSv1.2"
 
-# Implementation of TLS, also between nodes; auto is BoringSSL where it can be used, else the JDK's. [choice, one of auto, boringssl, jdk]
-#tls.engine: jdk
+# Implementation of TLS; auto is BoringSSL where it loads and peers need no certificate, else the JDK's. [choice, one of auto, boringssl, jdk]
+#tls.engine: auto
 
 # Allows listening on addresses beyond this machine without TLS and client authentication. [boolean, true or false]
 #insecure.allow: false
@@ -423,6 +423,9 @@
 # Cache of the newest records of all partitions, which are sent without a disk read and check; -1 for a quarter of the memory. [long, bytes, -1 or more]
 #log.hot.bytes: -1
 
+# Heap per processor (at most 8) for the newest small batches, which readers get without a file read; 0 for none. [int, bytes, 0 to 67108864]
+#log.tail.bytes: 1048576
+
 # Number of threads that read and check records outside the cache. [int, 1 to 256]
 #log.read.threads: 4
 
@@ -473,7 +476,7 @@
 
 # ---- Replication ----
 
-# A follower that has not been caught up with its leader for this long leaves the in-sync replicas. [int, ms, 100 to 3600000]
+# A follower that is not caught up for this long leaves the in-sync replicas; up to a quarter later where no records wait for it. [int, ms, 100 to 3600000]
 #replica.lag.time.max.ms: 30000
 
 # How long a leader holds a follower's fetch when there are no new records. [int, ms, 1 to 60000]

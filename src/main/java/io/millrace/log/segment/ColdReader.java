@@ -132,7 +132,7 @@ final class ColdReader implements LogTask<ReadOutcome> {
     if (end > start.position()) {
       int size = (int) (end - start.position());
       return new ReadOutcome.Batches(
-          new FileSlice(view.log(), file, start.position(), size, start.offset(), nextOffset),
+          new FileSlice(view.log(), file, start, size, nextOffset, null),
           view.aborted().in(start.offset(), nextOffset),
           hasMarkers);
     }

@@ -22,25 +22,31 @@ final class FileSlice implements RecordSlice {
   private final int sizeBytes;
   private final long baseOffset;
   private final long nextOffset;
+  private final LogTail.@Nullable Copies copies;
   private final ReferenceCount references = new ReferenceCount();
 
-  /** Takes over one acquired reference to the segment's file. */
+  /**
+   * Takes over one acquired reference to the segment's file.
+   *
+   * @param copies where {@link #read} looks first; null if only the file has the bytes
+   */
   FileSlice(
       SegmentFile segment,
       DiskFile file,
-      long start,
+      BatchPosition first,
       int sizeBytes,
-      long baseOffset,
-      long nextOffset) {
+      long nextOffset,
+      LogTail.@Nullable Copies copies) {
+    this.baseOffset = first.offset();
     if (sizeBytes <= 0 || baseOffset >= nextOffset) {
       throw new IllegalArgumentException(
           "invalid slice of " + sizeBytes + " bytes, offsets " + baseOffset + " to " + nextOffset);
     }
     this.segment = segment;
     this.file = file;
-    this.start = start;
+    this.start = first.position();
     this.sizeBytes = sizeBytes;
-    this.baseOffset = baseOffset;
+    this.copies = copies;
     this.nextOffset = nextOffset;
   }
 
@@ -73,6 +79,10 @@ final class FileSlice implements RecordSlice {
     int limit = target.limit();
     target.limit(target.position() + count);
     try {
+      if (copies != null && copies.read((int) (start + position), target)) {
+        target.position(target.limit());
+        return count;
+      }
       return file.read(target, start + position);
     } finally {
       target.limit(limit);

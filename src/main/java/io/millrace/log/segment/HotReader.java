@@ -95,7 +95,7 @@ final class HotReader {
     return walkFrom(segment, file, start, bound, limitOffset);
   }
 
-  private static @Nullable ReadOutcome walkFrom(
+  private @Nullable ReadOutcome walkFrom(
       Segment segment, DiskFile file, BatchPosition start, long bound, long limitOffset)
       throws IOException {
     BatchScanner scanner =
@@ -116,10 +116,11 @@ final class HotReader {
     return step == Step.DAMAGE ? null : new ReadOutcome.Nothing();
   }
 
-  private static ReadOutcome batches(
+  private ReadOutcome batches(
       Segment segment, DiskFile file, BatchPosition start, long end, long nextOffset) {
     int size = (int) (end - start.position());
+    LogTail.Copies copies = window.tail().onRead(segment, start.position());
     return new ReadOutcome.Batches(
-        new FileSlice(segment.log(), file, start.position(), size, start.offset(), nextOffset));
+        new FileSlice(segment.log(), file, start, size, nextOffset, copies));
   }
 }

@@ -31,6 +31,7 @@ final class HotWindow {
 
   private final HotMemory memory;
   private final TimeSource time;
+  private final LogTail tail;
   private Generation young;
   private Generation old;
   private long end;
@@ -45,7 +46,12 @@ final class HotWindow {
     this.young = new Generation(end, time.monotonicNanos());
     this.old = young;
     this.memory = memory;
+    this.tail = new LogTail(memory.nextRing());
     this.end = end;
+  }
+
+  LogTail tail() {
+    return tail;
   }
 
   /** Adds an appended batch that begins at {@code position}. */
@@ -154,6 +160,7 @@ final class HotWindow {
     count = floor(offsets, offset - 1, count) + 1;
     recent = Math.min(recent, count);
     end = newEnd;
+    tail.clear();
     young = young.truncatedTo(newEnd);
     old = old.truncatedTo(newEnd);
   }

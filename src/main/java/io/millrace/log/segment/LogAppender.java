@@ -138,6 +138,7 @@ final class LogAppender {
     }
     long base = BatchHeader.baseOffset(batch, at);
     state.window().appended(base, active.windowBase() + position, size);
+    state.window().tail().appended(active, position, batch);
     state.setEpochs(state.epochs().with(BatchHeader.leaderEpoch(batch, at), base));
     state.producers().appended(batch, at, state.time().monotonicNanos());
     if (BatchHeader.isControl(batch, at)) {

@@ -50,9 +50,10 @@ public record LogLimits(
   /** Creates the limits from a broker's settings; call this once for all of its logs. */
   public static LogLimits of(SettingValues broker) {
     long hotBytes = broker.get(LogSettings.LOG_HOT_BYTES);
+    int tailBytes = broker.get(LogSettings.LOG_TAIL_BYTES);
     long producerBytes = broker.get(LogSettings.PRODUCER_IDS_MEMORY_BYTES);
     return new LogLimits(
-        hotBytes < 0 ? HotMemory.ofMachine() : new HotMemory(hotBytes),
+        hotBytes < 0 ? HotMemory.ofMachine(tailBytes) : new HotMemory(hotBytes, tailBytes),
         producerBytes < 0 ? ProducerMemory.ofHeap() : new ProducerMemory(producerBytes),
         broker.get(LogSettings.PRODUCER_ID_EXPIRATION_MS),
         broker.get(LogSettings.MAX_PRODUCER_IDS_PER_PARTITION),
