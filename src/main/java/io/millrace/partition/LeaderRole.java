@@ -174,6 +174,10 @@ final class LeaderRole {
         .map(this::remember);
   }
 
+  boolean isSettled() {
+    return replica.isSettled() && image.inSyncReplicas().containsAll(image.replicas());
+  }
+
   private IsrProposal remember(Set<NodeId> inSync) {
     IsrProposal proposal = proposal(inSync);
     lastProposal = proposal;

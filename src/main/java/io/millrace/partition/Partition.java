@@ -17,6 +17,8 @@ import io.millrace.record.ReadResult;
 import io.millrace.replication.LeaderReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +62,7 @@ public final class Partition {
   private Optional<String> offline = Optional.empty();
   private boolean awaitsOtherLeader; // Offline only because no other replica could help.
   private PartitionLogs.Progress closedProgress;
+  private final List<Runnable> changeListeners = new ArrayList<>(4);
 
   /**
    * Creates a partition without a role.
@@ -182,8 +185,18 @@ public final class Partition {
     return replicaWatchers;
   }
 
+  /** Adds a listener for changes of its image, offsets or health, and for its closing. */
+  public void whenChanged(Runnable listener) {
+    changeListeners.add(listener);
+  }
+
+  void changed() {
+    changeListeners.forEach(Runnable::run);
+  }
+
   /** Applies a metadata image and the topic's settings: leader, in-sync replicas and role. */
   public void follow(PartitionImage image, SettingValues topicSettings) {
+    changed();
     settings = topicSettings;
     log.configure(topicSettings);
     flush.configure(topicSettings);
@@ -236,6 +249,7 @@ public final class Partition {
   /** Marks the log as dirty: it may have records that no running fsync covers. */
   void noteWritten() {
     if (log.needsFlush()) {
+      changed();
       flush.written(time.monotonicNanos());
     }
   }
@@ -254,6 +268,7 @@ public final class Partition {
     long safeEndOffset = offline.isPresent() ? log.durableEndOffset() : log.endOffset();
     closedProgress = new PartitionLogs.Progress(safeEndOffset, highWatermark(), log.startOffset());
     stopRole("the partition was closed before the batch was committed");
+    changed();
   }
 
   /** Whether the topic is compacted. */
@@ -303,6 +318,7 @@ public final class Partition {
 
   /** Notes a batch that was appended to the log. */
   void onAppended(long lastOffset, long sizeBytes) {
+    changed();
     committedBytes.appended(lastOffset, sizeBytes);
     flush.written(time.monotonicNanos());
   }
@@ -323,6 +339,7 @@ public final class Partition {
 
   /** Wakes consumers; the size of batches that were appended in an earlier epoch is not known. */
   void onCommitted(long bytes, long committed) {
+    changed();
     consumerFetches.onCommitted(Math.max(1, bytes), committed, log.lastStableOffset(committed));
   }
 
@@ -335,6 +352,7 @@ public final class Partition {
     if (offline.isPresent() || cause.isEmpty() || replication.isTruncating()) {
       return;
     }
+    changed();
     if (!repair.canRepair(cause.get(), followed)) {
       goOffline(cause.get());
       awaitsOtherLeader = log.damagedFrom().isPresent();
@@ -350,6 +368,7 @@ public final class Partition {
         name.partition(),
         cause);
     offline = Optional.of(cause);
+    changed();
     stopRole("the partition's disk failed before the batch was committed");
   }
 
@@ -370,6 +389,7 @@ public final class Partition {
       return wrong.get();
     }
     LogTask<?> task = log.deleteRecordsBefore(Math.max(target, log.startOffset()));
+    changed();
     consumerFetches.fireAll();
     return new RecordDeletion.Raised(log.startOffset(), task);
   }
@@ -380,6 +400,7 @@ public final class Partition {
    */
   public LogTask<?> enforceRetention() {
     LogTask<?> task = log.enforceRetention(time.wallClockMs(), lastStableOffset());
+    changed();
     if (log.retentionAwaitsFlush()) {
       requestFlush();
     }
@@ -422,6 +443,7 @@ public final class Partition {
 
   public void onFlushed(long durableEndOffset) {
     log.flushed(durableEndOffset);
+    changed();
     flush.ended();
     LeaderRole leading = role.leader();
     if (leading != null) {

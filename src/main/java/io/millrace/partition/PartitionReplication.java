@@ -146,7 +146,11 @@ public final class PartitionReplication {
     if (appended.highWatermarkMoved()) {
       partition.onCommitted(appended.bytes(), following.replica().highWatermark());
     }
-    return following.followStart(answer.logStartOffset()).orElseGet(FollowerAction.Fetch::new);
+    Optional<FollowerAction> deletion = following.followStart(answer.logStartOffset());
+    if (deletion.isPresent()) {
+      partition.changed();
+    }
+    return deletion.orElseGet(FollowerAction.Fetch::new);
   }
 
   /**
@@ -159,6 +163,7 @@ public final class PartitionReplication {
 
   /** Called when the task of a {@link FollowerAction.Truncate} has run. */
   public void onTruncated() {
+    partition.changed();
     truncating = false;
     FollowerRole following = partition.following();
     if (following != null) {
@@ -203,6 +208,9 @@ public final class PartitionReplication {
     if (leading.onFetch(replica, brokerEpoch, fetch)) {
       partition.onHighWatermark(leading.replica());
     }
+    if (fetch.fetchOffset() < leading.replica().highWatermark()) {
+      partition.changed(); // If it is in sync, it has lost records.
+    }
     Optional<ReplicaReply> held = leading.holdBack(replica, fetch);
     if (held.isPresent()) {
       return ReplicaRead.without(held.get());
@@ -230,6 +238,15 @@ public final class PartitionReplication {
       partition.onHighWatermark(leading.replica());
     }
     return proposal;
+  }
+
+  /**
+   * Whether there is nothing to propose until the partition changes or a follower stops fetching,
+   * and no record waits for the followers.
+   */
+  public boolean isSettled() {
+    LeaderRole leading = partition.leading();
+    return partition.canLead() && (leading == null || leading.isSettled());
   }
 
   /**

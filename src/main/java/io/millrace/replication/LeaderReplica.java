@@ -208,6 +208,11 @@ public final class LeaderReplica {
     refused |= ofPartitionEpoch == partitionEpoch && inSync.isPending();
   }
 
+  /** Whether all records are committed, and no change of the in-sync replicas is pending. */
+  public boolean isSettled() {
+    return highWatermark == endOffset && !inSync.isPending();
+  }
+
   /** The newest pending change. */
   public Optional<Set<NodeId>> pending() {
     List<Set<NodeId>> proposed = inSync.proposed();

@@ -10,8 +10,8 @@ public final class ReplicationSettings {
   public static final Setting<Integer> REPLICA_LAG_TIME_MAX_MS =
       Setting.integer("replica.lag.time.max.ms", 30_000, 100, 3_600_000)
           .doc(
-              "A follower that has not been caught up with its leader for this long leaves the"
-                  + " in-sync replicas.");
+              "A follower that is not caught up for this long leaves the in-sync replicas; up to a"
+                  + " quarter later where no records wait for it.");
   public static final Setting<Integer> REPLICA_FETCH_WAIT_MAX_MS =
       Setting.integer("replica.fetch.wait.max.ms", 500, 1, 60_000)
           .doc("How long a leader holds a follower's fetch when there are no new records.");

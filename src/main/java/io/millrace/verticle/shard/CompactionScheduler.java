@@ -68,19 +68,26 @@ final class CompactionScheduler {
         : end == null ? 0 : end.offset();
   }
 
-  /** Updates the replicated end of each partition; called about every second. */
+  /** Called when a partition's settings or replicas may have changed. */
+  void onChanged(HostedPartition changed) {
+    Partition partition = changed.partition();
+    if (partition.isCompacted() && !partition.replication().isOnlyReplica()) {
+      replicated.computeIfAbsent(partition.id(), first -> new ReplicatedEnd());
+    } else {
+      replicated.remove(partition.id());
+    }
+  }
+
+  /** Updates the replicated end of each compacted partition; called about every second. */
   void updateReplicatedEnds() {
     long now = time.monotonicNanos();
-    hosted.forEach(
-        (id, each) -> {
-          Partition partition = each.partition();
-          if (!partition.isCompacted() || partition.replication().isOnlyReplica()) {
-            replicated.remove(id);
-            return;
+    replicated.forEach(
+        (id, end) -> {
+          HostedPartition each = hosted.get(id);
+          if (each != null) {
+            Partition partition = each.partition();
+            end.look(partition.replication().isInSyncEverywhere(), partition.highWatermark(), now);
           }
-          replicated
-              .computeIfAbsent(id, first -> new ReplicatedEnd())
-              .look(partition.replication().isInSyncEverywhere(), partition.highWatermark(), now);
         });
   }
 
@@ -124,6 +131,7 @@ final class CompactionScheduler {
         compactor::step,
         result -> {
           clearAway(compactor.done(result, time.monotonicNanos()));
+          partition.reportSize();
           run();
         },
         failure -> failed(id, failure));

@@ -111,10 +111,10 @@ final class HostedPartition {
    * last task.
    */
   void close(Runnable whenDone, Consumer<IOException> whenFailed) {
+    closing = true;
     partition.close();
     reportSize(0);
     meters.release();
-    closing = true;
     enqueue(() -> ignoringResult(partition.log().close()), done -> whenDone.run(), whenFailed);
   }
 
@@ -134,7 +134,9 @@ final class HostedPartition {
 
   /** Updates the topic's size metric. */
   void reportSize() {
-    reportSize(partition.log().sizeBytes());
+    if (!closing) {
+      reportSize(partition.log().sizeBytes());
+    }
   }
 
   private void reportSize(long sizeBytes) {

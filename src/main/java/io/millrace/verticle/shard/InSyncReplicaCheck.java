@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The periodic check of the in-sync replicas of partitions that this shard leads: proposes changes
- * to the controller, and repeats undecided proposals from time to time.
+ * to the controller, and repeats undecided proposals from time to time. It checks a partition
+ * without writes only four times in the lag time.
  *
  * <p>Threading: the shard's thread.
  */
@@ -24,6 +25,7 @@ final class InSyncReplicaCheck {
   private final Consumer<Runnable> handBack;
   private final TimeSource time;
   private final long lagNanos;
+  private final PartitionRound round;
   private long lastLookNanos;
   private long lastAskedAgainNanos;
 
@@ -42,6 +44,7 @@ final class InSyncReplicaCheck {
     this.handBack = handBack;
     this.time = time;
     this.lagNanos = lagMs * 1_000_000L;
+    this.round = partitions.newRound(lagNanos / 4 / LOOK_NANOS);
     this.lastLookNanos = time.monotonicNanos();
     this.lastAskedAgainNanos = lastLookNanos;
   }
@@ -56,9 +59,12 @@ final class InSyncReplicaCheck {
     if (askAgain) {
       lastAskedAgainNanos = now;
     }
-    for (HostedPartition hosted : partitions.all()) {
-      checkReplicas(hosted.partition().replication(), askAgain);
-    }
+    round.tick(
+        hosted -> {
+          PartitionReplication replication = hosted.partition().replication();
+          checkReplicas(replication, askAgain);
+          return !replication.isSettled();
+        });
     if (askAgain) {
       // A refused resignation is sent again, since there is no alternative.
       partitions.resignations().forEach(proposal -> controller.propose(proposal, refused -> {}));

@@ -8,6 +8,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -44,6 +45,8 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private SettingValues broker;
   private final Map<PartitionId, HostedPartition> hosted = new HashMap<>();
   private final Map<PartitionId, PartitionLogs.Progress> checkpointed = new HashMap<>();
+  private final PartitionRound upkeepRound = new PartitionRound(PartitionRound.A_MINUTE);
+  private final PartitionRound checkpointRound = new PartitionRound(PartitionRound.A_MINUTE);
   private final ArrayDeque<Runnable> afterCheckpoint = new ArrayDeque<>();
   private final Set<HostedPartition> retentionAfterFlush = new LinkedHashSet<>();
   private boolean checkpointing;
@@ -107,6 +110,8 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   public void onOpened(HostedPartition opened) {
     compaction.onOpened(opened);
     hosted.put(opened.partition().id(), opened);
+    upkeepRound.add(opened);
+    checkpointRound.add(opened);
     scrubber.add(opened.partition().id(), opened.partition().log());
   }
 
@@ -134,6 +139,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   /** Runs the tasks that are due. */
   void run() {
     long now = time.monotonicNanos();
+    upkeepRound.tick(this::keepUp);
     compaction.updateReplicatedEnds();
     repairs.run();
     if (now - lastCheckpointNanos >= checkpointNanos) {
@@ -147,10 +153,13 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     } else {
       applyDeferredRetention();
     }
-    for (HostedPartition partition : hosted.values()) {
-      partition.reportSize();
-      partition.partition().log().expireProducers();
-    }
+  }
+
+  private boolean keepUp(HostedPartition partition) {
+    partition.reportSize();
+    partition.partition().log().expireProducers();
+    compaction.onChanged(partition);
+    return false;
   }
 
   private void retain(HostedPartition partition) {
@@ -207,8 +216,8 @@ final class ShardMaintenance implements ShardPartitions.Listener {
         done -> {
           checkpointing = false;
           checkpointWaits = false;
+          changed.keySet().retainAll(hosted.keySet());
           checkpointed.putAll(changed);
-          checkpointed.keySet().retainAll(hosted.keySet());
           compaction.onCheckpoint();
           runAfterCheckpoint();
         },
@@ -237,14 +246,18 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     }
   }
 
-  Map<PartitionId, PartitionLogs.Progress> changedProgress() {
+  /** A partition is looked at again until its progress is stored. */
+  private Map<PartitionId, PartitionLogs.Progress> changedProgress() {
     Map<PartitionId, PartitionLogs.Progress> changed = new HashMap<>();
-    hosted.forEach(
-        (id, partition) -> {
-          PartitionLogs.Progress progress = partition.partition().progress();
-          if (!progress.equals(checkpointed.get(id))) {
-            changed.put(id, progress);
+    checkpointRound.tick(
+        each -> {
+          Partition partition = each.partition();
+          PartitionLogs.Progress progress = partition.progress();
+          boolean isNew = !progress.equals(checkpointed.get(partition.id()));
+          if (isNew) {
+            changed.put(partition.id(), progress);
           }
+          return isNew;
         });
     return changed;
   }

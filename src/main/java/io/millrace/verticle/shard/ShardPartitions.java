@@ -49,6 +49,8 @@ final class ShardPartitions {
 
   private final Listener listener;
   private final Map<PartitionId, HostedPartition> open = new HashMap<>();
+  private final List<PartitionRound> rounds = new ArrayList<>();
+  private final PartitionRound health = newRound(PartitionRound.A_MINUTE);
   private final OfflineReplicas offline;
   private final PartitionRemoval removal;
   private final ArrayDeque<Following> waiting = new ArrayDeque<>();
@@ -141,17 +143,17 @@ final class ShardPartitions {
 
   /** Updates the metric and the registry of offline replicas. */
   void countOffline() {
+    List<Partition> unfit = new ArrayList<>();
+    health.tick(hosted -> !hosted.partition().canLead() && unfit.add(hosted.partition()));
     int failed = 0;
     Map<PartitionId, String> reasons = offline.causes();
     Set<PartitionId> unserved = offline.led();
-    for (HostedPartition hosted : open.values()) {
-      Partition partition = hosted.partition();
+    for (Partition partition : unfit) {
       if (partition.offline().isPresent()) {
         failed++;
         reasons.put(partition.id(), partition.offline().get());
       }
-      if (!partition.canLead()
-          && image.partition(partition.id()).filter(this::isLedHere).isPresent()) {
+      if (image.partition(partition.id()).filter(this::isLedHere).isPresent()) {
         unserved.add(partition.id());
       }
     }
@@ -164,8 +166,11 @@ final class ShardPartitions {
     return partition.isLedBy(environment.self());
   }
 
-  Collection<HostedPartition> all() {
-    return List.copyOf(open.values());
+  /** A round of all partitions that are opened from now on. */
+  PartitionRound newRound(long ticks) {
+    PartitionRound round = new PartitionRound(ticks);
+    rounds.add(round);
+    return round;
   }
 
   /** The version of the applied image. */
@@ -389,6 +394,7 @@ final class ShardPartitions {
     HostedPartition hosted =
         new HostedPartition(opened, environment.topicMeters().acquire(name.topic()), tasks);
     open.put(id, hosted);
+    rounds.forEach(round -> round.add(hosted));
     offline.opened(id);
     listener.onOpened(hosted);
     listener.onFollowed(hosted, partition);

@@ -27,6 +27,7 @@ import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.partition.TestBatches;
+import io.millrace.replication.IsrProposal;
 import io.millrace.testing.TestImage;
 import io.millrace.verticle.Outbox;
 import io.netty.buffer.Unpooled;
@@ -57,6 +58,9 @@ final class ShardPair implements AutoCloseable {
 
   /** The answers to deletions of records. */
   final List<ShardReply.RecordsDeleted> deleted = new ArrayList<>();
+
+  /** The changes of in-sync replicas that the leader has proposed; none is decided. */
+  final List<IsrProposal> proposals = new ArrayList<>();
 
   private final Vertx vertx = Vertx.vertx();
   private final TypedBus bus = new TypedBus(vertx);
@@ -96,7 +100,9 @@ final class ShardPair implements AutoCloseable {
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(settings, Metrics.NONE, () -> 1),
             new ReplicationEnvironment(
-                () -> true, () -> ReplicaNode.BROKER_EPOCH, (proposal, whenRefused) -> {}),
+                () -> true,
+                () -> ReplicaNode.BROKER_EPOCH,
+                (proposal, whenRefused) -> proposals.add(proposal)),
             SlowTransactions::new,
             BatchCheck.NONE,
             new UnservedPartitions());
