@@ -2,7 +2,7 @@
 # Compares two builds, or Apache Kafka 4.4.0 and a build, as warm brokers under a paced load: Kafka's Java clients, records of 1 KiB with
 # keys, idempotent, acks=all, read by one group. Writes tables of the brokers' CPU time, latencies and memory, with SECOND divided by FIRST.
 #
-#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; all cases by default, about nine minutes for two jars
+#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; all cases but the last by default, about nine minutes for two jars
 #
 # Cases:        12-partitions        20,000 records/s
 #               12-partitions-tls    the same with TLS
@@ -10,7 +10,9 @@
 #               3-replicas           5,000 records/s to 12 partitions on three nodes
 #               10-busy              5,000 records/s to 10 partitions
 #               10-busy-5000-quiet   the same, and the consumer also reads 5,000 partitions without records; after 10-busy, also divided by it
-# Environment:  WARM_UP_SECONDS (40; 70 for three nodes)   MEASURED_SECONDS (20)   RATE (the case's records/s)
+#               million              a million records of 100 B a second without keys to 2 partitions, in large batches; always in turn.
+#                                    A jar gets them from its own client (bench end-to-end)
+# Environment:  WARM_UP_SECONDS (40; 70 for three nodes, 20 for a million)   MEASURED_SECONDS (20; 60 for a million)   RATE (the case's records/s)
 #               TOGETHER (yes: both run at the same time, so that the machine's noise falls on both; no, as always with Kafka: in turn)
 #               ROUNDS (1 together, 3 in turn; the tables show the median and the range)   RESULTS (target/compare/results.tsv)
 #
@@ -30,23 +32,24 @@ cases=${*:-12-partitions 12-partitions-tls 1000-partitions 3-replicas 10-busy 10
 together=${TOGETHER:-yes}
 [[ ${sides[0]} != kafka && ${sides[1]} != kafka ]] || together=no
 rounds=${ROUNDS:-$([[ $together = yes ]] && echo 1 || echo 3)}
-seconds=${MEASURED_SECONDS:-20}
 
 # choose_case CASE: sets what the brokers and the load read.
 choose_case() {
-  nodes=1 partitions=12 quiet=0 rate=5000 warm_up=40 tls=
+  nodes=1 partitions=12 quiet=0 rate=5000 size=1024 keys=100000 warm_up=40 seconds=20 tls=
+  export CLIENT_CONFIG=
   case $1 in
     12-partitions) rate=20000 ;;
-    12-partitions-tls) rate=20000 tls=$work ;;
+    12-partitions-tls) rate=20000 tls=$work CLIENT_CONFIG=$work/client.properties ;;
     1000-partitions) partitions=1000 ;;
     3-replicas) nodes=3 warm_up=70 ;;
     10-busy) partitions=10 ;;
     10-busy-5000-quiet) partitions=10 quiet=5000 ;;
+    million) partitions=2 rate=1000000 size=100 keys=0 warm_up=20 seconds=60 CLIENT_CONFIG=$work/million.properties ;;
     *) refuse "there is no case '$1'; --help lists them" ;;
   esac
   rate=${RATE:-$rate}
   warm_up=${WARM_UP_SECONDS:-$warm_up}
-  export CLIENT_CONFIG=${tls:+$tls/client.properties}
+  seconds=${MEASURED_SECONDS:-$seconds}
 }
 for name in $cases; do choose_case "$name"; done
 
@@ -70,6 +73,8 @@ node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
   -keyout "$work/key.pem" -out "$work/certificate.pem" 2>"$work/err" || refuse "openssl made no certificate: $(<"$work/err")"
 printf '%s\n' security.protocol=SSL ssl.truststore.type=PEM "ssl.truststore.location=$work/certificate.pem" >"$work/client.properties"
+
+printf '%s\n' batch.size=262144 linger.ms=10 max.poll.records=10000 receive.buffer.bytes=-1 send.buffer.bytes=-1 >"$work/million.properties"
 
 # start_side SIDE: its brokers and topics; sets pids and bootstrap.
 start_side() {
@@ -108,6 +113,14 @@ report() {
   fi
 }
 
+# own_client: the load by the client of the jar whose broker runs; prints a line like that of Load.
+own_client() {
+  "$root/scripts/millrace" bench end-to-end busy -b "127.0.0.1:$(node_port 1 tcp)" --rate "$rate" --record-size "$size" \
+    --warm-up $((rate * warm_up)) --records $((rate * seconds)) --broker-pid "${pids[1]}" --output json >"$work/own.json" || return
+  printf 'RESULT %.2f - %.0f %s %s - -\n' "$(own brokerCpuSecondsPerGigabyte)" "$(own recordsPerSecond)" "$(own p50)" "$(own p99)"
+}
+own() { sed -nE "s/.*\"$1\":([0-9.E]+).*/\1/p" "$work/own.json"; }
+
 # run_together CASE SIDE...
 run_together() {
   local name=$1 side clusters=() brokers=() topics=busy lines line=0
@@ -118,9 +131,13 @@ run_together() {
     clusters+=("$bootstrap=${brokers[side]// /,}")
   done
   [[ $quiet -eq 0 ]] || topics+=,quiet
-  heat "$(calculate "0.7 + $# * $nodes * $rate * 1024 * ($warm_up + $seconds) / 1e9")"
-  # shellcheck disable=SC2086  # a list of words
-  measured $client_java -Xmx1500m Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
+  heat "$(calculate "0.7 + $# * $nodes * $rate * $size * ($warm_up + $seconds) / 1e9")"
+  if [[ $name = million && ${sides[$1]} != kafka ]]; then
+    measured own_client
+  else
+    # shellcheck disable=SC2086  # a list of words
+    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
+  fi
   cool
   mapfile -t lines < <(result)
   for side in "$@"; do
@@ -138,7 +155,7 @@ printf 'figures\tbroker CPU s/GB\tthe same without the JIT compiler\tp50 ms\tp99
 for ((round = 1; round <= rounds; round++)); do
   for name in $cases; do
     choose_case "$name"
-    if [[ $together = yes ]]; then
+    if [[ $together = yes && $name != million ]]; then
       run_together "$name" 0 1
     else
       for side in $(in_turn 0 1); do run_together "$name" "$side"; done

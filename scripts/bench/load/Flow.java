@@ -34,6 +34,8 @@ final class Flow {
   private final AtomicLong errors = new AtomicLong();
   private final AtomicLong lastReceipt = new AtomicLong(Long.MIN_VALUE);
   private volatile boolean stopped;
+  private volatile boolean writingStopped;
+  private volatile int total;
 
   /**
    * The records to send.
@@ -52,6 +54,7 @@ final class Flow {
     this.topics = topics;
     this.groups = groups;
     this.load = load;
+    this.total = load.total();
     this.ready = new CountDownLatch(groups);
   }
 
@@ -96,6 +99,16 @@ final class Flow {
     return received.get();
   }
 
+  /** The number of records that each group has to get. */
+  int total() {
+    return total;
+  }
+
+  /** Leaves out the records that a writer which has fallen behind has not sent yet. */
+  void stopWriting() {
+    writingStopped = true;
+  }
+
   /** Stops the readers once they have everything, or after 20 s; returns their latencies. */
   Latencies drain() throws InterruptedException {
     long begun = System.nanoTime();
@@ -116,7 +129,7 @@ final class Flow {
     long mine = 0;
     try (KafkaConsumer<byte[], byte[]> consumer = Load.consumer(bootstrap, group)) {
       consumer.subscribe(topics);
-      while (!stopped && mine < load.total()) {
+      while (!stopped && mine < total) {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(200));
         if (!counted && !consumer.assignment().isEmpty()) {
           consumer.assignment().forEach(consumer::position);
@@ -135,7 +148,7 @@ final class Flow {
         received.addAndGet(records.count());
       }
     }
-    if (mine >= load.total()) {
+    if (mine >= total) {
       complete.incrementAndGet();
       lastReceipt.accumulateAndGet(System.nanoTime(), Math::max);
     }
@@ -146,6 +159,10 @@ final class Flow {
     byte[] padding = new byte[load.size()];
     try (KafkaProducer<byte[], byte[]> producer = Load.producer(bootstrap, 5)) {
       for (int i = 0; i < load.total(); i++) {
+        if (writingStopped) {
+          total = i;
+          break;
+        }
         long due = begun + (long) (i * (1e9 / load.rate()));
         // It sleeps rather than spins: the broker needs that processor.
         for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {

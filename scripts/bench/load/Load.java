@@ -142,7 +142,7 @@ final class Load {
   static KafkaProducer<byte[], byte[]> producer(String bootstrap, int lingerMs) {
     Properties properties = to(bootstrap);
     properties.put("acks", "all");
-    properties.put("linger.ms", lingerMs);
+    properties.putIfAbsent("linger.ms", lingerMs);
     return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
   }
 

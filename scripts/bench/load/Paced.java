@@ -7,13 +7,13 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One cluster under a {@link Flow} of keyed 1 KiB records to one group, and what that costs its
+ * One cluster under a {@link Flow} of records to one group (1 KiB with keys, or {@code -Dsize} and {@code -Dkeys}), and what that costs its
  * brokers after a warm-up. Several clusters get their records from one process and are measured
  * over the same seconds, so that the noise of the machine falls on all alike.
  */
 final class Paced {
-  private static final int SIZE = 1_024;
-  private static final int KEYS = 100_000;
+  private static final int SIZE = Integer.getInteger("size", 1_024);
+  private static final int KEYS = Integer.getInteger("keys", 100_000);
 
   private final Flow flow;
   private final String bootstrap;
@@ -57,8 +57,9 @@ final class Paced {
     all.forEach(each -> new Thread(() -> each.flow.write(begun), each.bootstrap).start());
     sampleAt(begun + TimeUnit.SECONDS.toNanos(warmUpSeconds), all);
     double busy = sampleAt(begun + TimeUnit.SECONDS.toNanos(warmUpSeconds + seconds), all);
+    all.forEach(each -> each.flow.stopWriting());
     for (Paced each : all) {
-      each.print(load.total(), busy);
+      each.print(busy);
     }
   }
 
@@ -87,11 +88,11 @@ final class Paced {
     samples.add(new Sample(System.nanoTime(), flow.received(), cpuNanos, withoutCompiler));
   }
 
-  private void print(int total, double busy) throws InterruptedException {
+  private void print(double busy) throws InterruptedException {
     Latencies latencies = flow.drain();
-    if (flow.received() != total) {
+    if (flow.received() != flow.total()) {
       throw new IllegalStateException(
-          bootstrap + " delivered " + flow.received() + " records of " + total);
+          bootstrap + " delivered " + flow.received() + " records of " + flow.total());
     }
     Sample first = samples.get(0);
     Sample last = samples.get(1);
