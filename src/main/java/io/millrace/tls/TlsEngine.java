@@ -23,10 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of TLS for a port: BoringSSL if the settings ask for it, or the JDK's where
- * BoringSSL does not load or would not accept the same peers. With both, the JDK checks the chains
- * of certificates, and its security settings limit the cipher suites. A port keeps its engine until
- * the node stops.
+ * The implementation of TLS for a port: BoringSSL, or the JDK's where BoringSSL does not load or
+ * may not accept the same peers. With both, the JDK checks the chains of certificates, and its
+ * security settings limit the cipher suites. A port keeps its engine until the node stops.
  *
  * <p>Threading: immutable. {@link #choose} may unpack and load the library, so it blocks.
  */
@@ -63,6 +62,10 @@ public final class TlsEngine {
     TlsEngineChoice choice = settings.get(ListenerSettings.TLS_ENGINE);
     if (choice == TlsEngineChoice.JDK) {
       return jdk(ListenerSettings.TLS_ENGINE + " is jdk");
+    }
+    if (choice == TlsEngineChoice.AUTO && !peerCertificates.isEmpty()) {
+      // An authority may have signed keys of any kind.
+      return jdk("peers have certificates, and it verifies more kinds of keys");
     }
     SSLContext jvm = jvmContext();
     Optional<String> obstacle =

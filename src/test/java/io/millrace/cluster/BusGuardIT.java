@@ -209,7 +209,7 @@ class BusGuardIT {
   @Test
   void shouldTalkToANodeWithTheOtherEngine() throws Exception {
     // given
-    BusNode one = start(1, withEngine("1", "auto"));
+    BusNode one = start(1, withEngine("1", "boringssl"));
     BusNode two = start(2, withEngine("2", "jdk"));
     BusNode.until(() -> one.node().routes().hasRoute("2") && two.node().routes().hasRoute("1"));
 
@@ -222,7 +222,7 @@ class BusGuardIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"auto", "jdk"})
+  @ValueSource(strings = {"boringssl", "jdk"})
   void shouldNotTalkToAnotherNodeThanTheOneThatItMeans(String engine) throws Exception {
     // given
     BusNode one = start(1, withEngine("1", engine));

@@ -34,7 +34,8 @@ class ClusterTlsIT {
     ClusterTls tls =
         ClusterTls.of(
                 BrokerSettings.of(
-                    SettingPairs.over(BusNode.tls(node), "node.id", node, "tls.engine", "auto")))
+                    SettingPairs.over(
+                        BusNode.tls(node), "node.id", node, "tls.engine", "boringssl")))
             .orElseThrow();
     EventBusOptions options = new EventBusOptions().setTrustAll(false);
     tls.applyTo(options, tls.engine());

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass
-@ValueSource(strings = {"auto", "jdk"})
+@ValueSource(strings = {"boringssl", "jdk"})
 class CertificateReloadIT {
   @Parameter private String engine;
 

@@ -28,7 +28,6 @@ class TlsLibraryIT {
     return BrokerProcess.start(
         Map.of("JDK_JAVA_OPTIONS", javaOption),
         folder.resolve("data"),
-        "tls.engine=auto",
         "tcp.tls.enable=true",
         "http.tls.enable=true",
         "tls.certificate.file=" + TestTls.pem("server", "cert"),
@@ -89,7 +88,7 @@ class TlsLibraryIT {
   @Test
   void shouldNotLoadTheLibraryWithoutTls() throws Exception {
     // when
-    try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"), "tls.engine=auto")) {
+    try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"))) {
       // then
       assertThat(hasLoaded(broker)).isFalse();
     }

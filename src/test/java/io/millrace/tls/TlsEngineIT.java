@@ -56,7 +56,7 @@ class TlsEngineIT {
     Map<String, String> mutual =
         Map.of(
             "tls.engine",
-            "auto",
+            "boringssl",
             "tcp.tls.enable",
             "true",
             "tls.certificate.file",
@@ -104,10 +104,19 @@ class TlsEngineIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"auto, true", "boringssl, true", "jdk, false"})
-  void shouldUseTheEngineThatIsAskedFor(String engine, boolean isBoringSsl) throws IOException {
+  @CsvSource({
+    "auto, none, true",
+    "auto, requested, false",
+    "boringssl, required, true",
+    "jdk, none, false"
+  })
+  void shouldUseTheEngineThatIsAskedFor(String engine, String clientAuth, boolean isBoringSsl)
+      throws IOException {
+    // given
+    SettingValues settings = settings("ca", "tls.engine", engine, "tls.client.auth", clientAuth);
+
     // when
-    connect(TestTls.client(true), listen(settings("ca", "tls.engine", engine)), "TLSv1.3");
+    connect(TestTls.client(true), listen(settings), "TLSv1.3");
 
     // then
     assertThat(accepted.get(0) instanceof OpenSslEngine).isEqualTo(isBoringSsl);
@@ -143,7 +152,8 @@ class TlsEngineIT {
   @ValueSource(strings = {"p521", "ed25519"})
   void shouldAcceptClientsWithKeysThatOnlyTheJdkVerifies(String who) throws IOException {
     // when
-    SSLSession session = connect(TestTls.client(who), listen(settings(who)), "TLSv1.3");
+    SSLSession session =
+        connect(TestTls.client(who), listen(settings(who, "tls.engine", "auto")), "TLSv1.3");
 
     // then
     assertThat(accepted.get(0).getSession().getPeerPrincipal())

@@ -51,10 +51,10 @@ public final class ListenerSettings {
   public static final Setting<List<String>> TLS_PROTOCOLS =
       Setting.list("tls.protocols", List.of("TLSv1.3", "TLSv1.2")).doc("The enabled TLS versions.");
   public static final Setting<TlsEngineChoice> TLS_ENGINE =
-      Setting.choice("tls.engine", TlsEngineChoice.JDK)
+      Setting.choice("tls.engine", TlsEngineChoice.AUTO)
           .doc(
-              "Implementation of TLS, also between nodes; auto is BoringSSL where it can be used,"
-                  + " else the JDK's.");
+              "Implementation of TLS; auto is BoringSSL where it loads and peers need no"
+                  + " certificate, else the JDK's.");
   public static final Setting<Boolean> INSECURE_ALLOW =
       Setting.bool("insecure.allow", false)
           .doc(

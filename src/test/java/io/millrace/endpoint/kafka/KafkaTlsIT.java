@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's own clients over TLS. */
 @ParameterizedClass
-@ValueSource(strings = {"auto", "jdk"})
+@ValueSource(strings = {"boringssl", "jdk"})
 final class KafkaTlsIT {
   private static final String[] TLS = {
     "kafka.tls.enable", "true",
