@@ -9,6 +9,7 @@ import io.millrace.client.ProducerSettings;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
+import io.vertx.core.Completable;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -101,7 +101,11 @@ final class BenchEndToEndCommand implements Callable<Integer> {
       AdminSession.await(
           consumer.subscribe(Subscription.topics(topic).from(StartPosition.latest())));
       try (BlockingProducer producer = BlockingProducer.of(Producer.create(vertx, writing))) {
-        measure(producer, consumer);
+        run(producer, consumer, (int) bench.warmUp());
+        BrokerCost before = bench.brokerCost();
+        run(producer, consumer, (int) bench.records())
+            .result(bench.brokerCost().since(before))
+            .print(spec.commandLine().getOut(), output.isJson());
       }
       AdminSession.await(consumer.close());
     } finally {
@@ -117,52 +121,43 @@ final class BenchEndToEndCommand implements Callable<Integer> {
     }
     if (bench.records() < 1
         || bench.warmUp() < 0
-        || bench.records() > Integer.MAX_VALUE - bench.warmUp()) {
+        || Math.max(bench.records(), bench.warmUp()) > Integer.MAX_VALUE) {
       throw new ParameterException(
           spec.commandLine(),
-          "--records must be at least 1, --warm-up at least 0, and their sum at most "
-              + Integer.MAX_VALUE);
+          "--records must be from 1, and --warm-up from 0, up to " + Integer.MAX_VALUE);
     }
   }
 
-  private void measure(BlockingProducer producer, Consumer consumer)
-      throws IOException, InterruptedException {
-    int warmUp = (int) bench.warmUp();
-    int total = warmUp + (int) bench.records();
-    int run = ThreadLocalRandom.current().nextInt();
+  /** Sends so many records, and waits until each has arrived once. */
+  private NumberedRecords run(BlockingProducer producer, Consumer consumer, int count)
+      throws InterruptedException {
+    int id = ThreadLocalRandom.current().nextInt();
     NumberedRecords records =
-        new NumberedRecords(run, recordSizeBytes, rate, warmUp, total, System.nanoTime());
+        new NumberedRecords(id, recordSizeBytes, rate, count, System.nanoTime());
     consumer.chunkHandler(chunk -> records.onReceived(chunk, System.nanoTime()));
-    send(producer, records, 0, warmUp);
-    BrokerCost before = bench.brokerCost();
-    send(producer, records, warmUp, total);
+    send(producer, records, count);
     producer.flush();
     requireNoFailure();
     records.awaitAll(PATIENCE_MS);
     requireNoFailure();
-    records
-        .result(bench.brokerCost().since(before))
-        .print(spec.commandLine().getOut(), output.isJson());
     if (records.lost() > 0 || records.repeated() > 0) {
       throw new IllegalStateException(
           "%,d acknowledged records did not arrive, and %,d arrived again"
               .formatted(records.lost(), records.repeated()));
     }
+    return records;
   }
 
-  private void send(BlockingProducer producer, NumberedRecords records, int from, int toExclusive)
+  private void send(BlockingProducer producer, NumberedRecords records, int count)
       throws InterruptedException {
-    BiConsumer<RecordMetadata, @Nullable Throwable> whenSent = (metadata, cause) -> fail(cause);
+    Completable<RecordMetadata> whenSent = (metadata, cause) -> fail(cause);
     long now = System.nanoTime();
-    for (int number = from; number < toExclusive && failure.get() == null; number++) {
+    for (int number = 0; number < count && failure.get() == null; number++) {
       long due = records.dueNanos(number);
       if (due - now > 0) {
         now = await(due);
       }
-      var unused =
-          producer
-              .send(new ProducerRecord(topic, null, records.value(number)))
-              .whenComplete(whenSent);
+      producer.send(new ProducerRecord(topic, null, records.value(number)), whenSent);
     }
   }
 

@@ -22,7 +22,6 @@ final class NumberedRecords {
   private final int run;
   private final byte[] template;
   private final int rate;
-  private final int warmUp;
   private final int total;
   private final long startNanos;
   private final BitSet seen;
@@ -33,15 +32,12 @@ final class NumberedRecords {
 
   /**
    * @param rate records a second
-   * @param warmUp the number of first records that are not measured
-   * @param total the number of all records
    * @param startNanos when the first record is due
    */
-  NumberedRecords(int run, int sizeBytes, int rate, int warmUp, int total, long startNanos) {
+  NumberedRecords(int run, int sizeBytes, int rate, int total, long startNanos) {
     this.run = run;
     this.template = new byte[sizeBytes];
     this.rate = rate;
-    this.warmUp = warmUp;
     this.total = total;
     this.startNanos = startNanos;
     this.lastNanos = startNanos;
@@ -83,9 +79,7 @@ final class NumberedRecords {
     seen.set(number);
     arrived++;
     lastNanos = nowNanos;
-    if (number >= warmUp) {
-      latencyUs.recordValue(Math.min(MAX_LATENCY_US, (nowNanos - dueNanos(number)) / 1_000));
-    }
+    latencyUs.recordValue(Math.min(MAX_LATENCY_US, (nowNanos - dueNanos(number)) / 1_000));
   }
 
   /** Waits until all records have arrived, or none has for this time. */
@@ -105,10 +99,9 @@ final class NumberedRecords {
     return repeated;
   }
 
-  /** The measured records that have arrived, from when the first was due until the last came. */
+  /** The records that have arrived, from when the first was due until the last came. */
   synchronized BenchResult result(BrokerCost broker) {
-    long records = latencyUs.getTotalCount();
-    long nanos = Math.max(1, lastNanos - dueNanos(warmUp));
-    return new BenchResult(records, records * template.length, nanos, latencyUs.copy(), broker);
+    long bytes = (long) arrived * template.length;
+    return new BenchResult(arrived, bytes, lastNanos - startNanos, latencyUs.copy(), broker);
   }
 }

@@ -55,15 +55,24 @@ public final class BlockingProducer implements AutoCloseable {
    * @throws InterruptedException if the thread is interrupted while it waits for room
    */
   public CompletableFuture<RecordMetadata> send(ProducerRecord record) throws InterruptedException {
-    BlockingCalls.requireMayBlock(producer.isOnLoop());
     Acknowledgement acknowledgement = new Acknowledgement();
-    if (!producer.offer(record, acknowledgement)) {
-      offerWhenThereIsRoom(record, acknowledgement);
-    }
+    send(record, acknowledgement);
     return acknowledgement;
   }
 
-  private void offerWhenThereIsRoom(ProducerRecord record, Acknowledgement acknowledgement)
+  /**
+   * As {@link #send(ProducerRecord)}, but calls back on the event loop, unless it throws. At high
+   * rates, one callback for all records spares the garbage collector a future for each.
+   */
+  public void send(ProducerRecord record, Completable<RecordMetadata> callback)
+      throws InterruptedException {
+    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    if (!producer.offer(record, callback)) {
+      offerWhenThereIsRoom(record, callback);
+    }
+  }
+
+  private void offerWhenThereIsRoom(ProducerRecord record, Completable<RecordMetadata> callback)
       throws InterruptedException {
     int maxBlockMs = producer.settings().get(ProducerSettings.MAX_BLOCK_MS);
     long deadline = producer.loop().nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxBlockMs);
@@ -71,7 +80,7 @@ public final class BlockingProducer implements AutoCloseable {
       if (!producer.awaitRoom(record, deadline - producer.loop().nanoTime())) {
         throw ClientExceptions.exhausted(producer.memory());
       }
-    } while (!producer.offer(record, acknowledgement));
+    } while (!producer.offer(record, callback));
   }
 
   /**

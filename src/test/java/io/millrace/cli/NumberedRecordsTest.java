@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 final class NumberedRecordsTest {
   private static final long MS = 1_000_000;
 
-  /** Four records, one each millisecond; the first is not measured. */
-  private final NumberedRecords records = new NumberedRecords(7, 20, 1_000, 1, 4, 0);
+  /** Four records, one each millisecond. */
+  private final NumberedRecords records = new NumberedRecords(7, 20, 1_000, 4, 0);
 
   @Test
   void shouldCountLostAndRepeatedRecordsAndSkipThoseOfOthers() throws InterruptedException {
     // given
-    ByteBuffer ofAnotherRun = new NumberedRecords(8, 20, 1_000, 1, 4, 0).value(3);
+    ByteBuffer ofAnotherRun = new NumberedRecords(8, 20, 1_000, 4, 0).value(3);
 
     // when
     receive(9 * MS, records.value(0), records.value(2), records.value(2), ofAnotherRun, null);
@@ -30,16 +30,16 @@ final class NumberedRecordsTest {
   }
 
   @Test
-  void shouldMeasureFromWhenARecordWasDueAndNotTheWarmUp() throws IOException {
+  void shouldMeasureFromWhenARecordWasDue() throws IOException {
     // when
     receive(4 * MS, records.value(0), records.value(1), records.value(2), records.value(3));
     BenchResult result = records.result(BrokerCost.of(0));
 
     // then
-    assertThat(result.records()).isEqualTo(3);
-    assertThat(result.nanos()).isEqualTo(3 * MS);
+    assertThat(result.records()).isEqualTo(4);
+    assertThat(result.nanos()).isEqualTo(4 * MS);
     assertThat(result.latencyUs().getMinValue()).isEqualTo(1_000);
-    assertThat(result.latencyUs().getMaxValue()).isBetween(3_000L, 3_001L);
+    assertThat(result.latencyUs().getMaxValue()).isBetween(4_000L, 4_001L);
   }
 
   private void receive(long nanos, ByteBuffer... values) {

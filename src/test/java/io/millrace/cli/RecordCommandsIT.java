@@ -241,13 +241,13 @@ class RecordCommandsIT {
     // when
     JsonNode result = JSON.readTree(broker.done((usual + "300").split(" ")));
     CommandResult tooSmall = broker.talk((usual + "300 --record-size 7").split(" "));
-    CommandResult tooMany = broker.talk((usual + Integer.MAX_VALUE).split(" "));
+    CommandResult tooMany = broker.talk((usual + Long.MAX_VALUE).split(" "));
 
     // then
     assertThat(result.get("records").asLong()).isEqualTo(300);
     assertThat(result.get("latencyMs").get("p50").asDouble()).isPositive();
     assertThat(tooSmall.err()).contains("--record-size at least 8");
-    assertThat(tooMany.err()).contains("their sum at most");
+    assertThat(tooMany.err()).contains("--records must be from 1");
   }
 
   @ParameterizedTest
