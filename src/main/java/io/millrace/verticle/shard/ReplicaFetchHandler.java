@@ -25,12 +25,15 @@ import java.util.concurrent.Executor;
  * then only an entry here and at its partitions; the next append wakes it, and it is answered
  * without records when its time is over.
  *
- * <p>A new high watermark goes with the next records, or at the next tick: under load, a reply of
- * its own would double the round trips. Only if consumers read from followers is it sent at once.
+ * <p>A new high watermark goes with the next records, or alone after a short wait for them: under
+ * load, a reply of its own would double the round trips. Only if consumers read from followers is
+ * it sent at once.
  *
  * <p>Threading: the shard's thread.
  */
 final class ReplicaFetchHandler {
+  private static final long HIGH_WATERMARK_WAIT_NANOS = 20_000_000;
+
   private final ShardPartitions partitions;
   private final PendingDeletions deletions;
   private final Tasks tasks;
@@ -74,7 +77,7 @@ final class ReplicaFetchHandler {
     long now = time.monotonicNanos();
     for (Pass pass : List.copyOf(waiting)) {
       if (now - pass.request.waitUntilNanos() >= 0
-          || pass.hasNewHighWatermark()
+          || (now - pass.begunNanos >= HIGH_WATERMARK_WAIT_NANOS && pass.hasNewHighWatermark())
           || deletions.hasNewsFor(pass.request)) {
         waiting.remove(pass);
         pass.again(false);

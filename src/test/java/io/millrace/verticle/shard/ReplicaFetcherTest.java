@@ -171,6 +171,22 @@ class ReplicaFetcherTest {
   }
 
   @Test
+  void shouldSendNoReplyWithoutRecordsWhileTheyKeepComing() {
+    try (ShardPair shards = new ShardPair(1, Map.of())) {
+      // when
+      for (int i = 0; i < 5; i++) {
+        shards.produce(0, 1);
+        shards.deliverAll();
+        shards.tick(5);
+        shards.deliverAll();
+      }
+
+      // then
+      assertThat(shards.replies).hasSize(5);
+    }
+  }
+
+  @Test
   void shouldTellTheHighWatermarkAtOnceIfConsumersReadFromFollowers() {
     Map<String, String> settings =
         Map.of("replica.selector.class", KafkaSettings.RACK_AWARE_SELECTOR);

@@ -210,7 +210,12 @@ final class ShardPair implements AutoCloseable {
 
   /** Lets one tick pass on both shards, without delivering what they send. */
   void tick() {
-    time.advanceMs(TICK_MS);
+    tick(TICK_MS);
+  }
+
+  /** The same for a tick that comes after this time. */
+  void tick(long afterMs) {
+    time.advanceMs(afterMs);
     leader.run(leader::onFlushTick);
     follower.run(follower::onFlushTick);
   }
