@@ -88,9 +88,10 @@ public abstract class FrameListener extends ListenerVerticle {
             .gauge(
                 "connections.open", "Open connections.", open::get, "listener", listener.title());
     timer =
-        vertx.setPeriodic(
+        Ticks.every(
+            vertx,
             tickMs(),
-            now -> {
+            () -> {
               tick();
               incomingRequests.tick();
             });

@@ -10,6 +10,7 @@ import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.ListenerVerticle;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.Ticks;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
@@ -100,7 +101,7 @@ public final class HttpEndpoint extends ListenerVerticle {
   public Future<?> start() {
     HttpConnections book = new HttpConnections(listener);
     connections = book;
-    timers.add(vertx.setPeriodic(SWEEP_MS, tick -> book.sweep()));
+    timers.add(Ticks.every(vertx, SWEEP_MS, book::sweep));
     SessionServices sessionServices = services.sessions().get();
     SessionLoop loop =
         new SessionLoop(
@@ -108,10 +109,10 @@ public final class HttpEndpoint extends ListenerVerticle {
             new MessageHandlers(),
             new RequestMeters(listener.metrics(), Listener.HTTP));
     sessions = loop;
-    timers.add(vertx.setPeriodic(SessionLoop.TICK_MS, tick -> loop.tick()));
+    timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, loop::tick));
     IncomingRequests incomingRequests =
         new IncomingRequests(listener.memory().incoming(), settings, listener.time());
-    timers.add(vertx.setPeriodic(SessionLoop.TICK_MS, tick -> incomingRequests.tick()));
+    timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick));
     makeRoutes(
         sessionServices,
         loop,

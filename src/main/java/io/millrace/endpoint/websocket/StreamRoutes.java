@@ -9,6 +9,7 @@ import io.millrace.endpoint.IncomingRequests;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
 import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.Ticks;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
@@ -99,7 +100,7 @@ public final class StreamRoutes implements HttpRoutes {
 
   @Override
   public void mount(Resources resources) {
-    timer = vertx.setPeriodic(SessionLoop.TICK_MS, tick -> incomingRequests.tick());
+    timer = Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick);
     resources.at("/v1/stream").on(HttpMethod.GET, Needs.PRINCIPAL, this::onStream).end();
     resources.at("/v1/topics/:topic").on(HttpMethod.GET, Needs.to(READ, TOPIC), this::onTopic);
   }
