@@ -53,7 +53,7 @@ public final class SettingValues {
         throw new IllegalStateException("two settings named " + setting.name());
       }
     }
-    return new SettingValues(byName, given);
+    return new SettingValues(new LinkedHashMap<>(byName), given); // In order, and quick to ask.
   }
 
   /** Values for the same settings with only these given. */

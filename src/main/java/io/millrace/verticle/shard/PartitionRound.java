@@ -1,9 +1,11 @@
 package io.millrace.verticle.shard;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions that a periodic task visits at each tick: those that have changed, and a share of
@@ -18,8 +20,8 @@ final class PartitionRound {
   private static final int LEAST_IN_TURN = 16;
 
   private final long ticks;
-  private final Set<HostedPartition> inTurn = new LinkedHashSet<>();
-  private final Set<HostedPartition> changed = new LinkedHashSet<>();
+  private final Set<Member> inTurn = new LinkedHashSet<>();
+  private List<Member> due = new ArrayList<>();
 
   /**
    * @param ticks within so many each partition is visited
@@ -30,18 +32,10 @@ final class PartitionRound {
 
   /** Adds a partition until it is closed. */
   void add(HostedPartition hosted) {
-    inTurn.add(hosted);
-    changed.add(hosted);
-    hosted.partition().whenChanged(() -> onChanged(hosted));
-  }
-
-  private void onChanged(HostedPartition hosted) {
-    if (hosted.isClosing()) {
-      inTurn.remove(hosted);
-      changed.remove(hosted);
-    } else {
-      changed.add(hosted);
-    }
+    Member member = new Member(hosted);
+    inTurn.add(member);
+    member.onChanged();
+    hosted.partition().whenChanged(member::onChanged);
   }
 
   /**
@@ -51,16 +45,38 @@ final class PartitionRound {
    */
   void tick(Predicate<HostedPartition> visit) {
     long share = Math.max(LEAST_IN_TURN, (inTurn.size() + ticks - 1) / ticks);
-    for (HostedPartition next : inTurn.stream().limit(share).toList()) {
+    for (Member next : inTurn.stream().limit(share).toList()) {
       inTurn.remove(next);
       inTurn.add(next);
-      changed.add(next);
+      next.onChanged();
     }
-    List<HostedPartition> due = List.copyOf(changed);
-    changed.clear();
-    for (HostedPartition hosted : due) {
-      if (!hosted.isClosing() && visit.test(hosted)) {
-        onChanged(hosted);
+    List<Member> now = due;
+    due = new ArrayList<>();
+    now.forEach(member -> member.isDue = false);
+    for (Member member : now) {
+      if (member.hosted != null && visit.test(member.hosted)) {
+        member.onChanged();
+      }
+    }
+  }
+
+  private final class Member {
+    /** Null once it is closed, since the next tick may be far away. */
+    private @Nullable HostedPartition hosted;
+
+    private boolean isDue;
+
+    Member(HostedPartition hosted) {
+      this.hosted = hosted;
+    }
+
+    void onChanged() {
+      if (hosted == null || hosted.isClosing()) {
+        hosted = null;
+        inTurn.remove(this);
+      } else if (!isDue) {
+        isDue = true;
+        due.add(this);
       }
     }
   }
