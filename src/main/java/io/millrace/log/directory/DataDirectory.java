@@ -335,13 +335,13 @@ public final class DataDirectory implements Closeable {
     close();
   }
 
+  /** The checkpoints stand in for the marker's content until the marker is gone. */
   private synchronized void removeMarker() throws IOException {
-    if (lacking.isEmpty()) {
-      checkpoints.noteInUse(false);
-    }
     checkpoints.store();
     if (lacking.isEmpty()) {
       RunningMarker.remove(disk, path);
+      checkpoints.noteInUse(false);
+      checkpoints.store();
     }
   }
 

@@ -24,6 +24,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.directory.PreviousStop;
 import io.millrace.log.segment.StateFiles;
+import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.NodeId;
@@ -462,6 +463,28 @@ final class LostFilesTest {
     // then
     assertThat(isRefused).isTrue();
     assertThat(node.disk.bytes(segment(30))).hasSize(9 * BATCH_BYTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNoticeALostFirstSegmentAfterAPowerLossAtTheEndOfAStop(boolean isMarkerGone)
+      throws IOException {
+    // given
+    List<SimulatedDisk> left = new ArrayList<>();
+    node.disk.observe(
+        operation -> {
+          if (operation.path().equals(RUNNING) || !left.isEmpty()) {
+            left.add(node.disk.afterPowerLoss(Loss.BYTES_DROPPED, 0));
+          }
+        });
+    node.stop();
+    node.disk = left.get(isMarkerGone ? 1 : 0);
+
+    // when
+    node.delete(segment(0));
+
+    // then
+    assertThat(refusal(ALONE)).hasMessageContaining(segment(0) + " is missing");
   }
 
   @Test
