@@ -2,14 +2,15 @@
 # Compares two builds, or Apache Kafka 4.4.0 and a build, as warm brokers under a paced load: Kafka's Java clients, records of 1 KiB with
 # keys, idempotent, acks=all, read by one group. Writes tables of the brokers' CPU time, latencies and memory, with SECOND divided by FIRST.
 #
-#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; all cases but the last by default, about nine minutes for two jars
+#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; the first four cases by default, about seven minutes for two jars
 #
 # Cases:        12-partitions        20,000 records/s
 #               12-partitions-tls    the same with TLS
 #               1000-partitions      5,000 records/s
 #               3-replicas           5,000 records/s to 12 partitions on three nodes
-#               10-busy              5,000 records/s to 10 partitions
-#               10-busy-5000-quiet   the same, and the consumer also reads 5,000 partitions without records; after 10-busy, also divided by it
+#               5000-quiet           5,000 records/s to 10 partitions; of SECOND, the consumer also reads 5,000 partitions without
+#                                    records. Name one jar twice to see what they cost
+#               consume              one consumer reads one partition as fast as it can, again and again; 15 s of warm-up
 #               million              a million records of 100 B a second without keys to 2 partitions, in large batches; always in turn.
 #                                    A jar gets them from its own client (bench end-to-end)
 # Environment:  WARM_UP_SECONDS (40; 70 for three nodes, 20 for a million)   MEASURED_SECONDS (20; 60 for a million)   RATE (the case's records/s)
@@ -28,7 +29,7 @@ work=$root/target/compare
 results=${RESULTS:-$work/results.tsv}
 sides=("$1" "$2")
 shift 2
-cases=${*:-12-partitions 12-partitions-tls 1000-partitions 3-replicas 10-busy 10-busy-5000-quiet}
+cases=${*:-12-partitions 12-partitions-tls 1000-partitions 3-replicas}
 together=${TOGETHER:-yes}
 [[ ${sides[0]} != kafka && ${sides[1]} != kafka ]] || together=no
 rounds=${ROUNDS:-$([[ $together = yes ]] && echo 1 || echo 3)}
@@ -42,8 +43,8 @@ choose_case() {
     12-partitions-tls) rate=20000 tls=$work CLIENT_CONFIG=$work/client.properties ;;
     1000-partitions) partitions=1000 ;;
     3-replicas) nodes=3 warm_up=70 ;;
-    10-busy) partitions=10 ;;
-    10-busy-5000-quiet) partitions=10 quiet=5000 ;;
+    5000-quiet) partitions=10 quiet=5000 ;;
+    consume) partitions=1 warm_up=15 ;;
     million) partitions=2 rate=1000000 size=100 keys=0 warm_up=20 seconds=60 CLIENT_CONFIG=$work/million.properties ;;
     *) refuse "there is no case '$1'; --help lists them" ;;
   esac
@@ -85,7 +86,7 @@ start_side() {
     MILLRACE_JAR=$work/$1.jar NODES_DIR=$work/millrace-$1 millrace_ports=$((32000 + 100 * $1))
     start_millrace
   fi
-  [[ $quiet -eq 0 ]] || create_topic quiet "$quiet"
+  [[ $quiet -eq 0 ]] || create_topic quiet $(($1 == 0 ? 1 : quiet))
   create_topic busy "$partitions"
 }
 
@@ -97,20 +98,13 @@ figures() {
   printf '%s\n' "${names[side]}$IFS$round$IFS$*" >>"$results"
 }
 
-declare -A busy_alone
 # report CASE LINE: the figures of the side in $side, whose brokers are in $pids, from its line of the load.
 report() {
-  local cpu without_compiler reached p50 p99 busy memory alone
+  local cpu without_compiler reached p50 p99 busy memory
   read -r cpu without_compiler reached p50 p99 _ busy <<<"$2"
   memory=$(broker_mb)
   figures "$1" "$cpu" "$without_compiler" "$p50" "$p99" "$memory" "$reached"
-  echo "round $round, $1, ${names[side]}: $cpu CPU s/GB, p50 $p50 ms, p99 $p99 ms, $memory MB, $reached records/s; $busy of the machine was busy"
-  if [[ $1 = 10-busy ]]; then
-    busy_alone[$side,$round]="$cpu $without_compiler"
-  elif [[ $1 = 10-busy-5000-quiet && -n ${busy_alone[$side,$round]:-} ]]; then
-    read -ra alone <<<"${busy_alone[$side,$round]}"
-    figures "$1 by 10-busy" "$(calculate "$cpu / ${alone[0]}")" "$(calculate "$without_compiler / ${alone[1]}")" - - - -
-  fi
+  echo "round $round, $1, ${names[side]}: $cpu CPU s/GB ($without_compiler without the compiler), p50 $p50 ms, p99 $p99 ms, $memory MB, $reached records/s; $busy of the machine was busy"
 }
 
 # own_client: the load by the client of the jar whose broker runs; prints a line like that of Load.
@@ -120,6 +114,21 @@ own_client() {
   printf 'RESULT %.2f - %.0f %s %s - -\n' "$(own brokerCpuSecondsPerGigabyte)" "$(own recordsPerSecond)" "$(own p50)" "$(own p99)"
 }
 own() { sed -nE "s/.*\"$1\":([0-9.E]+).*/\1/p" "$work/own.json"; }
+
+# on_each COMMAND WARM_UP SECONDS BOOTSTRAP=PID...: Load's write or read on all at once; prints their outputs in order.
+on_each() {
+  local cluster clients=() one
+  for cluster in "${@:4}"; do
+    $load "$1" "${cluster%=*}" busy "${cluster#*=}" "$2" "$3" >"$work/each-${#clients[@]}" &
+    clients+=($!)
+  done
+  for one in "${!clients[@]}"; do wait "${clients[one]}" && cat "$work/each-$one" || return; done
+}
+
+# consume_again BOOTSTRAP=PID...: prints lines like those of the paced load.
+consume_again() {
+  on_each write 0 4 "$@" >/dev/null && on_each read "$warm_up" "$seconds" "$@" | awk '{ print "RESULT -", $2, $3, "- - - -" }'
+}
 
 # run_together CASE SIDE...
 run_together() {
@@ -134,6 +143,8 @@ run_together() {
   heat "$(calculate "0.7 + $# * $nodes * $rate * $size * ($warm_up + $seconds) / 1e9")"
   if [[ $name = million && ${sides[$1]} != kafka ]]; then
     measured own_client
+  elif [[ $name = consume ]]; then
+    measured consume_again "${clusters[@]}"
   else
     # shellcheck disable=SC2086  # a list of words
     measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
