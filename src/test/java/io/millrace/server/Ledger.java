@@ -191,15 +191,16 @@ final class Ledger {
         (id, account) -> {
           account.harmed.or(
               only(without(before.anywhere(), node.stored().anywhere()), account.owed));
-          BitSet lost =
-              only(without(before.intact(account.name), copies(node, account)), account.owed);
+          BitSet gone = without(before.intact(account.name), copies(node, account));
+          BitSet lost = only(gone, account.owed);
           // An older copy may bring back a value whose tombstone has been compacted away.
           lost.or(
               without(
                   account.missingFrom(copies(node, account)),
                   account.missingFrom(before.intact(account.name))));
           account.harmed.or(lost);
-          if (!lost.isEmpty()) {
+          // A node cannot tell whether the records in a hole were acknowledged.
+          if (!lost.isEmpty() || gone.previousSetBit(copies(node, account).length() - 1) >= 0) {
             account.harmedNodes.add(node.id());
           }
           Cause cause = lost.isEmpty() ? Cause.EVIDENT : causes.apply(id, entries(account, lost));
