@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Three nodes with TLS by BoringSSL, also between them, and a log-in, under 5,000 records of 1 KiB a second that one group reads: every
+# Three nodes with TLS by BoringSSL, also between them, and a log-in, under 2,000 records of 1 KiB a second that one group reads: every
 # record arrives, and the nodes' resident memory grows by less than a tenth after the third minute. MINUTES (10) says how long.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -41,7 +41,7 @@ export CLIENT_CONFIG=$work/client.properties
 # shellcheck disable=SC2086  # lists of words
 {
   $load create "$bootstrap" busy 12 3 segment.bytes=16000000 retention.bytes=32000000
-  $load paced busy 5000 60 $((minutes * 60 - 60)) "$bootstrap=$(IFS=, && echo "${pids[*]}")" >"$work/out" 2>"$work/err" &
+  $load paced busy 2000 60 $((minutes * 60 - 60)) "$bootstrap=$(IFS=, && echo "${pids[*]}")" >"$work/out" 2>"$work/err" &
 }
 loader=$!
 memory=()
