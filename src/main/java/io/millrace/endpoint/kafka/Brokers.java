@@ -102,9 +102,10 @@ public final class Brokers {
   /**
    * The leader of a partition.
    *
-   * @param address empty if it has no listener for Kafka clients
+   * @param broker as in the metadata, since Kafka's clients take one with another rack for another
+   *     broker; empty if it has no listener for them
    */
-  public record Leader(int id, int epoch, Optional<ClientAddress> address) {}
+  public record Leader(int id, int epoch, Optional<Broker> broker) {}
 
   /** The leader of a partition in the newest image, if that is another broker. */
   public Optional<Leader> ledElsewhere(PartitionId partition) {
@@ -115,7 +116,10 @@ public final class Brokers {
     return known
         .leader()
         .filter(node -> node.value() != self)
-        .map(node -> new Leader(node.value(), known.leaderEpoch(), address(node)));
+        .map(
+            node ->
+                new Leader(
+                    node.value(), known.leaderEpoch(), image.broker(node).flatMap(this::broker)));
   }
 
   /** The replicas on brokers that are not running. */

@@ -160,6 +160,7 @@ class ManyBrokersIT {
     assertThat(partition.currentLeader().leaderId()).isEqualTo(OTHER.value());
     assertThat(partition.currentLeader().leaderEpoch()).isEqualTo(1);
     assertThat(answer.nodeEndpoints().find(OTHER.value()).host()).isEqualTo("broker-5");
+    assertThat(answer.nodeEndpoints().find(OTHER.value()).rack()).isEqualTo("rack-5");
   }
 
   @Test
@@ -188,6 +189,7 @@ class ManyBrokersIT {
     assertThat(partition.errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
     assertThat(partition.currentLeader().leaderId()).isEqualTo(OTHER.value());
     assertThat(answer.nodeEndpoints().find(OTHER.value()).port()).isEqualTo(9_005);
+    assertThat(answer.nodeEndpoints().find(OTHER.value()).rack()).isEqualTo("rack-5");
   }
 
   @ParameterizedTest

@@ -3,7 +3,6 @@ package io.millrace.endpoint.kafka.records;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.endpoint.kafka.Brokers;
-import io.millrace.endpoint.kafka.ClientAddress;
 import io.millrace.endpoint.kafka.FetchContext;
 import io.millrace.endpoint.kafka.FetchSession;
 import io.millrace.endpoint.kafka.FetchedPartition;
@@ -235,10 +234,12 @@ final class FetchResponseBuilder {
 
   private void addCurrentLeader(PartitionData slot, Brokers.Leader leader) {
     slot.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
-    ClientAddress address = leader.address().orElse(null);
-    if (address != null && response.nodeEndpoints().find(leader.id()) == null) {
-      NodeEndpoint endpoint = new NodeEndpoint().setNodeId(leader.id());
-      response.nodeEndpoints().add(endpoint.setHost(address.host()).setPort(address.port()));
+    Brokers.Broker broker = leader.broker().orElse(null);
+    if (broker != null && response.nodeEndpoints().find(leader.id()) == null) {
+      NodeEndpoint endpoint = new NodeEndpoint().setNodeId(leader.id()).setRack(broker.rack());
+      response
+          .nodeEndpoints()
+          .add(endpoint.setHost(broker.address().host()).setPort(broker.address().port()));
     }
   }
 }

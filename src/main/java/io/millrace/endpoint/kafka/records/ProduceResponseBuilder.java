@@ -4,7 +4,6 @@ import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.kafka.Brokers;
-import io.millrace.endpoint.kafka.ClientAddress;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.model.AppendOrigin;
@@ -141,10 +140,12 @@ final class ProduceResponseBuilder {
 
   private void addCurrentLeader(PartitionProduceResponse slot, Brokers.Leader leader) {
     slot.currentLeader().setLeaderId(leader.id()).setLeaderEpoch(leader.epoch());
-    ClientAddress address = leader.address().orElse(null);
-    if (address != null && response.nodeEndpoints().find(leader.id()) == null) {
-      NodeEndpoint endpoint = new NodeEndpoint().setNodeId(leader.id());
-      response.nodeEndpoints().add(endpoint.setHost(address.host()).setPort(address.port()));
+    Brokers.Broker broker = leader.broker().orElse(null);
+    if (broker != null && response.nodeEndpoints().find(leader.id()) == null) {
+      NodeEndpoint endpoint = new NodeEndpoint().setNodeId(leader.id()).setRack(broker.rack());
+      response
+          .nodeEndpoints()
+          .add(endpoint.setHost(broker.address().host()).setPort(broker.address().port()));
     }
   }
 
