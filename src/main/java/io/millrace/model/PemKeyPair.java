@@ -77,7 +77,8 @@ public record PemKeyPair(String certificates, String key) {
               + Base64.getMimeEncoder().encodeToString(pkcs8)
               + "\n-----END PRIVATE KEY-----\n");
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      throw new StreamException(ErrorCode.INVALID_CONFIG, mismatch, e);
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG, mismatch + ", or cannot be used: " + e.getMessage(), e);
     }
   }
 
