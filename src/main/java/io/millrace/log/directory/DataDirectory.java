@@ -70,9 +70,11 @@ public final class DataDirectory implements Closeable {
     Optional<CheckpointFile.State> state = checkpoints.stateAtStart();
     boolean wasInUse = state.filter(CheckpointFile.State::isInUse).isPresent();
     this.previousStop = marked.orElseGet(() -> withoutMarker(wasInUse));
+    // A marker without content counts as this release's: a false alarm is better than a missed
+    // loss.
     this.areLogStartsExact =
         marked.isEmpty()
-            || (state.isPresent() && RunningMarker.promisesStarts(disk, path).orElse(wasInUse));
+            || (state.isPresent() && RunningMarker.promisesStarts(disk, path).orElse(true));
     if (reserve.releaseIfDiskIsFull()) {
       LOGGER.warn(
           "the disk is full: starting with the space of {}", path.resolve(ReserveFile.NAME));
@@ -190,7 +192,7 @@ public final class DataDirectory implements Closeable {
 
   /**
    * The checkpoints repeat that there is a marker, so that its loss is noticed. They say so first,
-   * since they also stand in for its content, which is not synced.
+   * since they also show which release wrote a marker whose content was not synced.
    */
   private void writeMarker(Optional<String> bootId) throws IOException {
     checkpoints.noteInUse(true);
@@ -335,13 +337,13 @@ public final class DataDirectory implements Closeable {
     close();
   }
 
-  /** The checkpoints stand in for the marker's content until the marker is gone. */
   private synchronized void removeMarker() throws IOException {
+    if (lacking.isEmpty()) {
+      checkpoints.noteInUse(false);
+    }
     checkpoints.store();
     if (lacking.isEmpty()) {
       RunningMarker.remove(disk, path);
-      checkpoints.noteInUse(false);
-      checkpoints.store();
     }
   }
 

@@ -94,6 +94,7 @@ final class Verification {
         () -> "the identity is gone");
     check(directory.unreadablePartitions().isEmpty(), () -> "partition directories are unreadable");
     check(directory.checkpointDamage().isEmpty(), () -> "the checkpoints are damaged");
+    check(directory.areLogStartsExact(), () -> "a lost first segment would pass for retention");
     PreviousStop stop = directory.previousStop();
     check(
         !stop.needsRecovery() || !world.promises.mustBeClean,
