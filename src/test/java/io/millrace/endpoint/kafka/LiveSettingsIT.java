@@ -107,6 +107,10 @@ class LiveSettingsIT {
   private static final String SMALL = "segment.bytes=1024 flush.mode=ack ";
   private static final String COMPACT = SMALL + "cleanup.policy=compact ";
   private static final String NO_LAG = "min.compaction.lag.ms=0 ";
+
+  /** The ratio for a topic that is cleaned while it is filled: at 1, a first pass is the last. */
+  private static final String ANY_DIRT = "min.cleanable.dirty.ratio=0 ";
+
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -214,26 +218,29 @@ class LiveSettingsIT {
     Step fill = LiveSettingsIT::fill;
     Step deleted = topic -> until("records are deleted", () -> baseOffset(topic) > 0);
     Step compacted = LiveSettingsIT::isCompacted;
-    Step partlyClean =
-        topic -> {
-          fill(topic);
-          isCompacted(topic);
-          fill(topic);
-        };
     return Stream.of(
         new Change("log.retention.check.interval.ms", "1", SMALL + "retention.ms=1", fill, deleted),
         new Change(DEFAULTS + "retention.ms", "1", SMALL, fill, deleted),
         new Change(DEFAULTS + "retention.bytes", "0", SMALL, fill, deleted),
-        new Change(DEFAULTS + "cleanup.policy", "compact", SMALL + NO_LAG, fill, compacted),
-        new Change(DEFAULTS + "min.compaction.lag.ms", "0", COMPACT, fill, compacted),
         new Change(
-            DEFAULTS + "min.cleanable.dirty.ratio", "0", COMPACT + NO_LAG, partlyClean, compacted),
+            DEFAULTS + "cleanup.policy", "compact", SMALL + NO_LAG + ANY_DIRT, fill, compacted),
+        new Change(DEFAULTS + "min.compaction.lag.ms", "0", COMPACT + ANY_DIRT, fill, compacted),
         new Change(
-            DEFAULTS + "max.compaction.lag.ms", "1", COMPACT + NO_LAG, partlyClean, compacted),
+            DEFAULTS + "min.cleanable.dirty.ratio",
+            "0",
+            COMPACT + NO_LAG + ANY_DIRT,
+            topic -> leavePartlyClean(topic, "null"),
+            compacted),
+        new Change(
+            DEFAULTS + "max.compaction.lag.ms",
+            "1",
+            COMPACT + NO_LAG + ANY_DIRT,
+            topic -> leavePartlyClean(topic, "\"1\""),
+            compacted),
         new Change(
             DEFAULTS + "delete.retention.ms",
             "0",
-            COMPACT + NO_LAG + "min.cleanable.dirty.ratio=0",
+            COMPACT + NO_LAG + ANY_DIRT,
             topic -> {
               await(
                   producer.send(
@@ -245,7 +252,7 @@ class LiveSettingsIT {
         new Change(
             "log.cleaner.io.max.bytes.per.second",
             "1000000000",
-            "flush.mode=ack cleanup.policy=compact segment.bytes=300000 " + NO_LAG,
+            "flush.mode=ack cleanup.policy=compact segment.bytes=300000 " + NO_LAG + ANY_DIRT,
             topic -> {
               for (int i = 0; i < 4; i++) {
                 await(send(topic, now(), 200_000));
@@ -529,6 +536,15 @@ class LiveSettingsIT {
   private static void fill(String topic) {
     long timestampMs = now() - 1_000;
     IntStream.range(0, 5).forEach(i -> await(send(topic, timestampMs, 600)));
+  }
+
+  /** Leaves dirty records behind clean ones, which the ratio, given as JSON, keeps dirty. */
+  private static void leavePartlyClean(String topic, String ratio) throws Exception {
+    fill(topic);
+    isCompacted(topic);
+    String settings = "{\"settings\":{\"min.cleanable.dirty.ratio\":" + ratio + "}}";
+    assertThat(http("PATCH", "/v1/topics/" + topic, settings)).doesNotContain("error");
+    fill(topic);
   }
 
   /** Waits until one record is left beside that of the open segment. */
