@@ -98,12 +98,24 @@ public final class SurvivorState {
             : old.replicas().stream().filter(node -> !node.equals(survivor)).toList();
     List<NodeId> complete = others.stream().filter(old::mayLead).toList();
     List<NodeId> replicas = Stream.concat(others.stream(), Stream.of(survivor)).toList();
+    // The recovery must not hide that the other replicas were behind, or had lost their disks.
+    List<NodeId> lastKnown =
+        complete.isEmpty()
+            ? others.stream().filter(old.lastKnownInSync()::contains).toList()
+            : List.of();
     return new PartitionImage(
         old.partition(),
         Optional.empty(),
         Math.addExact(old.leaderEpoch(), RecoveryEpochs.STEP),
         Math.addExact(old.partitionEpoch(), RecoveryEpochs.STEP),
         replicas,
-        others.isEmpty() ? replicas : complete.isEmpty() ? others : complete);
+        others.isEmpty() ? replicas : complete,
+        List.of(),
+        List.of(),
+        lastKnown,
+        false,
+        List.of(),
+        lastKnown.stream().filter(old.replacedReplicas()::contains).toList(),
+        -1);
   }
 }
