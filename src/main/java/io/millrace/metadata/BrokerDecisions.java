@@ -68,7 +68,8 @@ public final class BrokerDecisions {
   public Decision<BrokerImage> register(BrokerRegistration registration) {
     Decision<BrokerImage> decision =
         controller.decide(RegistrationRules.register(controller.latest(), registration));
-    if (decision instanceof Decision.Propose) {
+    // Also if it is registered already: a new controller may hear of it first by a retry.
+    if (!(decision instanceof Decision.Refused)) {
       recovery.onRunning(registration.nodeId());
     }
     return decision;

@@ -6,6 +6,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicName;
+import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.PartitionResult;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -223,6 +225,41 @@ class ReplicaComparisonTest {
 
     // then
     assertThat(led).containsExactly(false, true);
+  }
+
+  @Test
+  void shouldWaitForAReplicaThatRepeatsItsRegistrationToANewController() {
+    // given
+    stopFollowerThenLeader(rules);
+    BrokerRegistration registration = rules.registration(TWO, "disk2", false);
+    rules.decide(brokers -> brokers.register(registration));
+    rules.controller.onTermBegun();
+    rules.decide(brokers -> brokers.register(registration));
+    start(ONE, false);
+    report(ONE, 100, 100);
+
+    // when
+    rules.elect();
+
+    // then
+    assertThat(rules.partition().leader()).isEmpty();
+  }
+
+  @Test
+  void shouldStillAwaitAnAcceptedLossAfterAForcedRecovery() {
+    // given
+    rules.brokers(THREE);
+    stopFollowerThenLeader(rules);
+    rules.register(ONE, "empty disk", false);
+    assertThat(rules.partition().awaitsAcceptedLoss()).isTrue();
+
+    // when
+    MetadataState recovered = SurvivorState.of(rules.state(), THREE, Set.of(), "other");
+
+    // then
+    assertThat(recovered.cluster().partition(rules.partitionId()).orElseThrow())
+        .returns(true, PartitionImage::awaitsAcceptedLoss)
+        .returns(List.of(ONE), PartitionImage::lastKnownInSync);
   }
 
   @Test

@@ -220,6 +220,7 @@ final class Accidents {
               node,
               isKnownToBeOld ? Ledger.Cause.POSSIBLE : Ledger.Cause.SILENT,
               () -> node.mount(copy(backup.disk())));
+      world.ledger().onEvidenceLost(node);
       node.keepUndamaged(null);
     }
   }

@@ -179,7 +179,28 @@ final class Ledger {
             id.equals(partition) && lost.get(0).offset() < knownEndOffset
                 ? Cause.EVIDENT
                 : Cause.SILENT,
-        change);
+        () -> {
+          StoredRecords before = node.stored();
+          change.run();
+          Account account = accounts.get(partition);
+          if (account != null && node.startsAsAfterPowerLoss()) {
+            tearBehindGap(node, account, before, knownEndOffset);
+          }
+        });
+  }
+
+  /** After a power loss, a log ends at its first gap above the known end. */
+  private void tearBehindGap(
+      OperatedNode node, Account account, StoredRecords before, long knownEndOffset) {
+    BitSet left = node.stored().present(account.name);
+    List<Entry> gap =
+        entries(account, only(without(before.present(account.name), left), account.owed));
+    if (!gap.isEmpty() && gap.get(0).offset() >= knownEndOffset) {
+      BitSet cut = torn.computeIfAbsent(node.id(), none -> new BitSet());
+      entries(account, only(left, account.owed)).stream()
+          .filter(entry -> entry.offset() > gap.get(0).offset())
+          .forEach(entry -> cut.set(entry.number()));
+    }
   }
 
   private void harm(
@@ -230,11 +251,14 @@ final class Ledger {
         node,
         Cause.POSSIBLE,
         () -> {
-          BitSet synced =
-              new StoredRecords(node.disk().afterPowerLoss(Loss.ALL_DROPPED, 0)).anywhere();
-          torn.computeIfAbsent(node.id(), none -> new BitSet())
-              .or(without(node.stored().anywhere(), synced));
-          everTorn.computeIfAbsent(node.id(), none -> new BitSet()).or(torn.get(node.id()));
+          StoredRecords synced = new StoredRecords(node.disk().afterPowerLoss(Loss.ALL_DROPPED, 0));
+          BitSet unsynced = torn.computeIfAbsent(node.id(), none -> new BitSet());
+          unsynced.or(without(node.stored().anywhere(), synced.anywhere()));
+          // A synced copy that was set aside does not keep a record in the log.
+          for (Account account : accounts.values()) {
+            unsynced.or(without(node.stored().intact(account.name), synced.intact(account.name)));
+          }
+          everTorn.computeIfAbsent(node.id(), none -> new BitSet()).or(unsynced);
           node.reboot(loss);
         });
   }

@@ -305,7 +305,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             links.source(),
             this,
             world.time(),
-            node::addSpace);
+            () -> disk.setCapacityBytes(Long.MAX_VALUE));
     links.serve(log.source());
     clusterMetadata =
         new ClusterMetadataVerticle(

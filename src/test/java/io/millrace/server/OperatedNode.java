@@ -16,6 +16,7 @@ import io.millrace.partition.SimulatedTime;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -230,6 +231,15 @@ final class OperatedNode implements HostMachine, TimeSource {
   /** Whether it has lost its power since it last served. */
   boolean hasRebooted() {
     return rebooted;
+  }
+
+  /** Whether its next start takes a gap above a checkpoint for a write that was never synced. */
+  boolean startsAsAfterPowerLoss() {
+    Path marker = DATA.resolve("running");
+    return disk.files(DATA).contains(marker)
+        && !new String(bytes(disk, marker), StandardCharsets.UTF_8)
+            .trim()
+            .equals(bootId().orElseThrow());
   }
 
   /** The disk as it was before its metadata was damaged; empty once the node has served again. */

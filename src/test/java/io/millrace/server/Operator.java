@@ -110,6 +110,10 @@ final class Operator {
     }
     NodeProcess process = world.pick(serving()).serving().orElseThrow();
     world.note("operator: %s", command);
+    if (command instanceof ControllerCommand.DeleteTopic delete) {
+      // Only now: while no node served, a recovery may have given the name to another topic.
+      world.image().topic(delete.name()).ifPresent(topic -> world.ledger().onDeleting(topic.id()));
+    }
     Promise<ControllerResult> result = Promise.promise();
     process.execute(() -> process.metadata().execute(command).onComplete(result));
     boolean done = world.await(result.future(), COMMAND_MS);
@@ -135,7 +139,6 @@ final class Operator {
 
   void recreateTopic() {
     TopicName name = world.pick(TOPICS);
-    world.image().topic(name).ifPresent(topic -> world.ledger().onDeleting(topic.id()));
     // A deletion that timed out might still hit the next topic of this name.
     for (int i = 0; i < 20 && world.image().topic(name).isPresent(); i++) {
       if (!command(new ControllerCommand.DeleteTopic(name))) {

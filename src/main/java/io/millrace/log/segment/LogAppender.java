@@ -179,7 +179,9 @@ final class LogAppender {
     } catch (TransientDiskException e) {
       // The new segment exists and must be used; a shorter index only makes reads slower.
       SegmentLogger.LOG.warn(
-          "{}: cannot write the end of an index, reads may be slower: {}", state.directory(), e);
+          "{}: cannot write the end of an index, reads may be slower: {}",
+          state.directory(),
+          e.getMessage());
     }
     state.segments().add(next);
     state.pending().rolled(closed);
