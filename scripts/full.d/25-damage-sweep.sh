@@ -12,5 +12,5 @@ mvn --batch-mode --no-transfer-progress ${MAVEN_FLAGS:-} test -Dtest=DamageSweep
   -Dmillrace.sweep.cases="${SWEEP_CASES:-.}" -Dmillrace.sweep.seed="${SWEEP_SEED:-$(date +%-j)}" -Dmillrace.sweep.lanes="${SWEEP_LANES:-3}" \
   -Dmillrace.sweep.single.seeds="${SWEEP_SINGLE_SEEDS:-10}" -Dmillrace.sweep.cluster.seeds="${SWEEP_CLUSTER_SEEDS:-2}" \
   -Dtest.timeout.seconds=7200 -Djunit.jupiter.execution.timeout.test.method.default="2 h" || result=$?
-grep -h '^sweep:' target/surefire-reports/*DamageSweepIT-output.txt
+grep -ah '^sweep:' target/surefire-reports/*DamageSweepIT-output.txt
 exit "${result:-0}"

@@ -119,7 +119,7 @@ final class Nodes {
     return ports.get((node - 1) * Port.values().length + port.ordinal());
   }
 
-  /** A stop that runs out of time leaves discovery running; only a process of its own ends that. */
+  /** Discovery closes its port a moment after a stop has returned. */
   private void awaitDiscoveryPort(int node) {
     Await.until(
         () -> {
