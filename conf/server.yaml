@@ -503,6 +503,15 @@
 # Speed at which this node copies partitions that are being added to it. [long, 1024 or more; live]
 #replication.throttle.bytes.per.sec: 52428800
 
+# Directory of the files with which links log in to other clusters. [string, any text]
+#link.config.dir: "conf/links"
+
+# Memory for the fetches of all links; one reply may have half of it. [int, bytes, 8388608 to 1073741824]
+#link.memory.bytes: 33554432
+
+# Maximum number of links; each has a thread on every node. [int, 0 to 1000]
+#links.max: 20
+
 # ---- Streams ----
 
 # Maximum number of open streams of one connection. [int, 1 to 1000000]

@@ -109,6 +109,11 @@ final class AclCommand implements Runnable {
       print(new JsonArray(acls.stream().map(AclCommand::json).toList()).encode());
       return ExitCode.OK;
     }
+    table(acls).lines().forEach(this::print);
+    return ExitCode.OK;
+  }
+
+  static Table table(List<Acl> acls) {
     Table table = new Table("USER", "OPERATION", "RESOURCE", "HOST", "PERMISSION");
     acls.forEach(
         acl ->
@@ -118,8 +123,7 @@ final class AclCommand implements Runnable {
                 ResourceArgument.show(acl.pattern()),
                 acl.host(),
                 spelled(acl.permission())));
-    table.lines().forEach(this::print);
-    return ExitCode.OK;
+    return table;
   }
 
   private static JsonObject json(Acl acl) {

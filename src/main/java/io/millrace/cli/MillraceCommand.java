@@ -121,6 +121,7 @@ public final class MillraceCommand {
     commands.put("quota", QuotaCommand::new);
     commands.put("config", ConfigCommand::new);
     commands.put("schema", SchemaCommand::new);
+    commands.put("link", LinkCommand::new);
     commands.put("produce", ProduceCommand::new);
     commands.put("consume", ConsumeCommand::new);
     commands.put("bench", BenchCommand::new);

@@ -188,10 +188,7 @@ public final class Admin {
     return describe(List.of());
   }
 
-  /**
-   * The topics with these names; fails with UNKNOWN_TOPIC_OR_PARTITION if one of them does not
-   * exist.
-   */
+  /** The topics with these names; fails with UNKNOWN_TOPIC_OR_PARTITION if one is missing. */
   public Future<List<TopicDetails>> describeTopics(Collection<TopicName> names) {
     return names.isEmpty()
         ? Future.succeededFuture(List.of())
@@ -287,6 +284,11 @@ public final class Admin {
   /** The requests that describe and change broker settings. */
   public SettingsAdmin settings() {
     return new SettingsAdmin(requests);
+  }
+
+  /** The requests about links to other clusters. */
+  public LinksAdmin links() {
+    return new LinksAdmin(requests);
   }
 
   /** The cluster and its nodes, as the node that answers knows them. */

@@ -67,6 +67,11 @@ public record Problem(
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
     MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
     OUT_OF_SYNC("a partition lacks a replica", "partitions lack replicas"),
+    SOURCE_STILL_WRITTEN("an old cluster is still written to", "old clusters are still written to"),
+    MIRROR_STOPPED("a mirror has stopped", "mirrors have stopped"),
+    LINK_INCOMPLETE("a link does not copy everything", "links do not copy everything"),
+    MIRROR_BEHIND("a mirror is behind", "mirrors are behind"),
+    MIRROR_MISSED_RECORDS("a mirror missed records", "mirrors missed records"),
     CLOCK_AHEAD("a node's clock is ahead", "nodes' clocks are ahead"),
     RETENTION_DIFFERS(
         "a retention default differs between nodes", "retention defaults differ between nodes"),

@@ -14,6 +14,7 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class Controller {
   private final GroupSettingRules groups;
   private final BrokerSettingRules brokerSettings;
   private final AccessRules access;
+  private final LinkRules links;
   private final BrokerDecisions brokers;
   private final StateMemory memory;
   private MetadataState committed = MetadataState.empty();
@@ -64,6 +66,7 @@ public final class Controller {
     this.groups = new GroupSettingRules(settings);
     this.brokerSettings = new BrokerSettingRules(settings);
     this.access = new AccessRules(settings, random);
+    this.links = new LinkRules(settings, topics);
     this.brokers = new BrokerDecisions(this, settings, access);
   }
 
@@ -202,7 +205,7 @@ public final class Controller {
    * @return the topic with the change; refused with UNKNOWN_TOPIC_OR_PARTITION or INVALID_CONFIG
    */
   public Decision<TopicImage> alterTopic(TopicName name, Map<String, String> changes) {
-    return decide(topics.alter(latest, name, changes));
+    return decide(LinkRules.keepingMirror(latest.cluster(), topics.alter(latest, name, changes)));
   }
 
   /**
@@ -238,6 +241,18 @@ public final class Controller {
     return decide(withinBudget(access.change(latest.cluster(), change)));
   }
 
+  /**
+   * Changes a link or its mirrors.
+   *
+   * @return the number of records; refused with NOT_FOUND, INVALID_CONFIG, POLICY_VIOLATION, or as
+   *     the creation of a topic is
+   */
+  public Decision<Integer> changeLink(String name, LinkChange change) {
+    RuleResult<Integer> result = links.change(latest, name, change);
+    // A switch must be possible whatever memory is left.
+    return decide(change instanceof LinkChange.FollowSource ? withinBudget(result) : result);
+  }
+
   /** Makes the random keys that the cluster does not have yet; returns how many. */
   public Decision<Integer> makeKeys() {
     return decide(access.makeKeys(latest.cluster()));
@@ -250,7 +265,10 @@ public final class Controller {
    *     POLICY_VIOLATION
    */
   public Decision<TopicImage> createPartitions(TopicName name, int totalPartitions) {
-    return decide(withinBudget(topics.addPartitions(latest.cluster(), name, totalPartitions)));
+    return decide(
+        withinBudget(
+            LinkRules.keepingMirror(
+                latest.cluster(), topics.addPartitions(latest.cluster(), name, totalPartitions))));
   }
 
   private <T> Decision<T> decide(RuleResult<T> ruleResult, boolean validateOnly) {

@@ -11,6 +11,8 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkImage;
+import io.millrace.model.link.MirrorImage;
 import io.millrace.model.quota.Quota;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,12 @@ public sealed interface MetadataRecord {
     R on(KeyStored record);
 
     R on(QuotasChanged record);
+
+    R on(LinkChanged record);
+
+    R on(LinkDeleted record);
+
+    R on(MirrorChanged record);
 
     R on(PartitionsAdded record);
 
@@ -307,6 +315,30 @@ public sealed interface MetadataRecord {
       quotas = List.copyOf(quotas);
     }
 
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A link was created, or changed as a whole. */
+  record LinkChanged(LinkImage link) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A link was deleted; no topic names it any more. */
+  record LinkDeleted(String name) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A topic became a mirror, or its origin changed as a whole. */
+  record MirrorChanged(TopicId topicId, MirrorImage mirror) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -13,7 +13,10 @@ import io.millrace.metadata.MetadataRecord.ControllerElected;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
+import io.millrace.metadata.MetadataRecord.LinkChanged;
+import io.millrace.metadata.MetadataRecord.LinkDeleted;
 import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
+import io.millrace.metadata.MetadataRecord.MirrorChanged;
 import io.millrace.metadata.MetadataRecord.PartitionsAdded;
 import io.millrace.metadata.MetadataRecord.PartitionsChanged;
 import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
@@ -37,6 +40,7 @@ import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.QuorumImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorImage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -217,7 +221,8 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 topic.settings(),
                 record.replicationGrows(),
                 record.replicationFactor(),
-                record.placedByHand()));
+                record.placedByHand(),
+                topic.mirror()));
     return true;
   }
 
@@ -279,6 +284,31 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   @Override
   public Boolean on(QuotasChanged record) {
     cluster = cluster.withQuotas(cluster.quotas().with(record.quotas()));
+    return true;
+  }
+
+  @Override
+  public Boolean on(LinkChanged record) {
+    cluster = cluster.withLink(record.link().name(), record.link());
+    return true;
+  }
+
+  @Override
+  public Boolean on(LinkDeleted record) {
+    check(cluster.mirrorsOf(record.name()).isEmpty(), "link " + record.name() + " has mirrors");
+    cluster = cluster.withLink(record.name(), null);
+    return true;
+  }
+
+  @Override
+  public Boolean on(MirrorChanged record) {
+    MirrorImage mirror = record.mirror();
+    check(
+        mirror.state().isEnded()
+            ? mirror.ending().isPresent()
+            : cluster.links().containsKey(mirror.link()),
+        "topic " + record.topicId() + " is a mirror without a link or an end");
+    cluster = cluster.withTopic(topic(record.topicId()).withMirror(mirror));
     return true;
   }
 
@@ -362,6 +392,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
                 cluster.supports(Feature.SAFE_OPERATIONS)
                     ? topic.replicationFactor()
                     : TopicImage.mostSettledReplicas(partitions),
-                topic.placedByHand()));
+                topic.placedByHand(),
+                topic.mirror()));
   }
 }

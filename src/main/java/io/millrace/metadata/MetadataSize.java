@@ -29,6 +29,9 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   /** A partition that is written to: its window of recent batches and its buffers for indexes. */
   private static final long PARTITION_BYTES = 19_000;
 
+  /** The fetch and the status of a mirror's partition. */
+  private static final long MIRROR_BYTES = 1_000;
+
   private static final long ENTRY_BYTES = 400;
 
   /** The name of a topic is in the paths of each partition's files. */
@@ -56,6 +59,7 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
     long name = topic.name().value().length();
     return TOPIC_BYTES
         + sizeOf(topic.settings())
+        + (topic.mirror().isPresent() ? (2L + topic.partitions().size()) * MIRROR_BYTES : 0)
         + topic.partitions().size() * (PARTITION_BYTES + NAMES_PER_PARTITION * name);
   }
 

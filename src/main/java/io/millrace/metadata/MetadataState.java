@@ -8,6 +8,8 @@ import io.millrace.metadata.MetadataRecord.ClusterFounded;
 import io.millrace.metadata.MetadataRecord.DeletedTopicsListed;
 import io.millrace.metadata.MetadataRecord.GroupSettingsChanged;
 import io.millrace.metadata.MetadataRecord.KeyStored;
+import io.millrace.metadata.MetadataRecord.LinkChanged;
+import io.millrace.metadata.MetadataRecord.MirrorChanged;
 import io.millrace.metadata.MetadataRecord.QuotasChanged;
 import io.millrace.metadata.MetadataRecord.RetentionDeclared;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
@@ -84,6 +86,7 @@ public record MetadataState(
       records.add(new BrokerRegistered(forgotten));
       records.add(new BrokerForgotten(forgotten.id()));
     }
+    cluster.links().values().forEach(link -> records.add(new LinkChanged(link)));
     cluster.topics().forEach(topic -> addRecords(topic, records));
     if (cluster.supports(Feature.SAFE_OPERATIONS) && !cluster.deletedTopics().ids().isEmpty()) {
       records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));
@@ -133,5 +136,6 @@ public record MetadataState(
               topic.replicationGrows(),
               topic.placedByHand()));
     }
+    topic.mirror().ifPresent(mirror -> records.add(new MirrorChanged(topic.id(), mirror)));
   }
 }

@@ -59,7 +59,8 @@ final class MoveRules {
                     topic.settings(),
                     topic.replicationGrows(),
                     topic.replicationFactor(),
-                    false));
+                    false,
+                    topic.mirror()));
       }
     }
     return begin(freed, records, limit, true);

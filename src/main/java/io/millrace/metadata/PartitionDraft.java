@@ -28,6 +28,7 @@ final class PartitionDraft {
   private Optional<NodeId> leader;
   private boolean newLeaderEpoch;
   private boolean newPartitionEpoch;
+  private int leastLeaderEpoch;
   private List<NodeId> replicas;
   private List<NodeId> inSync;
   private List<NodeId> adding;
@@ -119,6 +120,12 @@ final class PartitionDraft {
     newHistory |= !cleanly;
   }
 
+  /** Begins a leader epoch of at least this number, under the same leader. */
+  void raiseLeaderEpoch(int least) {
+    newLeaderEpoch = true;
+    leastLeaderEpoch = least;
+  }
+
   /** Leaves the partition without a leader. */
   void endLeadership() {
     newLeaderEpoch |= leader.isPresent();
@@ -205,7 +212,7 @@ final class PartitionDraft {
         : new PartitionImage(
             before.partition(),
             leader,
-            before.leaderEpoch() + (newLeaderEpoch ? 1 : 0),
+            Math.max(leastLeaderEpoch, before.leaderEpoch() + (newLeaderEpoch ? 1 : 0)),
             before.partitionEpoch() + 1,
             replicas,
             inReplicaOrder(inSync),

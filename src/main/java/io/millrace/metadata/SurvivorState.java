@@ -64,7 +64,8 @@ public final class SurvivorState {
                   topic.settings(),
                   topic.replicationGrows(),
                   topic.replicationFactor(),
-                  topic.placedByHand()));
+                  topic.placedByHand(),
+                  topic.mirror()));
     }
     return new MetadataState(
         image, last.controllerTerm(), last.lastProposal(), last.nextProducerId() + STEP);

@@ -34,7 +34,9 @@ public enum Feature {
   ADDRESS_RANGES(7),
 
   /** ACLs, tickets and group members have the groups that tokens name. */
-  GROUP_PRINCIPALS(7);
+  GROUP_PRINCIPALS(7),
+  /** Links copy the topics of other clusters. */
+  LINKS(7);
 
   private final int version;
 

@@ -6,6 +6,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
@@ -56,6 +57,7 @@ public final class Partition {
   private final PartitionReplication replication;
   private final ReplicaRepair repair;
   private final ReplicaRole role;
+  private final PartitionMirror mirror;
   private SettingValues settings;
   private @Nullable PartitionImage followed;
   private @Nullable PartitionImage afterTruncation;
@@ -83,6 +85,7 @@ public final class Partition {
     this.time = environment.time();
     this.acknowledgements = new Acknowledgements(environment.lease());
     this.replication = new PartitionReplication(this);
+    this.mirror = new PartitionMirror(this, time);
     this.repair = new ReplicaRepair(this, environment);
     this.flush = new FlushState(log, settings);
     this.reader = new PartitionReader(this, log);
@@ -110,6 +113,11 @@ public final class Partition {
   /** The partition's replication with other replicas and the controller. */
   public PartitionReplication replication() {
     return replication;
+  }
+
+  /** The partition as a copy of another cluster's. */
+  public PartitionMirror mirror() {
+    return mirror;
   }
 
   ReplicaRole role() {
@@ -235,6 +243,7 @@ public final class Partition {
       if (moved) {
         onHighWatermark(leading.replica());
       }
+      mirror.closeHistory();
     }
   }
 
@@ -384,7 +393,16 @@ public final class Partition {
     long stable = lastStableOffset();
     long target = beforeOffset == -1 ? stable : beforeOffset;
     Optional<RecordDeletion.Refused> wrong =
-        RecordDeletion.refusal(name.topic(), settings, target, stable, highWatermark());
+        mirror
+            .readOnly()
+            .map(
+                origin ->
+                    new RecordDeletion.Refused(
+                        ErrorCode.POLICY_VIOLATION, origin.refusal(name.topic())))
+            .or(
+                () ->
+                    RecordDeletion.refusal(
+                        name.topic(), settings, target, stable, highWatermark()));
     if (wrong.isPresent()) {
       return wrong.get();
     }

@@ -64,7 +64,8 @@ final class PartitionAppender {
       return true;
     }
     LeaderReplica current = leading.replica();
-    BatchResult refused = refuse(acks, origin, condition, current);
+    BatchResult ofMirror = partition.mirror().refuse(origin);
+    BatchResult refused = ofMirror != null ? ofMirror : refuse(acks, origin, condition, current);
     if (refused != null) {
       listener.onProduced(refused);
       return true;

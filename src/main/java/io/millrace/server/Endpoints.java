@@ -6,6 +6,7 @@ import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.NodeState;
+import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.http.HttpServices;
 import io.millrace.endpoint.http.SearchSlots;
@@ -51,6 +52,7 @@ final class Endpoints {
   private final LatestSchemas schemas;
   private final Readers readers;
   private final LogLevels logLevels;
+  private final LinkAdmin.SourceAcls sourceAcls;
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
   private final FetchSessionSlots fetchSessions;
@@ -70,7 +72,8 @@ final class Endpoints {
       EventLoopClients clients,
       LatestSchemas schemas,
       Readers readers,
-      LogLevels logLevels) {
+      LogLevels logLevels,
+      LinkAdmin.SourceAcls sourceAcls) {
     this.settings = settings;
     this.state = state;
     this.loops = loops;
@@ -81,6 +84,7 @@ final class Endpoints {
     this.schemas = schemas;
     this.readers = readers;
     this.logLevels = logLevels;
+    this.sourceAcls = sourceAcls;
     this.connections =
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
@@ -163,6 +167,7 @@ final class Endpoints {
         own.transactions(),
         own.blockingTransactions(),
         own.reports(),
+        sourceAcls,
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,

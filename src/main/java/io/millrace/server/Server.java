@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
@@ -72,6 +73,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final MetadataLogStep metadataLog;
   private final MetadataStep metadata;
   private final AccessStep access;
+  private final LinkStep links;
   private final EventLoopClients clients;
   private final Endpoints endpoints;
   private final EndpointStep<TcpEndpoint> tcp;
@@ -98,6 +100,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.loops = new VertxStep(settings, data);
     JoinStep joining = new JoinStep(settings, data, loops, limits, this::image);
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
+    this.links = new LinkStep(settings, loops, metadataLog::self, this::image, this::clients);
     ShardsStep shards =
         new ShardsStep(
             settings,
@@ -107,7 +110,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             metadataLog,
             this::replication,
             this::transactions,
-            new SchemaValidation(schemas)::refuse);
+            new SchemaValidation(schemas)::refuse,
+            links.mirrors());
     this.metadata =
         new MetadataStep(
             settings,
@@ -133,7 +137,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             clients,
             schemas,
             readers,
-            logLevels);
+            logLevels,
+            links::acls);
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
         new EndpointStep<>(Listener.HTTP, loops, settings, () -> endpoints.http(Listener.HTTP));
@@ -162,6 +167,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         CoordinatorStep.ofSchemas(loops, node, schemas, memory),
         access,
         new NodeReportStep(loops, metadataLog, () -> reports(shards)),
+        links,
         tcp,
         http,
         kafka,
@@ -230,6 +236,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private void startParts() {
     NodeSettings inForce = NodeSettings.of(settings, metadataLog::self, this::image);
     metadata.latest().onChange(() -> logLevels.follow(inForce.logLevels()));
+    metadata.latest().onChange(links::onImage);
     try {
       sequence.start();
     } catch (StreamException e) {
@@ -251,6 +258,10 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
 
   private ReplicationEnvironment replication() {
     return metadata.replication();
+  }
+
+  private EventLoopClients.Clients clients() {
+    return clients.current();
   }
 
   private TransactionClient transactions() {
@@ -290,6 +301,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     diagnosis.measure(loops.metrics(), replication().lease());
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
+    reports.put(LinkReport.NAME, links::report);
     reports.put(StartReport.NAME, any -> Future.succeededFuture(startReport().toJson()));
     return reports;
   }
@@ -309,6 +321,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new RetentionProblems());
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
+    sources.add(links.problems());
     return sources;
   }
 

@@ -4,6 +4,7 @@ import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.model.OpenFiles;
@@ -45,6 +46,7 @@ final class ShardsStep implements StartStep {
   private final Supplier<ReplicationEnvironment> replication;
   private final Supplier<TransactionClient> transactions;
   private final BatchCheck check;
+  private final Mirrors mirrors;
   private final List<String> deployments = new ArrayList<>();
   private final List<Admission> admissions;
   private final UnservedPartitions unserved = new UnservedPartitions();
@@ -66,7 +68,8 @@ final class ShardsStep implements StartStep {
       MetadataLogStep identity,
       Supplier<ReplicationEnvironment> replication,
       Supplier<TransactionClient> transactions,
-      BatchCheck check) {
+      BatchCheck check,
+      Mirrors mirrors) {
     this.settings = settings;
     this.data = data;
     this.loops = loops;
@@ -74,6 +77,7 @@ final class ShardsStep implements StartStep {
     this.replication = replication;
     this.transactions = transactions;
     this.check = check;
+    this.mirrors = mirrors;
     this.admissions = Stream.generate(limits::newAdmission).limit(shards()).toList();
   }
 
@@ -139,7 +143,8 @@ final class ShardsStep implements StartStep {
               parts,
               transactions,
               check,
-              unserved);
+              unserved,
+              mirrors);
       deployments.add(loops.deploy(new LogVerticle(environment), "starting a shard"));
     }
   }

@@ -103,7 +103,13 @@ class DesignDocumentTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"DESIGN.md", "CONTRIBUTING.md", "docs/design-notes.md", "docs/testing.md"})
+      strings = {
+        "DESIGN.md",
+        "CONTRIBUTING.md",
+        "docs/design-notes.md",
+        "docs/reference/raft-library.md",
+        "docs/testing.md"
+      })
   void shouldNameOnlyClassesThatExist(String page) throws IOException {
     // given
     Set<String> classes = new HashSet<>();

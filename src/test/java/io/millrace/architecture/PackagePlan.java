@@ -44,7 +44,7 @@ final class PackagePlan {
           row("model.config", "every topic and broker setting: type, default, doc")
               .importing("model"),
           row("model.control", "what the controller of a cluster is asked and answers")
-              .importing("model", "model.config", "model.access", "model.image"),
+              .importing("model", "model.config", "model.access", "model.image", "model.link"),
           row("model.transaction", "what transaction coordinators are asked and answer")
               .importing("model"),
           row("model.group", "what group coordinators are asked and answer")
@@ -55,8 +55,10 @@ final class PackagePlan {
               .importing("model"),
           row("model.access", "principals, and what ACLs allow them")
               .importing("model", "model.group", "model.quota"),
+          row("model.link", "links to other clusters, and their mirrors")
+              .importing("model", "model.config"),
           row("model.image", "the immutable cluster image")
-              .importing("model", "model.config", "model.access", "model.quota"),
+              .importing("model", "model.config", "model.access", "model.quota", "model.link"),
           row("access", "decides what principals may do").importing("model.*"),
           row(
                   "access.login",
@@ -91,6 +93,8 @@ final class PackagePlan {
               .importing("log", "replication", "record", "model.*"),
           row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
               .importing("partition", "log", "log.segment", "log.directory", "model.*"),
+          row("link", "what a mirror fetches and appends; which topics and ACLs come along")
+              .importing("partition", "log", "record", "model.*"),
           row("coordinator", "what all coordinators share: the port to their runtime")
               .importing("model", "model.image"),
           row("coordinator.codec", "the records in coordinators' logs as bytes")
@@ -162,10 +166,20 @@ final class PackagePlan {
               .using(VERTX_CORE),
           row("verticle.shard", "log shards: append, read, flush, maintain, replicate")
               .importing(
-                  "bus.*", "verticle", "partition", "replication", "log.*", "record", "model.*")
+                  "bus.*",
+                  "verticle",
+                  "partition",
+                  "link",
+                  "replication",
+                  "log.*",
+                  "record",
+                  "model.*")
               .using(VERTX_CORE),
           row("verticle.diagnosis", "looks for what is wrong on a node, for its reports")
               .importing("bus.*", "diagnosis", "record", "verticle", "verticle.shard", "model.*")
+              .using(VERTX_CORE),
+          row("verticle.link", "copies topics and groups' offsets; promotes and fails over")
+              .importing("bus.*", "link", "model.*")
               .using(VERTX_CORE),
           // Knows no type of coordinator, so neither group nor model.group.
           row("verticle.coordinator", "the runtime that loads and drives coordinators of any type")
@@ -228,6 +242,9 @@ final class PackagePlan {
           row("protocol.kafka", "the Kafka protocol: bytes to messages and back")
               .importing("record", "model.*")
               .using(KAFKA_COMMON, NETTY_BUFFER),
+          row("link.kafka", "the source of a link, over Kafka's protocol")
+              .importing("link", "bus", "protocol.kafka", "model.*")
+              .using(KAFKA_CLIENTS),
           row("endpoint.access", "log-ins, access control and the audit log of clients")
               .importing("access.*", "diagnosis", "quota", "bus.*", "record", "model.*")
               .using(VERTX),

@@ -96,6 +96,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             TimeSource.SYSTEM),
         (report, about) -> Future.succeededFuture(new NodeReports(Map.of(), List.of())),
         null,
+        null,
         new ConsumerProtocolCodec(),
         new RecordSchemas(
             new LatestSchemas(), new SchemaParser(), task -> Future.succeededFuture(task.get())),

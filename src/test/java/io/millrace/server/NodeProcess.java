@@ -15,6 +15,7 @@ import io.millrace.cluster.ClusterConfig;
 import io.millrace.diagnosis.Problem;
 import io.millrace.diagnosis.ReplicationRules;
 import io.millrace.diagnosis.UnleasedLeader;
+import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.segment.LogLimits;
@@ -388,7 +389,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       replication,
                       () -> null,
                       BatchCheck.NONE,
-                      unserved)))
+                      unserved,
+                      new Mirrors(null))))
           .onFailure(this::giveUp);
     }
   }

@@ -64,7 +64,7 @@ public final class BlockingTransactionFinder {
             blocked ->
                 blocked.isEmpty()
                     ? Future.succeededFuture(List.of())
-                    : transactions(blocked, deadlineNanos));
+                    : transactions(topic, blocked, deadlineNanos));
   }
 
   /** Those of these partitions in which readers of committed records wait, in their order. */
@@ -93,10 +93,14 @@ public final class BlockingTransactionFinder {
   }
 
   private Future<List<BlockingTransaction>> transactions(
-      List<Blocked> blocked, long deadlineNanos) {
+      TopicImage topic, List<Blocked> blocked, long deadlineNanos) {
     Future<LogsReply> logs =
         partitions.describeLogs(blocked.stream().map(Blocked::partition).toList(), deadlineNanos);
-    Future<List<ListedTransaction>> listed = coordinators.list(deadlineNanos).otherwise(List.of());
+    // The producer ids of a mirror are those of its source, and mean others here.
+    Future<List<ListedTransaction>> listed =
+        topic.readOnlyMirror().isPresent()
+            ? Future.succeededFuture(List.of())
+            : coordinators.list(deadlineNanos).otherwise(List.of());
     return Future.all(logs, listed)
         .map(
             known -> {

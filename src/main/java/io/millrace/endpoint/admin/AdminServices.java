@@ -27,6 +27,7 @@ public record AdminServices(
     GroupClient groups,
     TransactionClient transactions,
     NodeReportClient reports,
+    LinkAdmin.SourceAcls sourceAcls,
     SubscriptionCodec subscriptions,
     Lease lease,
     TimeSource time,

@@ -46,6 +46,10 @@ record ProblemSubject(String about) {
             number(name().substring(end).strip()));
       }
       case "node" -> requireNode(services, access);
+      case "link" -> {
+        access.require(Operation.DESCRIBE);
+        services.image().requireLink(name());
+      }
       case "client" -> access.require(Operation.DESCRIBE);
       case "group" -> {
         return requireGroup(services, access);
@@ -131,7 +135,7 @@ record ProblemSubject(String about) {
   private StreamException invalid(String more) {
     return new StreamException(
         ErrorCode.INVALID_REQUEST,
-        "cannot explain '%s': expected group G, topic T, partition T 3, node 2 or client C%s"
+        "cannot explain '%s': expected group G, topic T, partition T 3, node 2, link L or client C%s"
             .formatted(about, more));
   }
 

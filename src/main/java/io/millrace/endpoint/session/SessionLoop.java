@@ -93,6 +93,7 @@ public final class SessionLoop implements AutoCloseable {
             services.groups(),
             services.transactionCoordinators(),
             services.reports(),
+            services.sourceAcls(),
             services.subscriptions(),
             services.lease(),
             services.time(),

@@ -9,6 +9,7 @@ import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.transaction.TransactionWriter;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
@@ -26,6 +27,7 @@ import java.util.function.IntSupplier;
  * @param transactionCoordinators this loop's client
  * @param blockingTransactions this loop's finder
  * @param reports this loop's client
+ * @param sourceAcls of the node's links
  * @param transactions this loop's writer of transactions
  * @param subscriptions decodes the subscriptions and assignments of classic group members
  * @param schemas of the node
@@ -46,6 +48,7 @@ public record SessionServices(
     TransactionClient transactionCoordinators,
     BlockingTransactionFinder blockingTransactions,
     NodeReportClient reports,
+    LinkAdmin.SourceAcls sourceAcls,
     TransactionWriter transactions,
     SubscriptionCodec subscriptions,
     RecordSchemas schemas,

@@ -3,6 +3,7 @@ package io.millrace.log.compaction;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
+import io.millrace.record.PromotionMarker;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -82,7 +83,8 @@ final class BatchCleaner {
    */
   Verdict judge(ByteBuffer buffer, int at, boolean isAborted) throws IOException {
     if (BatchHeader.isControl(buffer, at)) {
-      return judgeMarker(buffer, at, isAborted);
+      // Without it, a new replica would take the source's producers for this cluster's.
+      return PromotionMarker.isAt(buffer, at) ? KEEP : judgeMarker(buffer, at, isAborted);
     }
     Verdict verdict =
         BatchHeader.baseOffset(buffer, at) < endOffset ? judgeData(buffer, at, isAborted) : KEEP;

@@ -4,6 +4,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.segment.UndecidedTransactions.Ended;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.PromotionMarker;
 import io.millrace.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -110,6 +111,9 @@ final class ProducerState {
   void appended(ByteBuffer batch, int at, long nowNanos) {
     long id = BatchHeader.producerId(batch, at);
     if (id < 0) {
+      if (PromotionMarker.isAt(batch, at)) {
+        forgetAllBesideTransactions();
+      }
       return;
     }
     if (firstSequences != null) {
@@ -140,6 +144,22 @@ final class ProducerState {
         memory.add(step, -bytes);
       }
       count(entry, 1);
+    }
+    if (entry.coordinatorEpoch() == PromotionMarker.NO_COORDINATOR && !entry.isInTransaction()) {
+      forget(entry);
+      producers.remove(id);
+    }
+  }
+
+  /** The producers of open transactions are forgotten with the markers that follow. */
+  private void forgetAllBesideTransactions() {
+    Iterator<ProducerEntry> entries = producers.values().iterator();
+    while (entries.hasNext()) {
+      ProducerEntry entry = entries.next();
+      if (!entry.isInTransaction()) {
+        forget(entry);
+        entries.remove();
+      }
     }
   }
 

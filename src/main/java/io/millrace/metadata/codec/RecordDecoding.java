@@ -13,7 +13,10 @@ import io.millrace.metadata.record.ControllerElected;
 import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
+import io.millrace.metadata.record.LinkChanged;
+import io.millrace.metadata.record.LinkDeleted;
 import io.millrace.metadata.record.MetadataVersionRaised;
+import io.millrace.metadata.record.MirrorChanged;
 import io.millrace.metadata.record.PartitionState;
 import io.millrace.metadata.record.PartitionsAdded;
 import io.millrace.metadata.record.PartitionsChanged;
@@ -95,6 +98,10 @@ final class RecordDecoding {
               new Kind<>(AclsDeleted::new, RecordDecoding::aclsDeleted),
               new Kind<>(KeyStored::new, RecordDecoding::keyStored),
               new Kind<>(QuotasChanged::new, RecordDecoding::quotasChanged),
+              new Kind<>(LinkChanged::new, LinkRecords::linkChanged),
+              new Kind<>(
+                  LinkDeleted::new, record -> new MetadataRecord.LinkDeleted(record.getName())),
+              new Kind<>(MirrorChanged::new, LinkRecords::mirrorChanged),
               new Kind<>(PartitionsAdded::new, RecordDecoding::partitionsAdded),
               new Kind<>(PartitionsChanged::new, RecordDecoding::partitionsChanged),
               new Kind<>(ProducerIdsAllocated::new, RecordDecoding::producerIdsAllocated),

@@ -14,6 +14,7 @@ import io.millrace.metadata.record.DeletedTopicsListed;
 import io.millrace.metadata.record.EndpointState;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
+import io.millrace.metadata.record.LinkDeleted;
 import io.millrace.metadata.record.MetadataVersionRaised;
 import io.millrace.metadata.record.PartitionChange;
 import io.millrace.metadata.record.PartitionState;
@@ -215,6 +216,21 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         record.purpose().name(),
         ByteBuffer.wrap(record.key().value().array()),
         record.key().previousUntilMs());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.LinkChanged record) {
+    return LinkRecords.encode(record.link());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.LinkDeleted record) {
+    return new LinkDeleted(record.name());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.MirrorChanged record) {
+    return LinkRecords.encode(record.topicId(), record.mirror());
   }
 
   @Override

@@ -44,6 +44,15 @@ public final class ReplicationSettings {
       Setting.longInteger("replication.throttle.bytes.per.sec", 52_428_800, 1_024, Long.MAX_VALUE)
           .live(SettingScope.NODE)
           .doc("Speed at which this node copies partitions that are being added to it.");
+  public static final Setting<String> LINK_CONFIG_DIR =
+      Setting.text("link.config.dir", "conf/links")
+          .doc("Directory of the files with which links log in to other clusters.");
+  public static final Setting<Integer> LINK_MEMORY_BYTES =
+      Setting.integer("link.memory.bytes", 32 << 20, 8 << 20, 1 << 30)
+          .doc("Memory for the fetches of all links; one reply may have half of it.");
+  public static final Setting<Integer> LINKS_MAX =
+      Setting.integer("links.max", 20, 0, 1_000)
+          .doc("Maximum number of links; each has a thread on every node.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(ReplicationSettings.class);
 

@@ -1,6 +1,6 @@
 package io.millrace.model.config;
 
-import java.util.LinkedHashMap;
+import io.millrace.model.JsonMap;
 import java.util.List;
 import java.util.Map;
 
@@ -50,12 +50,12 @@ public record SettingsReport(List<Entry> settings, List<Integer> missing) {
 
   /** The report as members of a JSON object, as HTTP and the command line show it. */
   public Map<String, Object> toJson() {
-    return members(
+    return JsonMap.of(
         "settings", settings.stream().map(SettingsReport::json).toList(), "missing", missing);
   }
 
   private static Map<String, Object> json(Entry entry) {
-    return members(
+    return JsonMap.of(
         "name", entry.name(),
         "scope", EnumNames.spelled(entry.scope()),
         "accepts", entry.accepts(),
@@ -66,18 +66,10 @@ public record SettingsReport(List<Entry> settings, List<Integer> missing) {
   }
 
   private static Map<String, Object> json(Value value) {
-    return members(
+    return JsonMap.of(
         "nodes", value.nodes(),
         "value", value.text(),
         "source", EnumNames.spelled(value.source()),
         "origin", value.origin());
-  }
-
-  private static Map<String, Object> members(Object... namesAndValues) {
-    Map<String, Object> members = new LinkedHashMap<>();
-    for (int i = 0; i < namesAndValues.length; i += 2) {
-      members.put(namesAndValues[i].toString(), namesAndValues[i + 1]);
-    }
-    return members;
   }
 }

@@ -4,6 +4,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
+import io.millrace.model.link.LinkChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,9 @@ public sealed interface ControllerCommand {
 
   /** Changes users, ACLs or quotas; answered by {@link ControllerResult.Done}. */
   record ChangeAccess(AccessChange change) implements ControllerCommand {}
+
+  /** Changes a link to another cluster; answered by {@link ControllerResult.Done}. */
+  record ChangeLink(String name, LinkChange change) implements ControllerCommand {}
 
   /** Answered by {@link ControllerResult.TopicChanged}. */
   record CreatePartitions(TopicName name, int totalPartitions) implements ControllerCommand {}

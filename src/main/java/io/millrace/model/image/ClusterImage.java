@@ -9,6 +9,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.link.LinkImage;
 import io.millrace.model.quota.QuotaImage;
 import java.util.Collection;
 import java.util.Collections;
@@ -44,6 +45,7 @@ public final class ClusterImage {
   private final AccessImage access;
   private final QuotaImage quotas;
   private final StoredSettings storedSettings;
+  private final Map<String, LinkImage> links;
 
   /** The parts of an image that is being made; at first those of the empty one. */
   private static final class Builder {
@@ -60,6 +62,7 @@ public final class ClusterImage {
     AccessImage access = AccessImage.EMPTY;
     QuotaImage quotas = QuotaImage.EMPTY;
     StoredSettings storedSettings = StoredSettings.NONE;
+    Map<String, LinkImage> links = Map.of();
   }
 
   private ClusterImage(Builder parts) {
@@ -76,6 +79,7 @@ public final class ClusterImage {
     access = parts.access;
     quotas = parts.quotas;
     storedSettings = parts.storedSettings;
+    links = parts.links;
   }
 
   private ClusterImage with(Consumer<Builder> change) {
@@ -93,6 +97,7 @@ public final class ClusterImage {
     parts.access = access;
     parts.quotas = quotas;
     parts.storedSettings = storedSettings;
+    parts.links = links;
     change.accept(parts);
     return new ClusterImage(parts);
   }
@@ -259,6 +264,30 @@ public final class ClusterImage {
     return storedSettings;
   }
 
+  /** The links to other clusters, ordered by name. */
+  public Map<String, LinkImage> links() {
+    return links;
+  }
+
+  /**
+   * @throws StreamException NOT_FOUND if there is no such link
+   */
+  public LinkImage requireLink(String name) {
+    LinkImage link = links.get(name);
+    if (link == null) {
+      throw new StreamException(
+          ErrorCode.NOT_FOUND, "there is no link '" + name + "'; 'millrace link list' shows all");
+    }
+    return link;
+  }
+
+  /** The topics that are or were mirrors of a link, ordered by name. */
+  public List<TopicImage> mirrorsOf(String link) {
+    return topics().stream()
+        .filter(topic -> topic.mirror().filter(mirror -> mirror.link().equals(link)).isPresent())
+        .toList();
+  }
+
   /** The number of partitions of all topics. */
   public int partitionCount() {
     return topics.partitionCount();
@@ -371,6 +400,13 @@ public final class ClusterImage {
       next.put(group.groupId(), group);
     }
     return with(parts -> parts.groups = Collections.unmodifiableMap(next));
+  }
+
+  /** A copy with this link in place of an earlier one of the name; null removes that. */
+  public ClusterImage withLink(String name, @Nullable LinkImage link) {
+    Map<String, LinkImage> next = new TreeMap<>(links);
+    next.compute(name, (same, before) -> link);
+    return with(parts -> parts.links = Collections.unmodifiableMap(next));
   }
 
   public ClusterImage withAccess(AccessImage newAccess) {

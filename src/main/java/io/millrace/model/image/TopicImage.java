@@ -7,7 +7,9 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.link.MirrorImage;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A topic in the metadata image: its partitions, ordered by number, and its settings.
@@ -19,6 +21,7 @@ import java.util.List;
  *     equals {@link #mostSettledReplicas}
  * @param placedByHand whether an operator chose brokers for its partitions, so that they are not
  *     moved for balance
+ * @param mirror its origin, if it is or was a copy of another cluster's topic
  */
 public record TopicImage(
     TopicId id,
@@ -27,7 +30,8 @@ public record TopicImage(
     SettingValues settings,
     boolean replicationGrows,
     int replicationFactor,
-    boolean placedByHand) {
+    boolean placedByHand,
+    Optional<MirrorImage> mirror) {
   public TopicImage {
     partitions = List.copyOf(partitions);
   }
@@ -39,7 +43,32 @@ public record TopicImage(
       List<PartitionImage> partitions,
       SettingValues settings,
       boolean replicationGrows) {
-    this(id, name, partitions, settings, replicationGrows, mostSettledReplicas(partitions), false);
+    this(
+        id,
+        name,
+        partitions,
+        settings,
+        replicationGrows,
+        mostSettledReplicas(partitions),
+        false,
+        Optional.empty());
+  }
+
+  public TopicImage withMirror(MirrorImage next) {
+    return new TopicImage(
+        id,
+        name,
+        partitions,
+        settings,
+        replicationGrows,
+        replicationFactor,
+        placedByHand,
+        Optional.of(next));
+  }
+
+  /** Its origin, as long as it is a mirror. */
+  public Optional<MirrorImage> readOnlyMirror() {
+    return mirror.filter(MirrorImage::isReadOnly);
   }
 
   /** The largest number of replicas of one partition, without those being added. */

@@ -46,6 +46,9 @@ public final class Features {
   /** The server matches groups and address ranges in ACLs, and tells a client who it is. */
   public static final String GROUP_PRINCIPALS = "groupPrincipals";
 
+  /** The server knows the messages about links to other clusters. */
+  public static final String LINKS = "links";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

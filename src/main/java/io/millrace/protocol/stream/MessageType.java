@@ -18,11 +18,13 @@ import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
+import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.DeleteGroup;
+import io.millrace.protocol.stream.message.DeleteLink;
 import io.millrace.protocol.stream.message.DeleteOffsets;
 import io.millrace.protocol.stream.message.DeleteRecords;
 import io.millrace.protocol.stream.message.DeleteTopic;
@@ -30,6 +32,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
@@ -47,6 +50,9 @@ import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupsListed;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.LinkAclsCopied;
+import io.millrace.protocol.stream.message.LinkChanged;
+import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
@@ -83,9 +89,11 @@ import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.SettingsAltered;
 import io.millrace.protocol.stream.message.SettingsDescribed;
 import io.millrace.protocol.stream.message.Sought;
+import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
+import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicLoadsDescribed;
@@ -184,6 +192,14 @@ public enum MessageType {
   SETTINGS_DESCRIBED(SettingsDescribed::new),
   ALTER_SETTINGS(AlterSettings::new),
   SETTINGS_ALTERED(SettingsAltered::new),
+  DESCRIBE_LINKS(DescribeLinks::new),
+  LINKS_DESCRIBED(LinksDescribed::new),
+  STORE_LINK(StoreLink::new),
+  SWITCH_LINK(SwitchLink::new),
+  DELETE_LINK(DeleteLink::new),
+  LINK_CHANGED(LinkChanged::new),
+  COPY_LINK_ACLS(CopyLinkAcls::new),
+  LINK_ACLS_COPIED(LinkAclsCopied::new),
   DESCRIBE_ACCESS(DescribeAccess::new),
   ACCESS_DESCRIBED(AccessDescribed::new),
   STORE_USER(StoreUser::new),

@@ -5,8 +5,12 @@ import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.CommittedPosition;
 import io.millrace.protocol.stream.message.GroupMember;
+import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.ListedGroup;
 import io.millrace.protocol.stream.message.ListedOffset;
+import io.millrace.protocol.stream.message.MirrorEntry;
+import io.millrace.protocol.stream.message.MirrorGapEntry;
+import io.millrace.protocol.stream.message.MirrorPartitionEntry;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.PartitionLoss;
@@ -57,6 +61,10 @@ final class NestedRecords {
               ProblemEvidence::new,
               ProducedRange::new,
               QuotaEntry::new,
+              LinkEntry::new,
+              MirrorEntry::new,
+              MirrorGapEntry::new,
+              MirrorPartitionEntry::new,
               SettingDescription::new,
               SettingOnNodes::new,
               StartOffset::new,

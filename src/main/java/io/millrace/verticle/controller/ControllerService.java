@@ -133,6 +133,9 @@ final class ControllerService {
           .map(group -> new ControllerResult.Done(1, version()));
     } else if (command instanceof ControllerCommand.ChangeAccess access) {
       return decide(c -> c.changeAccess(access.change())).compose(this::onceApplied);
+    } else if (command instanceof ControllerCommand.ChangeLink link) {
+      return decide(c -> c.changeLink(link.name(), link.change()))
+          .map(count -> new ControllerResult.Done(count, version()));
     }
     throw new IllegalStateException("no handler for " + command);
   }

@@ -72,7 +72,8 @@ final class HangingTransactionFinder {
     List<PartitionId> led = new ArrayList<>();
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
-        if (partition.isLedBy(self)) {
+        // The transactions of a mirror have their coordinators at its source.
+        if (partition.isLedBy(self) && topic.readOnlyMirror().isEmpty()) {
           led.add(topic.partitionId(partition.partition()));
         }
       }

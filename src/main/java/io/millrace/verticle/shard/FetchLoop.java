@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.ByteRateLimit;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
 import java.util.ArrayList;

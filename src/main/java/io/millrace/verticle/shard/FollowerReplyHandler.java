@@ -206,7 +206,8 @@ final class FollowerReplyHandler {
                 failure.getMessage()));
   }
 
-  private void delete(HostedPartition hosted, LogTask<?> task) {
+  /** Deletes the segments that a log has given up, as the log that it copies has. */
+  void delete(HostedPartition hosted, LogTask<?> task) {
     LogTask<Boolean> deletion = hosted.deleting(logs, task);
     hosted.maintain(
         () -> deletion,

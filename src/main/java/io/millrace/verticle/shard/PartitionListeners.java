@@ -3,10 +3,8 @@ package io.millrace.verticle.shard;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.PartitionImage;
 
-/**
- * A listener that forwards partition events of a shard to its maintenance and its replica fetcher.
- */
-record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher)
+/** A listener that forwards partition events of a shard to its maintenance and its fetchers. */
+record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher, MirrorFetcher mirrors)
     implements ShardPartitions.Listener {
   @Override
   public void onOpened(HostedPartition opened) {
@@ -17,11 +15,13 @@ record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher)
   public void onFollowed(HostedPartition followed, PartitionImage image) {
     upkeep.onFollowed(followed, image);
     fetcher.onFollowed(followed, image);
+    mirrors.onFollowed(followed);
   }
 
   @Override
   public void onClosing(HostedPartition closing) {
     fetcher.onClosing(closing);
+    mirrors.onClosing(closing);
     upkeep.onClosing(closing);
   }
 

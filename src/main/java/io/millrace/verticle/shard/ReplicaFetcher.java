@@ -3,6 +3,7 @@ package io.millrace.verticle.shard;
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
+import io.millrace.model.ByteRateLimit;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;

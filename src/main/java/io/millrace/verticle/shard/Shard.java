@@ -50,6 +50,7 @@ final class Shard {
   private final DescriptionHandler descriptions;
   private final ReplicaFetchHandler replicaFetches;
   private final ReplicaFetcher fetcher;
+  private final MirrorFetcher mirrors;
   private final @Nullable InSyncReplicaCheck inSync;
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
   private List<ShardRequest> parked = new ArrayList<>();
@@ -84,10 +85,15 @@ final class Shard {
             background,
             Math.max(1, OpenFiles.ofProcess().forAppending() / environment.shards()));
     this.upkeep = new ShardMaintenance(environment, tasks, flushes);
-    this.fetcher = fetcher(environment, peers);
+    FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
+    this.fetcher = fetcher(environment, peers, replies);
+    this.mirrors = new MirrorFetcher(environment, flushes, replies, handBack);
     this.partitions =
         new ShardPartitions(
-            environment, tasks, new PartitionListeners(upkeep, fetcher), verifier(transactions));
+            environment,
+            tasks,
+            new PartitionListeners(upkeep, fetcher, mirrors),
+            verifier(transactions));
     this.appends =
         new AppendHandler(partitions, flushes, outbox, time, environment.check(), onWrite);
     this.reads =
@@ -126,14 +132,15 @@ final class Shard {
     this.descriptions = new DescriptionHandler(partitions, outbox);
   }
 
-  private ReplicaFetcher fetcher(ShardEnvironment environment, ReplicaPeers peers) {
+  private ReplicaFetcher fetcher(
+      ShardEnvironment environment, ReplicaPeers peers, FollowerReplyHandler replies) {
     return new ReplicaFetcher(
         environment.self(),
         environment.shards(),
         environment.settings(),
         time,
         peers,
-        new FollowerReplyHandler(logs, flushes, upkeep),
+        replies,
         environment.replication().brokerEpoch(),
         this::imageVersion);
   }
@@ -261,6 +268,7 @@ final class Shard {
       partitions.retryPostponed();
       upkeep.runPieces();
       replicaFetches.expire();
+      mirrors.onTick();
       if (inSync != null) {
         inSync.onTick();
       }

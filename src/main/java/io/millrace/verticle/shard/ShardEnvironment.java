@@ -2,6 +2,7 @@ package io.millrace.verticle.shard;
 
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
@@ -23,6 +24,7 @@ import java.util.function.Supplier;
  * @param transactions the client for transaction coordinators of the event loop that asks for it
  * @param check what clients' batches must pass before they go to a log
  * @param unserved the registry of unserved partitions, shared by the shards of this node
+ * @param mirrors shared by the shards of this node
  */
 public record ShardEnvironment(
     int shard,
@@ -38,7 +40,8 @@ public record ShardEnvironment(
     ReplicationEnvironment replication,
     Supplier<TransactionClient> transactions,
     BatchCheck check,
-    UnservedPartitions unserved) {
+    UnservedPartitions unserved,
+    Mirrors mirrors) {
   boolean isAlone() {
     return replication.equals(ReplicationEnvironment.ALONE);
   }

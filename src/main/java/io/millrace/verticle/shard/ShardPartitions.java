@@ -256,7 +256,8 @@ final class ShardPartitions {
   }
 
   private SettingValues settingsOf(TopicImage topic) {
-    return imposed.orElse(nodeSettings.ofTopic(topic));
+    SettingValues settings = imposed.orElse(nodeSettings.ofTopic(topic));
+    return topic.mirror().map(mirror -> mirror.retaining(settings)).orElse(settings);
   }
 
   private void openOrFollow(TopicImage topic, Following following) {
@@ -274,6 +275,7 @@ final class ShardPartitions {
       } else if (hosted != null && wasAddedAgain(id, partition)) {
         afterClosing(id, following, () -> open(id, name, partition, settings, following));
       } else if (hosted != null) {
+        hosted.partition().mirror().follow(topic.mirror());
         hosted.partition().follow(partition, settings);
         listener.onFollowed(hosted, partition);
       } else if (!offline.follow(id, partition) || offline.hasLostRecords(id)) {
@@ -390,6 +392,7 @@ final class ShardPartitions {
       PartitionImage partition,
       SettingValues settings) {
     Partition opened = new Partition(id, name, partitionEnvironment, log, settings);
+    opened.mirror().follow(latestImage().topic(id.topicId()).flatMap(TopicImage::mirror));
     opened.follow(partition, settings);
     HostedPartition hosted =
         new HostedPartition(opened, environment.topicMeters().acquire(name.topic()), tasks);

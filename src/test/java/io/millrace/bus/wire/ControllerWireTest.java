@@ -39,6 +39,7 @@ import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.testing.MonotonicTime;
 import io.millrace.testing.TestAccess;
+import io.millrace.testing.TestLinks;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +62,9 @@ class ControllerWireTest {
   private final BusCodec codec = new BusCodec(STANDING);
 
   static Stream<ControllerCommand> asks() {
-    return Stream.concat(ofBrokers(), ofClients());
+    return Stream.concat(
+        Stream.concat(ofBrokers(), ofClients()),
+        TestLinks.changes().map(change -> new ControllerCommand.ChangeLink("east", change)));
   }
 
   private static Stream<ControllerCommand> ofBrokers() {

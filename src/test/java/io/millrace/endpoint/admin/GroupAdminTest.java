@@ -66,6 +66,7 @@ class GroupAdminTest {
             null,
             null,
             null,
+            null,
             lease,
             TimeSource.SYSTEM,
             () -> 2,

@@ -150,6 +150,10 @@ final class KafkaCluster implements AutoCloseable {
     return brokers.get(node - 1).httpPort();
   }
 
+  int tcpPort(int node) {
+    return brokers.get(node - 1).tcpPort();
+  }
+
   Admin admin() {
     return admin;
   }

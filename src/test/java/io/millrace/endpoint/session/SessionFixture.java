@@ -96,6 +96,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
                 (report, about) -> Future.succeededFuture(new NodeReports(reports, silentNodes)),
                 null,
+                null,
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(schemas, new SchemaParser(), this::parseLater),
                 new MemberClaims(),

@@ -25,6 +25,7 @@ import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.testing.TestAccess;
 import io.millrace.testing.TestImage;
+import io.millrace.testing.TestLinks;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -85,6 +86,10 @@ class MetadataRecordCodecTest {
         new MetadataRecord.MetadataVersionRaised(2),
         new MetadataRecord.BrokerSettingsChanged(Optional.empty(), Map.of("num.partitions", "3")),
         new MetadataRecord.BrokerSettingsChanged(Optional.of(NODE), Map.of("max.connections", "")),
+        new MetadataRecord.LinkChanged(TestLinks.LINK),
+        new MetadataRecord.LinkDeleted("east"),
+        new MetadataRecord.MirrorChanged(new TopicId(1, 2), TestLinks.MIRROR),
+        new MetadataRecord.MirrorChanged(new TopicId(1, 2), TestLinks.PROMOTED),
         new MetadataRecord.RetentionDeclared(
             NODE, new NodeRetention(Map.of("offsets.retention.minutes", "5"), true)));
   }

@@ -106,17 +106,23 @@ class SchemaBaselineTest {
     return out.toByteArray();
   }
 
+  private static String name(Schema record, Schema.Field field) {
+    boolean isOfLink = record.getName().equals("LinkChanged") && field.name().equals("settings");
+    return isOfLink ? "link.settings" : field.name();
+  }
+
   private static Object sample(Schema schema, String field) {
     return switch (schema.getType()) {
       case RECORD -> {
         GenericData.Record record = new GenericData.Record(schema);
         schema
             .getFields()
-            .forEach(inner -> record.put(inner.name(), sample(inner.schema(), inner.name())));
+            .forEach(
+                inner -> record.put(inner.name(), sample(inner.schema(), name(schema, inner))));
         yield record;
       }
       case ARRAY -> List.of(sample(schema.getElementType(), field));
-      case MAP -> java.util.Map.of("retention.ms", "1");
+      case MAP -> java.util.Map.of(field.equals("link.settings") ? "prefix" : "retention.ms", "1");
       case STRING ->
           switch (field) {
             case "topicId", "topicIds" -> TOPIC_ID;
@@ -127,6 +133,7 @@ class SchemaBaselineTest {
             case "permission" -> "ALLOW";
             case "mechanism" -> "SCRAM_SHA_256";
             case "purpose" -> "TICKETS";
+            case "state" -> "COPYING";
             case "key" -> "PRODUCER_BYTE_RATE";
             default -> "text";
           };

@@ -82,7 +82,14 @@ class ClusterMetersTest {
         both.withBroker(TestImage.broker(TWO, 1, true).marked(true, true))
             .withTopic(
                 new TopicImage(
-                    topic.id(), topic.name(), List.of(alone), topic.settings(), false, 2, false)),
+                    topic.id(),
+                    topic.name(),
+                    List.of(alone),
+                    topic.settings(),
+                    false,
+                    2,
+                    false,
+                    Optional.empty())),
         true);
 
     // then

@@ -3,6 +3,7 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.TypedBus;
+import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
@@ -71,7 +72,8 @@ class ShardMaintenanceTest {
             ReplicationEnvironment.ALONE,
             SlowTransactions::new,
             BatchCheck.NONE,
-            unserved);
+            unserved,
+            new Mirrors(null));
     upkeep =
         new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, 100));
     hosted = hosted(environment);

@@ -11,6 +11,7 @@ import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.link.Mirrors;
 import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.model.Acks;
@@ -105,7 +106,8 @@ final class ShardPair implements AutoCloseable {
                 (proposal, whenRefused) -> proposals.add(proposal)),
             SlowTransactions::new,
             BatchCheck.NONE,
-            new UnservedPartitions());
+            new UnservedPartitions(),
+            new Mirrors(null));
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),

@@ -3,6 +3,7 @@ package io.millrace.verticle.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.TypedBus;
+import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
@@ -57,7 +58,8 @@ class ShardPartitionsTest {
         ReplicationEnvironment.ALONE,
         SlowTransactions::new,
         BatchCheck.NONE,
-        unserved);
+        unserved,
+        new Mirrors(null));
   }
 
   @AfterEach

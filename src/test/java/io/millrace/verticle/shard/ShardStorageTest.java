@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.request.ReplicaFetchReply;
+import io.millrace.link.Mirrors;
 import io.millrace.log.Batches;
 import io.millrace.log.ManualTime;
 import io.millrace.log.PartitionLog;
@@ -106,7 +107,8 @@ final class ShardStorageTest {
             ReplicationEnvironment.ALONE,
             SlowTransactions::new,
             BatchCheck.NONE,
-            new UnservedPartitions());
+            new UnservedPartitions(),
+            new Mirrors(null));
     flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
@@ -115,7 +117,10 @@ final class ShardStorageTest {
             SELF, 1, settings, time, (leader, question, listener) -> {}, replies, () -> 1, () -> 1);
     partitions =
         new ShardPartitions(
-            environment, tasks, new PartitionListeners(upkeep, idle), TransactionVerifier.NOBODY);
+            environment,
+            tasks,
+            new PartitionListeners(upkeep, idle, new MirrorFetcher(environment, null, null, null)),
+            TransactionVerifier.NOBODY);
   }
 
   @AfterEach

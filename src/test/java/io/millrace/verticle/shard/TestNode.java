@@ -16,6 +16,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
+import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
@@ -158,7 +159,8 @@ public final class TestNode implements AutoCloseable {
                     replication,
                     () -> transactions,
                     BatchCheck.NONE,
-                    new UnservedPartitions()))
+                    new UnservedPartitions(),
+                    new Mirrors(null)))
         .toList();
   }
 

@@ -12,6 +12,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
+import io.millrace.protocol.kafka.AclBindings;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessImage;
 import io.millrace.model.access.Acl;
+import io.millrace.protocol.kafka.AclBindings;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.Feature;
 import io.millrace.model.access.AccessImage;
+import io.millrace.protocol.kafka.AclBindings;
 import java.util.List;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;

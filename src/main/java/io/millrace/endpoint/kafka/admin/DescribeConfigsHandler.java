@@ -82,7 +82,8 @@ final class DescribeConfigsHandler extends ApiHandler<DescribeConfigsRequestData
       ClientAccess access, DescribeConfigsResource resource) {
     String name = resource.resourceName();
     return switch (ConfigResource.Type.forId(resource.resourceType())) {
-      case TOPIC -> topics.of(access.requireTopic(DESCRIBE_CONFIGS, name));
+      case TOPIC ->
+          topics.of(access.requireTopic(DESCRIBE_CONFIGS, name), resource.configurationKeys());
       case BROKER -> ofBroker(access, name);
       case GROUP -> groups.of(access.group(DESCRIBE_CONFIGS, name));
       case BROKER_LOGGER -> {

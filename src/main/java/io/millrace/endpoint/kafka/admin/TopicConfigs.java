@@ -8,9 +8,13 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of topics as Kafka clients see them: with Kafka's names, and values that Kafka's
@@ -28,6 +32,37 @@ final class TopicConfigs {
 
   TopicConfigs(NodeSettings node) {
     this.node = node;
+  }
+
+  /**
+   * All settings of a topic, and those of its origin if they are asked for by name. Only links do
+   * that, so tools that copy or compare all settings never meet them.
+   */
+  List<DescribedSetting> of(TopicImage topic, @Nullable List<String> names) {
+    List<DescribedSetting> all = of(topic);
+    MirrorImage mirror = topic.mirror().orElse(null);
+    if (mirror != null && names != null && !names.isEmpty()) {
+      all.add(
+          ofOrigin(
+              MirrorImage.LINK_SETTING,
+              mirror.isReadOnly() ? mirror.link() : "",
+              "The link, while the topic is a mirror."));
+      all.add(
+          ofOrigin(
+              MirrorImage.SOURCE_ID_SETTING,
+              mirror.sourceId(),
+              "The id of the topic that it was copied from."));
+    }
+    return all;
+  }
+
+  private static DescribedSetting ofOrigin(String name, String value, String documentation) {
+    return new DescribedSetting(
+        name,
+        ConfigType.STRING,
+        true,
+        documentation,
+        List.of(new Level(name, value, ConfigSource.TOPIC_CONFIG)));
   }
 
   /** All settings of a topic. */

@@ -83,6 +83,7 @@ final class ConnectionHandlers {
                 Features.SAFE_OPERATIONS,
                 Features.SETTINGS,
                 Features.GROUP_PRINCIPALS,
+                Features.LINKS,
                 Features.AUTH)));
   }
 }

@@ -16,6 +16,7 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.GroupAdmin;
+import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.admin.ProblemAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.StreamSession;
@@ -30,11 +31,13 @@ import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.Commit;
+import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
 import io.millrace.protocol.stream.message.CreateTopic;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.DeleteGroup;
+import io.millrace.protocol.stream.message.DeleteLink;
 import io.millrace.protocol.stream.message.DeleteOffsets;
 import io.millrace.protocol.stream.message.DeleteRecords;
 import io.millrace.protocol.stream.message.DeleteTopic;
@@ -42,6 +45,7 @@ import io.millrace.protocol.stream.message.DeleteUser;
 import io.millrace.protocol.stream.message.DescribeAccess;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
+import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
@@ -70,8 +74,10 @@ import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
@@ -162,6 +168,11 @@ public final class MessageHandlers implements MessageDispatcher {
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
     add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
     add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);
+    add(DescribeLinks.class, LinkAdmin.TO_DESCRIBE, LinkHandlers::describe);
+    add(StoreLink.class, LinkAdmin.TO_CHANGE, LinkHandlers::store);
+    add(SwitchLink.class, LinkAdmin.TO_CHANGE, LinkHandlers::switchTo);
+    add(DeleteLink.class, LinkAdmin.TO_CHANGE, LinkHandlers::delete);
+    add(CopyLinkAcls.class, LinkAdmin.TO_CHANGE, LinkHandlers::copyAcls);
   }
 
   private void addAccess() {

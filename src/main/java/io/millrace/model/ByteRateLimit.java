@@ -1,31 +1,31 @@
-package io.millrace.verticle.shard;
+package io.millrace.model;
 
 /**
  * A rate limit in bytes per second, which accumulates at most one second's worth. A single take may
  * overdraw it; later ones wait until the debt is paid.
  *
- * <p>Threading: the shard's thread.
+ * <p>Threading: one thread.
  */
-final class ByteRateLimit {
+public final class ByteRateLimit {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private double bytesPerSecond;
   private double left;
   private long filledNanos;
 
-  ByteRateLimit(long bytesPerSecond, long nowNanos) {
+  public ByteRateLimit(long bytesPerSecond, long nowNanos) {
     this.bytesPerSecond = (double) Math.max(1, bytesPerSecond);
     this.left = this.bytesPerSecond;
     this.filledNanos = nowNanos;
   }
 
   /** Changes the rate; a debt is paid at the new one. */
-  void setRate(long newBytesPerSecond, long nowNanos) {
+  public void setRate(long newBytesPerSecond, long nowNanos) {
     fill(nowNanos);
     bytesPerSecond = (double) Math.max(1, newBytesPerSecond);
   }
 
-  boolean hasSome(long nowNanos) {
+  public boolean hasSome(long nowNanos) {
     fill(nowNanos);
     return left > 0;
   }
@@ -36,7 +36,7 @@ final class ByteRateLimit {
     filledNanos = nowNanos;
   }
 
-  void take(long bytes) {
+  public void take(long bytes) {
     left -= bytes;
   }
 }

@@ -1,4 +1,4 @@
-package io.millrace.endpoint.kafka.admin;
+package io.millrace.protocol.kafka;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -19,10 +19,10 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.jspecify.annotations.Nullable;
 
 /** The conversion between this server's ACLs and those of kafka-clients. */
-final class AclBindings {
+public final class AclBindings {
   private AclBindings() {}
 
-  static AclBinding of(Acl acl) {
+  public static AclBinding of(Acl acl) {
     ResourcePattern pattern = acl.pattern();
     return new AclBinding(
         new org.apache.kafka.common.resource.ResourcePattern(
@@ -39,7 +39,7 @@ final class AclBindings {
   /**
    * @throws StreamException INVALID_REQUEST for what no ACL here can say
    */
-  static Acl toAcl(AclBinding binding) {
+  public static Acl toAcl(AclBinding binding) {
     return new Acl(
         new ResourcePattern(
             constant(ResourceType.class, binding.pattern().resourceType()),
@@ -51,7 +51,7 @@ final class AclBindings {
         constant(Permission.class, binding.entry().permissionType()));
   }
 
-  static AclBindingFilter filter(
+  public static AclBindingFilter filter(
       byte resourceType,
       @Nullable String resourceName,
       byte patternType,

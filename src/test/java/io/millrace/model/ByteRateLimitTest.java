@@ -1,4 +1,4 @@
-package io.millrace.verticle.shard;
+package io.millrace.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

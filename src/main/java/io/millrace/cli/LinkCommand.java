@@ -1,0 +1,362 @@
+package io.millrace.cli;
+
+import io.millrace.client.LinksAdmin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Acl;
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.link.LinkDescription;
+import io.millrace.model.link.LinkDescription.Mirror;
+import io.millrace.model.link.MirrorState;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code link} command, with a method for each of its subcommands. */
+@Command(
+    name = "link",
+    description = "Copy the topics of another cluster with their offsets, and switch over to them.",
+    synopsisSubcommandLabel = "COMMAND",
+    sortOptions = false)
+final class LinkCommand implements Runnable {
+  private static final String NAME = "The link.";
+  private static final long POLL_MS = 250;
+  private static final long FIRST_LOOK_SECONDS = 30;
+
+  @Spec private CommandSpec spec;
+
+  /** A link, or some of its mirrors. */
+  private static final class Target {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name;
+
+    @Option(
+        names = "--topic",
+        paramLabel = "TOPIC",
+        description = "Only this mirror, by its name here; may be repeated.")
+    private List<String> topics = new ArrayList<>();
+
+    List<Mirror> mirrors(LinkDescription link) {
+      return link.mirrors().stream()
+          .filter(mirror -> topics.isEmpty() || topics.contains(mirror.topic()))
+          .toList();
+    }
+
+    boolean has(LinkDescription link, Predicate<MirrorState> state) {
+      return (topics.isEmpty() && state.test(link.state()))
+          || mirrors(link).stream().map(Mirror::state).anyMatch(state);
+    }
+
+    @Override
+    public String toString() {
+      return topics.isEmpty() ? "link " + name : String.join(", ", topics);
+    }
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "link needs a command: create, list, describe, alter, pause, resume, promote, failover, copy-acls or delete");
+  }
+
+  @Command(
+      name = "create",
+      description =
+          "Begin to copy from a cluster that speaks Kafka's protocol. The copies are read-only.",
+      sortOptions = false)
+  int create(
+      @Mixin ClientOptions client,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Mixin LinkOptions options)
+      throws InterruptedException {
+    if (!options.settings().containsKey(LinkSettings.BOOTSTRAP_SERVERS.name())) {
+      throw new ParameterException(spec.commandLine(), "link create needs --from HOST:PORT");
+    }
+    try (AdminSession session = new AdminSession(client)) {
+      LinksAdmin links = session.admin().links();
+      AdminSession.await(links.create(name, options.settings(), options.overrides()));
+      LinkDescription link =
+          await(
+              links,
+              name,
+              FIRST_LOOK_SECONDS,
+              now -> now.status().syncedMs() >= 0 || !now.status().problem().isEmpty());
+      if (link.status().syncedMs() < 0) {
+        throw new StreamException(
+            ErrorCode.POLICY_VIOLATION,
+            "link %s is created, but copies nothing yet: %s; it keeps trying, and 'millrace link alter' changes it"
+                .formatted(
+                    name,
+                    link.status().problem().isEmpty()
+                        ? "its source has not answered"
+                        : Escapes.show(link.status().problem())));
+      }
+      print(
+          link.mirrors().isEmpty()
+              ? "created link %s; it has no topic to copy yet".formatted(name)
+              : "created link %s; it copies %s".formatted(name, names(link.mirrors())));
+      LinkText.notes(link).forEach(this::print);
+    }
+    return ExitCode.OK;
+  }
+
+  private static String names(List<Mirror> mirrors) {
+    return mirrors.size() > 10
+        ? mirrors.size() + " topics"
+        : mirrors.stream().map(Mirror::topic).collect(Collectors.joining(", "));
+  }
+
+  /** Describes a link until it is as wanted, or the time is over. */
+  private static LinkDescription await(
+      LinksAdmin links, String name, long seconds, Predicate<LinkDescription> isWanted)
+      throws InterruptedException {
+    long beganNanos = System.nanoTime();
+    LinkDescription link = AdminSession.await(links.describe(name));
+    while (!isWanted.test(link)
+        && TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos) < seconds) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      link = AdminSession.await(links.describe(name));
+    }
+    return link;
+  }
+
+  @Command(
+      name = "list",
+      aliases = "ls",
+      description = "List the links with their lags.",
+      sortOptions = false)
+  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+    List<LinkDescription> links = ask(client, LinksAdmin::list);
+    if (output.isJson()) {
+      print(
+          new JsonObject()
+              .put("links", links.stream().map(LinkDescription::toJson).toList())
+              .encode());
+    } else {
+      LinkText.list(links).forEach(this::print);
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "describe",
+      description =
+          "Show a link's mirrors, how far they are behind and why, and what is not copied.",
+      sortOptions = false)
+  int describe(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Parameters(paramLabel = "NAME", description = NAME) String name)
+      throws InterruptedException {
+    LinkDescription link = ask(client, links -> links.describe(name));
+    if (output.isJson()) {
+      print(new JsonObject(link.toJson()).encode());
+    } else {
+      LinkText.describe(link).forEach(this::print);
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "alter",
+      description = "Change a link; an empty value goes back to the default.",
+      sortOptions = false)
+  int alter(
+      @Mixin ClientOptions client,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Mixin LinkOptions options)
+      throws InterruptedException {
+    if (options.settings().isEmpty() && options.overrides().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "link alter needs something to change");
+    }
+    ask(client, links -> links.alter(name, options.settings(), options.overrides()));
+    print("changed link " + name);
+    return ExitCode.OK;
+  }
+
+  @Command(name = "pause", description = "Stop copying for now.", sortOptions = false)
+  int pause(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
+    ask(client, links -> links.switchTo(target.name, MirrorState.PAUSED, target.topics));
+    print("paused " + target);
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "resume",
+      description =
+          "Copy again after a pause, or call a promotion off. A stopped mirror must be named.",
+      sortOptions = false)
+  int resume(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
+    ask(client, links -> links.switchTo(target.name, MirrorState.COPYING, target.topics));
+    print("resumed " + target);
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "promote",
+      description =
+          "Wait until nothing is missing, then make the mirrors writable. Stop the producers first.",
+      sortOptions = false)
+  int promote(
+      @Mixin ClientOptions client,
+      @Mixin Target target,
+      @Option(
+              names = "--timeout",
+              paramLabel = "SECONDS",
+              description = "Call it off after this time (default: ${DEFAULT-VALUE}).",
+              defaultValue = "300")
+          long seconds)
+      throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      LinksAdmin links = session.admin().links();
+      AdminSession.await(links.switchTo(target.name, MirrorState.PROMOTING, target.topics));
+      Set<String> told = new HashSet<>();
+      LinkDescription link =
+          await(
+              links,
+              target.name,
+              seconds,
+              now -> {
+                String waitsFor = now.status().waitsFor();
+                if (!waitsFor.isEmpty() && told.add(waitsFor.replaceAll("\\d+", ""))) {
+                  spec.commandLine().getErr().println("waiting: " + Escapes.show(waitsFor));
+                }
+                return !target.has(now, MirrorState.PROMOTING::equals)
+                    || target.has(now, MirrorState.STOPPED::equals);
+              });
+      if (target.has(link, state -> !state.isEnded())) {
+        link = callOff(links, target, link);
+      }
+      print(
+          "promoted %s; nothing that the source had in it is missing"
+              .formatted(names(target.mirrors(link))));
+      printSwitch(session, link);
+    }
+    return ExitCode.OK;
+  }
+
+  /** Returns only if the promotion has ended in the meantime. */
+  private static LinkDescription callOff(LinksAdmin links, Target target, LinkDescription last)
+      throws InterruptedException {
+    List<String> promoting =
+        target.mirrors(last).stream()
+            .filter(mirror -> mirror.state() == MirrorState.PROMOTING)
+            .map(Mirror::topic)
+            .toList();
+    Future<Void> resumed =
+        target.has(last, MirrorState.PROMOTING::equals)
+            ? links.switchTo(
+                target.name, MirrorState.COPYING, target.topics.isEmpty() ? List.of() : promoting)
+            : Future.succeededFuture();
+    LinkDescription link =
+        AdminSession.await(resumed.transform(done -> links.describe(target.name)));
+    if (!target.has(link, state -> !state.isEnded())) {
+      return link;
+    }
+    AdminSession.await(resumed);
+    String why = last.cause().isEmpty() ? last.status().waitsFor() : last.cause();
+    throw new StreamException(
+        ErrorCode.POLICY_VIOLATION,
+        "the promotion is called off, and the mirrors stay read-only"
+            + (why.isEmpty() ? "" : ": " + Escapes.show(why)));
+  }
+
+  @Command(
+      name = "failover",
+      description =
+          "Make the mirrors writable now, without the source. What was not copied is missing.",
+      sortOptions = false)
+  int failover(@Mixin ClientOptions client, @Mixin Target target) throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      LinksAdmin links = session.admin().links();
+      AdminSession.await(links.switchTo(target.name, MirrorState.FAILING_OVER, target.topics));
+      LinkDescription link =
+          await(
+              links,
+              target.name,
+              Long.MAX_VALUE,
+              now -> !target.has(now, MirrorState.FAILING_OVER::equals));
+      print("failed over " + target);
+      LinkText.mirrors(target.mirrors(link)).forEach(this::print);
+      printSwitch(session, link);
+    }
+    return ExitCode.OK;
+  }
+
+  private void printSwitch(AdminSession session, LinkDescription link) throws InterruptedException {
+    LinkText.notes(link).forEach(this::print);
+    String addresses =
+        AdminSession.await(session.admin().describeCluster()).nodes().stream()
+            .filter(node -> !node.fenced() && node.endpoints().containsKey("kafka"))
+            .map(node -> node.endpoints().get("kafka"))
+            .collect(Collectors.joining(","));
+    print(
+        "restart the clients with %s and this cluster's credentials"
+            .formatted(
+                addresses.isEmpty()
+                    ? "the address of this node's Kafka listener"
+                    : "bootstrap.servers=" + addresses));
+    String prefix = link.settings().getOrDefault(LinkSettings.PREFIX.name(), "");
+    if (!prefix.isEmpty()) {
+      print("the names of their topics begin with " + prefix + " here");
+    }
+  }
+
+  @Command(
+      name = "copy-acls",
+      description = "Add the source's ACLs of the mirrored topics and of their clients' groups.",
+      sortOptions = false)
+  int copyAcls(
+      @Mixin ClientOptions client,
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Option(names = "--dry-run", description = "Only show them.") boolean dryRun)
+      throws InterruptedException {
+    List<Acl> acls = ask(client, links -> links.copyAcls(name, dryRun));
+    if (!acls.isEmpty()) {
+      AclCommand.table(acls).lines().forEach(this::print);
+    }
+    print(
+        "%s %s ACLs; users must be created anew, since passwords cannot be read"
+            .formatted(dryRun ? "would add" : "added", acls.size()));
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "delete",
+      description = "Delete a link whose mirrors have ended or are deleted. The topics stay.",
+      sortOptions = false)
+  int delete(
+      @Mixin ClientOptions client, @Parameters(paramLabel = "NAME", description = NAME) String name)
+      throws InterruptedException {
+    ask(client, links -> links.delete(name));
+    print("deleted link " + name);
+    return ExitCode.OK;
+  }
+
+  private static <T extends @Nullable Object> T ask(
+      ClientOptions client, Function<LinksAdmin, Future<T>> request) throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      return AdminSession.await(request.apply(session.admin().links()));
+    }
+  }
+
+  private void print(String line) {
+    spec.commandLine().getOut().println(line);
+  }
+}

@@ -1,0 +1,97 @@
+package io.millrace.cli;
+
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.config.Setting;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that set a link's settings; an empty value goes back to the default. */
+final class LinkOptions {
+  @Option(
+      names = "--from",
+      paramLabel = "HOST:PORT",
+      description = "The source's Kafka listeners, comma-separated.")
+  private @Nullable String from;
+
+  @Option(
+      names = "--topics",
+      paramLabel = "PATTERN",
+      description = "The topics to copy, such as 'orders.*|payments' (default: all).")
+  private @Nullable String topics;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "PATTERN",
+      description = "The groups whose offsets are copied (default: all).")
+  private @Nullable String groups;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Text before the name of each mirror, such as 'east.'.")
+  private @Nullable String prefix;
+
+  @Option(
+      names = "--client-config",
+      paramLabel = "NAME",
+      description =
+          "File of a Kafka client's TLS and SASL settings, in link.config.dir of every node.")
+  private @Nullable String clientConfig;
+
+  @Option(
+      names = "--insecure-allow",
+      negatable = true,
+      description = "Allow a log-in without TLS, or TLS without a check of host names.")
+  private @Nullable Boolean insecure;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "BYTES",
+      description = "The most bytes a second that each node copies.")
+  private @Nullable String rate;
+
+  @Option(
+      names = "--reuse",
+      negatable = true,
+      description = "Go back: topics here from which the source's were promoted become mirrors.")
+  private @Nullable Boolean reuse;
+
+  @Option(
+      names = "--set",
+      paramLabel = "NAME=VALUE",
+      description = "Another setting of the link, such as schemas=false; may be repeated.")
+  private Map<String, String> others = new LinkedHashMap<>();
+
+  @Option(
+      names = "--config",
+      paramLabel = "NAME=VALUE",
+      description =
+          "A topic setting that the mirrors have in place of the source's; may be repeated.")
+  private Map<String, String> overrides = new LinkedHashMap<>();
+
+  Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>(others);
+    put(settings, LinkSettings.BOOTSTRAP_SERVERS, from);
+    put(settings, LinkSettings.TOPICS, topics);
+    put(settings, LinkSettings.GROUPS, groups);
+    put(settings, LinkSettings.PREFIX, prefix);
+    put(settings, LinkSettings.CLIENT_CONFIG, clientConfig);
+    put(settings, LinkSettings.INSECURE_ALLOW, insecure);
+    put(settings, LinkSettings.RATE_BYTES_PER_SECOND, rate);
+    put(settings, LinkSettings.REUSE, reuse);
+    return settings;
+  }
+
+  private static void put(
+      Map<String, String> settings, Setting<?> setting, @Nullable Object value) {
+    if (value != null) {
+      settings.put(setting.name(), value.toString());
+    }
+  }
+
+  Map<String, String> overrides() {
+    return overrides;
+  }
+}

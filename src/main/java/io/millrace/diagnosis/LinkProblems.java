@@ -1,0 +1,199 @@
+package io.millrace.diagnosis;
+
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkImage;
+import io.millrace.model.link.LinkStatus;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.MirrorStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The rules that find links which do not copy all that they should.
+ *
+ * @param partitions those of mirrors that this node leads
+ * @param links those that this node supervises
+ * @param delayMs a smaller lag is nothing to report
+ */
+public record LinkProblems(
+    Supplier<Map<PartitionId, MirrorStatus>> partitions,
+    Supplier<Map<String, LinkStatus>> links,
+    long delayMs,
+    TimeSource time)
+    implements ProblemSource {
+  private static final long GAP_SHOWN_MS = TimeUnit.DAYS.toMillis(1);
+  private static final int MAX_NAMED = 5;
+
+  @Override
+  public List<Problem> problems(ClusterImage image) {
+    List<Problem> problems = new ArrayList<>();
+    for (LinkImage link : image.links().values()) {
+      for (TopicImage topic : image.mirrorsOf(link.name())) {
+        MirrorImage mirror = topic.mirror().orElseThrow();
+        if (mirror.state() == MirrorState.STOPPED) {
+          problems.add(stopped(topic, mirror));
+        } else if (mirror.isReadOnly()) {
+          behind(topic, mirror).ifPresent(problems::add);
+        }
+        missed(topic, mirror).ifPresent(problems::add);
+      }
+      LinkStatus status = links.get().getOrDefault(link.name(), LinkStatus.UNKNOWN);
+      incomplete(link, status).ifPresent(problems::add);
+      if (!status.stillWritten().isEmpty()) {
+        problems.add(stillWritten(link, status.stillWritten()));
+      }
+    }
+    return problems;
+  }
+
+  private static Problem stopped(TopicImage topic, MirrorImage mirror) {
+    return ofMirror(
+        Kind.MIRROR_STOPPED,
+        topic,
+        "Mirror %s of link %s has stopped.".formatted(topic.name(), mirror.link()),
+        sentence(mirror.reason()),
+        "Its records are kept. Delete the topic to copy it anew, or take it as it is with 'millrace link failover %s --topic %s'."
+            .formatted(mirror.link(), topic.name()));
+  }
+
+  private Optional<Problem> behind(TopicImage topic, MirrorImage mirror) {
+    long nowMs = time.wallClockMs();
+    List<MirrorStatus> led =
+        topic.partitions().stream()
+            .map(each -> partitions.get().get(topic.partitionId(each.partition())))
+            .filter(Objects::nonNull)
+            .toList();
+    MirrorStatus worst =
+        led.stream().max(Comparator.comparingLong(status -> status.behindMs(nowMs))).orElse(null);
+    if (worst == null || worst.behindMs(nowMs) <= delayMs) {
+      return Optional.empty();
+    }
+    long lag = led.stream().mapToLong(status -> Math.max(0, status.end().lag())).sum();
+    String cause =
+        mirror.state() == MirrorState.PAUSED
+            ? "It is paused."
+            : worst.reason().isEmpty()
+                ? "The source has more than was copied so far, or does not answer."
+                : sentence(worst.reason());
+    return Optional.of(
+        ofMirror(
+            Kind.MIRROR_BEHIND,
+            topic,
+            "Mirror %s of link %s is %s behind its source, by at least %s."
+                .formatted(
+                    topic.name(),
+                    mirror.link(),
+                    Quantities.duration(worst.behindMs(nowMs)),
+                    Quantities.count(lag, "record")),
+            cause,
+            "A failover now would lose these records. The mirror goes on by itself once the cause is gone."));
+  }
+
+  /** What the source had deleted before the first record was copied is nothing to report. */
+  private Optional<Problem> missed(TopicImage topic, MirrorImage mirror) {
+    return mirror.gaps().stream()
+        .filter(gap -> gap.fromOffset() > 0 && time.wallClockMs() - gap.foundMs() < GAP_SHOWN_MS)
+        .reduce((older, newer) -> newer)
+        .map(
+            gap ->
+                ofMirror(
+                        Kind.MIRROR_MISSED_RECORDS,
+                        topic,
+                        "Mirror %s lacks offsets %s to %s of partition %s."
+                            .formatted(
+                                topic.name(),
+                                gap.fromOffset(),
+                                gap.endOffset() - 1,
+                                gap.partition()),
+                        "The source deleted them before they were copied.",
+                        "Let the source keep records for longer than the link may be behind.")
+                    .since(gap.foundMs()));
+  }
+
+  private static Optional<Problem> incomplete(LinkImage link, LinkStatus status) {
+    List<Evidence> notes =
+        new TreeMap<>(status.notes())
+            .entrySet().stream()
+                .filter(note -> !note.getKey().equals(InternalTopics.SCHEMAS.value()))
+                .limit(MAX_NAMED)
+                .map(note -> new Evidence(note.getKey(), note.getValue()))
+                .toList();
+    if (!link.state().copies() || (status.problem().isEmpty() && notes.isEmpty())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ofLink(
+            Kind.LINK_INCOMPLETE,
+            link,
+            "Link %s does not copy all topics, settings and offsets from %s."
+                .formatted(link.name(), link.source()),
+            sentence(
+                status.problem().isEmpty()
+                    ? "topic " + notes.get(0).name() + ": " + notes.get(0).value()
+                    : status.problem()),
+            notes,
+            "The link tries again by itself. Change it with 'millrace link alter'."));
+  }
+
+  private static Problem stillWritten(LinkImage link, List<String> topics) {
+    return ofLink(
+        Kind.SOURCE_STILL_WRITTEN,
+        link,
+        "The source of link %s is still written to, though it has ended for %s."
+            .formatted(
+                link.name(),
+                String.join(", ", topics.subList(0, Math.min(MAX_NAMED, topics.size())))),
+        "A producer still has the old address, and its records are not copied.",
+        List.of(),
+        "Move it here, and send its records again from the source's offsets that the link shows.");
+  }
+
+  private static Problem ofMirror(
+      Kind kind, TopicImage topic, String text, String cause, String todo) {
+    String link = topic.mirror().orElseThrow().link();
+    return new Problem(
+        kind,
+        List.of("topic " + topic.name(), "link " + link),
+        Problem.SINCE_SEEN,
+        text,
+        cause,
+        List.of(),
+        todo,
+        "millrace link describe " + link,
+        List.of(Resource.CLUSTER, Resource.topic(topic.name().value())));
+  }
+
+  private static Problem ofLink(
+      Kind kind, LinkImage link, String text, String cause, List<Evidence> evidence, String todo) {
+    return new Problem(
+        kind,
+        List.of("link " + link.name()),
+        Problem.SINCE_SEEN,
+        text,
+        cause,
+        evidence,
+        todo,
+        "millrace link describe " + link.name(),
+        List.of(Resource.CLUSTER));
+  }
+
+  private static String sentence(String reason) {
+    return Character.toUpperCase(reason.charAt(0))
+        + reason.substring(1)
+        + (reason.endsWith(".") ? "" : ".");
+  }
+}

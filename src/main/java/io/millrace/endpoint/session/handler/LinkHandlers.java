@@ -1,0 +1,90 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.LinkAdmin;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.link.MirrorState;
+import io.millrace.protocol.stream.AclEntries;
+import io.millrace.protocol.stream.LinkEntries;
+import io.millrace.protocol.stream.message.CopyLinkAcls;
+import io.millrace.protocol.stream.message.DeleteLink;
+import io.millrace.protocol.stream.message.DescribeLinks;
+import io.millrace.protocol.stream.message.LinkAclsCopied;
+import io.millrace.protocol.stream.message.LinkChanged;
+import io.millrace.protocol.stream.message.LinksDescribed;
+import io.millrace.protocol.stream.message.StoreLink;
+import io.millrace.protocol.stream.message.SwitchLink;
+import io.netty.buffer.ByteBuf;
+
+/** The handlers of requests about links to other clusters. */
+final class LinkHandlers {
+  private LinkHandlers() {}
+
+  static void describe(
+      StreamSession session, DescribeLinks message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).describe(message.getName()),
+        links ->
+            new LinksDescribed(
+                message.getRequestId(), links.stream().map(LinkEntries::of).toList()));
+  }
+
+  static void store(StreamSession session, StoreLink message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .store(
+                    message.getName(),
+                    message.getSettings(),
+                    message.getOverrides(),
+                    message.getCreate()),
+        done -> new LinkChanged(message.getRequestId()));
+  }
+
+  static void switchTo(
+      StreamSession session, SwitchLink message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .switchTo(
+                    message.getName(),
+                    AclEntries.constant(MirrorState.class, message.getState()),
+                    message.getTopics()),
+        done -> new LinkChanged(message.getRequestId()));
+  }
+
+  static void delete(
+      StreamSession session, DeleteLink message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).delete(message.getName()),
+        done -> new LinkChanged(message.getRequestId()));
+  }
+
+  static void copyAcls(
+      StreamSession session, CopyLinkAcls message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).copyAcls(message.getName(), message.getDryRun()),
+        acls ->
+            new LinkAclsCopied(message.getRequestId(), acls.stream().map(AclEntries::of).toList()));
+  }
+
+  private static LinkAdmin admin(StreamSession session, ClientAccess access) {
+    return new LinkAdmin(session.loop().admin(), access);
+  }
+}

@@ -1,0 +1,329 @@
+package io.millrace.link;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.model.EpochEnd;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.link.LagCause;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.MirrorStatus;
+import io.millrace.partition.Partition;
+import io.millrace.record.BatchHeader;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The copying of one partition by its leader: what to ask the source for, and whether to append its
+ * reply, wait or stop. It goes on at the log's end, so a new leader needs no stored progress.
+ *
+ * <p>Under each leader epoch of the source it first asks where its own last epoch ends there. If
+ * that is before its own end, it fetches from there: any record that the source has in between
+ * differs from this log, and the mirror stops, since this may be the only copy. It never cuts.
+ *
+ * <p>Threading: the partition's owner thread.
+ */
+public final class MirrorPartition {
+  private static final long NONE = -1;
+
+  private final Partition partition;
+  private final PartitionLog log;
+  private final TimeSource time;
+  private final MirrorWriter writer;
+  private final MirrorProgress progress;
+  private MirrorImage mirror;
+  private int checkedEpoch = SourceRequest.UNCHECKED;
+  private long doubtedFrom = NONE;
+  private long sourceStart;
+  private long gapFrom = NONE;
+  private long deletableBefore;
+  private LagCause cause = LagCause.NONE;
+  private String reason = "";
+
+  public MirrorPartition(Partition partition, MirrorImage mirror, TimeSource time) {
+    this.partition = partition;
+    this.log = partition.log();
+    this.mirror = mirror;
+    this.time = time;
+    this.writer = new MirrorWriter(partition);
+    this.progress = new MirrorProgress(time);
+  }
+
+  public String link() {
+    return mirror.link();
+  }
+
+  /** Takes a later image. A mirror that had stopped and is resumed compares the logs anew. */
+  public void follow(MirrorImage next) {
+    if (next.state() != mirror.state()) {
+      progress.restartQuiet();
+    }
+    if (mirror.state() == MirrorState.STOPPED && next.state().copies()) {
+      checkedEpoch = SourceRequest.UNCHECKED;
+      setCause(LagCause.NONE, "");
+    }
+    mirror = next;
+  }
+
+  /** Whether it is neither paused nor stopped. */
+  public boolean isCopying() {
+    return mirror.state().copies() && cause != LagCause.STOPPED;
+  }
+
+  /** The request to make now; empty if it has to wait. */
+  public Optional<SourceRequest> nextRequest() {
+    try {
+      if (!isCopying() || !mayAppend()) {
+        return Optional.empty();
+      }
+    } catch (StreamException e) {
+      onFailure(e);
+      return Optional.empty();
+    }
+    return Optional.of(
+        new SourceRequest(
+            new TopicPartition(mirror.source(), partition.name().partition()),
+            mirror.sourceId(),
+            fetchOffset(),
+            log.latestEpoch(),
+            checkedEpoch));
+  }
+
+  private boolean mayAppend() {
+    if (checkedEpoch > partition.mirror().leaderEpoch()) {
+      setCause(
+          LagCause.REPLICAS,
+          "the controller has not yet raised the leader epoch to the source's, " + checkedEpoch);
+    } else if (!partition.mirror().canCommit()) {
+      setCause(
+          LagCause.REPLICAS, "too few replicas here are in sync, or their leader has no lease");
+    } else if (!writer.hasRoom()) {
+      setCause(LagCause.REPLICAS, "the replicas here are behind their leader");
+    } else {
+      return true;
+    }
+    return false;
+  }
+
+  private long fetchOffset() {
+    return Math.max(sourceStart, doubtedFrom == NONE ? log.endOffset() : doubtedFrom);
+  }
+
+  /**
+   * Applies the reply to the last request.
+   *
+   * @return false if the next request should wait a moment
+   */
+  public boolean onReply(SourceReply reply) {
+    if (!isCopying()) {
+      return true;
+    }
+    try {
+      if (reply instanceof SourceReply.Fetched fetched) {
+        onFetched(fetched);
+      } else if (reply instanceof SourceReply.EpochEnded ended) {
+        return onEpochEnded(ended);
+      } else if (reply instanceof SourceReply.OutOfRange range) {
+        onOutOfRange(range.logStartOffset());
+      } else if (reply instanceof SourceReply.Failed failed) {
+        setCause(failed.cause(), failed.reason());
+        return false;
+      }
+      return true;
+    } catch (StreamException e) {
+      onFailure(e);
+      return false;
+    }
+  }
+
+  private void onFailure(StreamException failure) {
+    String what = String.valueOf(failure.getMessage());
+    switch (failure.code()) {
+      case POLICY_VIOLATION, UNSUPPORTED_VERSION -> setCause(LagCause.STOPPED, what);
+      case CORRUPT_MESSAGE, FENCED_LEADER_EPOCH, OFFSET_OUT_OF_RANGE ->
+          setCause(LagCause.INVALID_REPLY, "the source sent an invalid batch: " + what);
+      default -> setCause(LagCause.REPLICAS, what);
+    }
+  }
+
+  private boolean onEpochEnded(SourceReply.EpochEnded reply) {
+    int last = log.latestEpoch();
+    if (reply.leaderEpoch() >= 0 && reply.leaderEpoch() < last) {
+      // A deposed leader would deny records that its successor has.
+      setCause(
+          LagCause.INVALID_REPLY,
+          "the source is in leader epoch %s, but records of epoch %s were copied: its broker is outdated, or it was restored from a backup"
+              .formatted(reply.leaderEpoch(), last));
+      return false;
+    }
+    EpochEnd theirs = reply.end();
+    long common =
+        last < 0 || theirs.endOffset() < 0
+            ? log.endOffset()
+            : Math.min(
+                theirs.endOffset(),
+                log.endOfEpoch(theirs.leaderEpoch() < 0 ? last : theirs.leaderEpoch()).endOffset());
+    checkedEpoch = reply.leaderEpoch();
+    sourceStart = 0; // Another leader may have more.
+    doubtedFrom = common < log.endOffset() ? common : NONE;
+    return true;
+  }
+
+  private void onOutOfRange(long logStartOffset) {
+    if (logStartOffset <= fetchOffset()) {
+      if (fetchOffset() > log.endOffset()) {
+        sourceStart = 0; // The source's start has gone back.
+        throw new StreamException(
+            ErrorCode.OFFSET_OUT_OF_RANGE, "it lacks the start of its own log");
+      }
+      throw MirrorWriter.stop(
+          "the source's log ends before offset %s: it has lost records that only this cluster may have"
+              .formatted(fetchOffset()));
+    }
+    sourceStart = logStartOffset;
+    if (sourceStart >= log.endOffset()) {
+      doubtedFrom = NONE;
+    }
+  }
+
+  private void onFetched(SourceReply.Fetched reply) {
+    if (reply.highWatermark() < 0 || reply.logStartOffset() > reply.highWatermark()) {
+      throw new StreamException(
+          ErrorCode.CORRUPT_MESSAGE,
+          "its log holds offsets %s to %s"
+              .formatted(reply.logStartOffset(), reply.highWatermark()));
+    }
+    long asked = fetchOffset();
+    List<ByteBuffer> batches = MirrorBatches.split(reply, asked, checkedEpoch);
+    if (doubtedFrom != NONE && !resolveDoubt(batches, reply.highWatermark())) {
+      return;
+    }
+    boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
+    boolean hadRecords = log.endOffset() > log.startOffset() && !losesAll;
+    if (!hadRecords) {
+      progress.onEmpty();
+    }
+    if (sourceStart <= log.endOffset() || fillDeleted(batches, reply.highWatermark())) {
+      append(batches, hadRecords);
+    }
+    progress.onHeard(reply.highWatermark(), log.endOffset());
+    if (!mirror.hasOwnRetention()) {
+      deletableBefore = Math.min(asked, reply.logStartOffset());
+    }
+    boolean isSlowed = reply.slowedBy() != LagCause.NONE && log.endOffset() < reply.highWatermark();
+    setCause(
+        isSlowed ? reply.slowedBy() : LagCause.NONE,
+        !isSlowed
+            ? ""
+            : reply.slowedBy() == LagCause.THROTTLED
+                ? "a quota of the source slows the link down"
+                : "the link is at its rate.bytes.per.second");
+  }
+
+  /** Whether the source is now known to have no record between the doubt and this log's end. */
+  private boolean resolveDoubt(List<ByteBuffer> batches, long highWatermark) {
+    boolean differs = highWatermark < log.endOffset();
+    long reached = fetchOffset();
+    for (ByteBuffer batch : batches) {
+      BatchHeader.requireValid(batch, 0);
+      differs |= !MirrorBatches.isHole(batch) && BatchHeader.baseOffset(batch, 0) < log.endOffset();
+      reached = BatchHeader.nextOffset(batch, 0);
+    }
+    if (differs) {
+      throw MirrorWriter.stop(
+          "offsets %s to %s here are not in the source's log, which has lost them or has another history; only this cluster may have them"
+              .formatted(doubtedFrom, log.endOffset() - 1));
+    }
+    doubtedFrom = reached >= log.endOffset() ? NONE : reached;
+    return doubtedFrom == NONE;
+  }
+
+  /** Passes the offsets that the source has deleted; false if that is not done yet. */
+  private boolean fillDeleted(List<ByteBuffer> batches, long highWatermark) {
+    if (batches.isEmpty() && highWatermark > sourceStart) {
+      return false; // The start may be within a batch, which is copied whole.
+    }
+    ByteBuffer first = batches.isEmpty() ? null : batches.get(0);
+    if (first != null) {
+      BatchHeader.requireValid(first, 0);
+    }
+    long end = first == null ? sourceStart : BatchHeader.baseOffset(first, 0);
+    if (end <= log.endOffset()) {
+      return true;
+    }
+    gapFrom = gapFrom == NONE ? log.endOffset() : gapFrom;
+    if (!writer.fillDeletedTo(
+        end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0))) {
+      return false;
+    }
+    progress.onGap(partition.name().partition(), gapFrom, sourceStart);
+    if (gapFrom == 0) {
+      deletableBefore = sourceStart;
+    }
+    gapFrom = NONE;
+    return true;
+  }
+
+  private void append(List<ByteBuffer> batches, boolean hadRecords) {
+    for (ByteBuffer batch : batches) {
+      long base = BatchHeader.baseOffset(batch, 0);
+      if (BatchHeader.nextOffset(batch, 0) <= log.endOffset()) {
+        continue; // A hole that was in doubt.
+      }
+      if (base != log.endOffset() || MirrorBatches.isCompacted(batch)) {
+        BatchHeader.requireValid(batch, 0);
+        if (hadRecords) {
+          requireTombstones();
+        }
+      }
+      if (base < log.endOffset() && !MirrorBatches.isHole(batch)) {
+        throw MirrorWriter.stop(
+            "the source's batch at offset %s reaches past the end here, %s: it has another history"
+                .formatted(base, log.endOffset()));
+      }
+      if (!writer.fillTo(base, BatchHeader.maxTimestampMs(batch, 0))) {
+        return;
+      }
+      writer.append(batch);
+    }
+  }
+
+  /** Stops if the source may have compacted away a tombstone or marker that was never copied. */
+  private void requireTombstones() {
+    long behindMs = time.wallClockMs() - progress.caughtUpMs(mirror);
+    long keptMs = partition.settings().get(TopicSettings.DELETE_RETENTION_MS);
+    if (partition.isCompacted() && behindMs > keptMs) {
+      throw MirrorWriter.stop(
+          ("it was behind for %s ms, longer than delete.retention.ms, so the source may have compacted deletions away that it has not seen;"
+                  + " to go on all the same, override that setting with a larger one and resume the topic")
+              .formatted(behindMs));
+    }
+  }
+
+  /** The offset below which records are to be deleted now, as the source has deleted them. */
+  public OptionalLong newStartOffset() {
+    long start = Math.min(deletableBefore, partition.lastStableOffset());
+    return isCopying() && start > log.startOffset() && partition.mirror().canCommit()
+        ? OptionalLong.of(start)
+        : OptionalLong.empty();
+  }
+
+  /** The number of records that were copied since the last call. */
+  public long takeRecordCount() {
+    return writer.takeRecordCount();
+  }
+
+  private void setCause(LagCause next, String sentence) {
+    cause = next;
+    reason = sentence;
+  }
+
+  public MirrorStatus status() {
+    return progress.status(mirror, partition, cause, reason);
+  }
+}

@@ -1,0 +1,101 @@
+package io.millrace.link;
+
+import io.millrace.model.InternalTopics;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.group.NamePattern;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkChange;
+import io.millrace.model.link.LinkImage;
+import io.millrace.model.link.MirrorImage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** The choice of a link among its source's topics, and what their mirrors need. */
+public final class MirrorTopics {
+  /** The topics in which brokers and MirrorMaker 2 keep their own state. */
+  private static final NamePattern INTERNAL =
+      NamePattern.of(
+          "__.*|_redpanda\\..*|mm2-.*\\.internal|.*\\.checkpoints\\.internal|(.*\\.)?heartbeats");
+
+  private final LinkImage link;
+  private final NamePattern names;
+  private final int maxRequestBytes;
+
+  /**
+   * @param maxRequestBytes the largest {@code max.message.bytes} that a topic here may have
+   */
+  public MirrorTopics(LinkImage link, int maxRequestBytes) {
+    this.link = link;
+    this.names = NamePattern.of(link.settings().get(LinkSettings.TOPICS));
+    this.maxRequestBytes = maxRequestBytes;
+  }
+
+  /** Whether a topic of this name gets a mirror; an internal one only if it is named literally. */
+  public boolean isWanted(String name) {
+    return name.equals(InternalTopics.SCHEMAS.value())
+        ? link.settings().get(LinkSettings.SCHEMAS)
+        : names.matches(name) && (!INTERNAL.matches(name) || names.text().equals(name));
+  }
+
+  /**
+   * Whether a source's topic is a mirror itself, which is not copied, so that links form no loop.
+   */
+  public static boolean isMirror(Source.Topic topic) {
+    return !topic.settings().getOrDefault(MirrorImage.LINK_SETTING, "").isEmpty();
+  }
+
+  /**
+   * The change by which a mirror is created or follows its source.
+   *
+   * @param leftOut receives the source's settings whose values no topic here can have
+   */
+  public LinkChange.FollowSource follow(Source.Topic topic, long nowMs, List<String> leftOut) {
+    Map<String, String> settings = new TreeMap<>();
+    for (Setting<?> setting : TopicSettings.all()) {
+      String name = setting.name();
+      String text = topic.settings().get(name);
+      if (text != null
+          && LinkImage.FOLLOWED_SETTINGS.contains(name)
+          && !link.overrides().containsKey(name)) {
+        try {
+          settings.put(name, accepted(setting, text));
+        } catch (StreamException e) {
+          leftOut.add(String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return new LinkChange.FollowSource(
+        topic.name(),
+        topic.id(),
+        topic.settings().getOrDefault(MirrorImage.SOURCE_ID_SETTING, ""),
+        topic.leaderEpochs(),
+        settings,
+        nowMs);
+  }
+
+  private String accepted(Setting<?> setting, String text) {
+    String value = setting.normalized(text.isEmpty() && setting.hasNone() ? Setting.NONE : text);
+    if (setting == TopicSettings.MAX_MESSAGE_BYTES && Integer.parseInt(value) > maxRequestBytes) {
+      return String.valueOf(maxRequestBytes); // No request here can have more.
+    }
+    return value;
+  }
+
+  /** Whether a change would alter a mirror that exists. */
+  public boolean isDue(TopicImage mirror, LinkChange.FollowSource source) {
+    List<Integer> epochs = source.leaderEpochs();
+    return !mirror.mirror().orElseThrow().sourceId().equals(source.sourceId())
+        || epochs.size() > mirror.partitions().size()
+        || IntStream.range(0, epochs.size())
+            .anyMatch(
+                i ->
+                    LinkChange.FollowSource.isNear(
+                        epochs.get(i), mirror.partitions().get(i).leaderEpoch()))
+        || !link.settingChanges(mirror.settings(), source.settings()).isEmpty();
+  }
+}

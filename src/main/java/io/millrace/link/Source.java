@@ -1,0 +1,71 @@
+package io.millrace.link;
+
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.access.Acl;
+import io.millrace.model.group.GroupRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * The cluster that a link copies from. Nothing that it sends is trusted. Its stages fail with a
+ * {@link SourceException}, and it gives up a request that has no answer within seconds.
+ *
+ * <p>Threading: called on any thread; it answers on one of its own.
+ */
+public interface Source {
+  /**
+   * Asks for the next batches of a partition. The listener is called once: with news, with a
+   * failure, or after about a second without either.
+   */
+  void fetch(SourceRequest request, Listener listener);
+
+  /** The topics with these names. */
+  CompletionStage<Catalog> topics(Predicate<String> wanted);
+
+  /** The committed offsets that these groups have in these topics. */
+  CompletionStage<Groups> groups(Predicate<String> groups, Set<String> topics);
+
+  /** The high watermarks of all partitions of these topics. */
+  CompletionStage<Map<TopicPartition, Long>> endOffsets(Set<String> topics);
+
+  /** All ACLs that this server could have too. */
+  CompletionStage<List<Acl>> acls();
+
+  /** The receiver of a reply. */
+  @FunctionalInterface
+  interface Listener {
+    /**
+     * @param release to be run, on any thread, once the reply is used and the next request made:
+     *     until then the reply's memory counts, and its broker gets no other fetch
+     */
+    void onReply(SourceReply reply, Runnable release);
+  }
+
+  /**
+   * The topics of a source.
+   *
+   * @param problems by topic: why it could not be described
+   */
+  record Catalog(String clusterId, List<Topic> topics, Map<String, String> problems) {}
+
+  /**
+   * A topic of a source.
+   *
+   * @param id empty if the source has no ids
+   * @param leaderEpochs one for each partition
+   * @param settings those that are set for it or its brokers, and those that say what it keeps
+   */
+  record Topic(
+      TopicName name, String id, List<Integer> leaderEpochs, Map<String, String> settings) {}
+
+  /**
+   * The offsets of groups.
+   *
+   * @param problem why some may be missing; empty if none is
+   */
+  record Groups(Map<String, List<GroupRequest.OffsetCommit>> offsets, String problem) {}
+}

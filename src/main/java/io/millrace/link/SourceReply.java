@@ -1,0 +1,30 @@
+package io.millrace.link;
+
+import io.millrace.model.EpochEnd;
+import io.millrace.model.link.LagCause;
+import java.nio.ByteBuffer;
+
+/** The reply to a {@link SourceRequest}. */
+public sealed interface SourceReply {
+  /**
+   * The stored batches below the high watermark; the last one may be cut off.
+   *
+   * @param slowedBy the limit that has delayed fetches lately
+   */
+  record Fetched(ByteBuffer batches, long highWatermark, long logStartOffset, LagCause slowedBy)
+      implements SourceReply {}
+
+  /**
+   * The end at the source of the mirror's last epoch, or of the largest one below it (KIP-320).
+   *
+   * @param leaderEpoch the source's present one
+   * @param end -1 in both parts if the source keeps no epochs
+   */
+  record EpochEnded(int leaderEpoch, EpochEnd end) implements SourceReply {}
+
+  /** The source's log does not have the offset. */
+  record OutOfRange(long logStartOffset) implements SourceReply {}
+
+  /** The request can be made again later. */
+  record Failed(LagCause cause, String reason) implements SourceReply {}
+}

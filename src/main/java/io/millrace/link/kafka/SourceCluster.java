@@ -1,0 +1,185 @@
+package io.millrace.link.kafka;
+
+import io.millrace.bus.MemoryBudget;
+import io.millrace.endpoint.Listener;
+import io.millrace.link.Source;
+import io.millrace.link.SourceException;
+import io.millrace.link.SourceRequest;
+import io.millrace.model.ByteRateLimit;
+import io.millrace.model.TimeSource;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.access.Acl;
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.ReplicationSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.link.LagCause;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The {@link Source} of one link, and the loop of its thread. It connects only when it is asked.
+ *
+ * <p>Threading: calls from any thread are queued for the link's.
+ */
+final class SourceCluster implements Source, Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceCluster.class);
+  private static final long POLL_MS = 1_000;
+  private static final long TICK_MS = 20;
+
+  private final SettingValues settings;
+  private final SourceNetwork network;
+  private final SourceMetadata metadata;
+  private final SourceFetcher fetcher;
+  private final SourceCatalog catalog;
+  private final List<Runnable> inbox = new ArrayList<>();
+  private boolean isClosed; // Guarded by the inbox.
+
+  /**
+   * @param node the settings of this node
+   */
+  SourceCluster(
+      String name,
+      SettingValues settings,
+      SettingValues node,
+      MemoryBudget memory,
+      TimeSource time) {
+    this.settings = settings;
+    Path directory = Path.of(node.get(ReplicationSettings.LINK_CONFIG_DIR));
+    // A larger batch could not be passed on to the other replicas.
+    int maxReplyBytes =
+        (int)
+            Math.min(memory.limitBytes() / 2, node.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
+    this.network =
+        new SourceNetwork(
+            "millrace-link-" + name, () -> SourceLogin.open(settings, directory), maxReplyBytes);
+    this.metadata =
+        new SourceMetadata(
+            network,
+            settings.get(LinkSettings.BOOTSTRAP_SERVERS).stream()
+                .map(SourceAddress::parse)
+                .toList());
+    long rate = settings.get(LinkSettings.RATE_BYTES_PER_SECOND);
+    this.fetcher =
+        new SourceFetcher(
+            network,
+            metadata,
+            new BrokerFetches.Limits(
+                memory, new ByteRateLimit(rate, time.monotonicNanos()), rate, time, this::offer));
+    this.catalog = new SourceCatalog(network, metadata);
+  }
+
+  SettingValues settings() {
+    return settings;
+  }
+
+  /** Queues a task; false if the link is closed, which has released all that tasks would. */
+  private boolean offer(Runnable task) {
+    synchronized (inbox) {
+      if (isClosed) {
+        return false;
+      }
+      inbox.add(task);
+    }
+    network.wakeup();
+    return true;
+  }
+
+  /** Ends the thread, which fails all that was asked for. */
+  void close() {
+    synchronized (inbox) {
+      isClosed = true;
+    }
+    network.wakeup();
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (runTasks()) {
+        network.poll(fetcher.run() ? TICK_MS : POLL_MS);
+      }
+    } catch (InterruptedException e) {
+      LOG.warn("the thread of a link was interrupted", e);
+      Thread.currentThread().interrupt();
+    } finally {
+      close();
+      runTasks();
+      network.close(closed());
+      fetcher.close(closed());
+    }
+  }
+
+  /** Returns whether the link is still open. */
+  private boolean runTasks() {
+    List<Runnable> tasks;
+    boolean isOpen;
+    synchronized (inbox) {
+      tasks = List.copyOf(inbox);
+      inbox.clear();
+      isOpen = !isClosed;
+    }
+    tasks.forEach(Runnable::run);
+    return isOpen;
+  }
+
+  @Override
+  public void fetch(SourceRequest request, Listener listener) {
+    if (!offer(() -> fetcher.add(request, listener))) {
+      listener.onReply(closed().toReply(), () -> {});
+    }
+  }
+
+  @Override
+  public CompletionStage<Catalog> topics(Predicate<String> wanted) {
+    return ask(() -> catalog.topics(wanted));
+  }
+
+  @Override
+  public CompletionStage<Groups> groups(Predicate<String> groups, Set<String> topics) {
+    return ask(
+        () ->
+            metadata
+                .of(List.of())
+                .thenCompose(
+                    known ->
+                        new SourceGroups(network, groups, topics).read(known.brokers().values())));
+  }
+
+  @Override
+  public CompletionStage<Map<TopicPartition, Long>> endOffsets(Set<String> topics) {
+    return ask(() -> catalog.endOffsets(topics));
+  }
+
+  @Override
+  public CompletionStage<List<Acl>> acls() {
+    return ask(catalog::acls);
+  }
+
+  private <T> CompletionStage<T> ask(Supplier<CompletableFuture<T>> question) {
+    CompletableFuture<Boolean> onThread = new CompletableFuture<>();
+    CompletableFuture<T> answer =
+        onThread
+            .thenCompose(begun -> question.get())
+            .exceptionallyCompose(
+                failure -> CompletableFuture.failedFuture(SourceException.of(failure)));
+    if (!offer(() -> onThread.complete(true))) {
+      onThread.completeExceptionally(closed());
+    }
+    return answer;
+  }
+
+  private static SourceException closed() {
+    return new SourceException(
+        LagCause.UNREACHABLE, "the link has changed, or this node is starting or stopping");
+  }
+}

@@ -1,0 +1,79 @@
+package io.millrace.model.config;
+
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The settings of one link to another cluster. They hold no secret, since every node stores them.
+ */
+public final class LinkSettings {
+  private static final Pattern ADDRESS =
+      Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]):(\\d{1,5})");
+  private static final int MAX_ADDRESSES = 20;
+  private static final int MAX_PATTERN_LENGTH = 4_000;
+
+  public static final Setting<List<String>> BOOTSTRAP_SERVERS =
+      Setting.list("bootstrap.servers", List.of())
+          .restricted(
+              "up to " + MAX_ADDRESSES + " of HOST:PORT, comma-separated",
+              all -> all.size() <= MAX_ADDRESSES && all.stream().allMatch(LinkSettings::isAddress))
+          .doc("Addresses of the source's Kafka listeners.");
+  public static final Setting<String> TOPICS =
+      pattern("topics").doc("The topics to copy: an RE2 pattern for whole names.");
+  public static final Setting<String> GROUPS =
+      pattern("groups").doc("The groups whose offsets are copied: an RE2 pattern for whole names.");
+  public static final Setting<String> PREFIX =
+      Setting.text("prefix", "")
+          .restricted("up to 64 of A-Z a-z 0-9 . _ -", text -> text.matches("[A-Za-z0-9._-]{0,64}"))
+          .doc("Text before the name of each mirror; it cannot be changed.");
+  public static final Setting<Boolean> SCHEMAS =
+      Setting.bool("schemas", true).doc("Whether _schemas is copied too, under its own name.");
+  public static final Setting<Boolean> REUSE =
+      Setting.bool("reuse", false)
+          .doc("Whether topics from which the source's were promoted become mirrors of those.");
+  public static final Setting<String> CLIENT_CONFIG =
+      Setting.text("client.config", "")
+          .restricted(
+              "the name of a file in link.config.dir, without a directory",
+              text -> text.matches("([A-Za-z0-9_][A-Za-z0-9._-]{0,99})?"))
+          .doc("File with the TLS and SASL settings of a Kafka client, on every node.");
+  public static final Setting<Boolean> INSECURE_ALLOW =
+      Setting.bool("insecure.allow", false)
+          .doc("Whether a log-in without TLS, or TLS without a check of host names, is allowed.");
+  public static final Setting<Long> RATE_BYTES_PER_SECOND =
+      Setting.longInteger("rate.bytes.per.second", Long.MAX_VALUE, 1_024, Long.MAX_VALUE)
+          .doc("Maximum speed at which each node copies.");
+  public static final Setting<Integer> REPLICATION_FACTOR =
+      Setting.integerOrAuto("replication.factor", Short.MAX_VALUE)
+          .doc("Replicas of each new mirror; auto for this cluster's default.");
+  public static final Setting<Integer> SYNC_INTERVAL_MS =
+      Setting.integer("sync.interval.ms", 5_000, 100, 3_600_000)
+          .doc("Time between two copies of topics, settings and groups' offsets.");
+  public static final Setting<Integer> PROMOTION_QUIET_MS =
+      Setting.integer("promotion.quiet.ms", 5_000, 0, 3_600_000)
+          .doc("Time for which the source must have had no write before a promotion.");
+
+  private static final SettingValues DEFAULTS =
+      SettingValues.of(Setting.constantsOf(LinkSettings.class), Map.of());
+
+  private LinkSettings() {}
+
+  /** Parses and checks the given values; settings that are not given have their defaults. */
+  public static SettingValues of(Map<String, String> given) {
+    return DEFAULTS.onlyWith(given);
+  }
+
+  private static Setting<String> pattern(String name) {
+    return Setting.text(name, ".*")
+        .restricted(
+            "at most " + MAX_PATTERN_LENGTH + " characters",
+            text -> text.length() <= MAX_PATTERN_LENGTH);
+  }
+
+  private static boolean isAddress(String text) {
+    Matcher address = ADDRESS.matcher(text);
+    return address.matches() && Integer.parseInt(address.group(2)) <= 65_535;
+  }
+}

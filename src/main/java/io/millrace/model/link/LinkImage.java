@@ -1,0 +1,69 @@
+package io.millrace.model.link;
+
+import io.millrace.model.InternalTopics;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A link in the metadata image.
+ *
+ * @param state that of its new mirrors; once it has ended, it creates none
+ * @param settings see {@link LinkSettings}
+ * @param overrides topic settings that its mirrors have in place of the source's
+ */
+public record LinkImage(
+    String name, MirrorState state, SettingValues settings, Map<String, String> overrides) {
+  /** The topic settings that say how this cluster stores records, and so are not copied. */
+  private static final Set<Setting<?>> OF_THIS_CLUSTER =
+      Set.of(
+          TopicSettings.MIN_INSYNC_REPLICAS,
+          TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
+          TopicSettings.SCHEMA_REGISTRY);
+
+  /** The names of the topic settings in which a mirror follows its source. */
+  public static final Set<String> FOLLOWED_SETTINGS =
+      TopicSettings.all().stream()
+          .filter(each -> !OF_THIS_CLUSTER.contains(each) && !TopicSettings.isFixed(each))
+          .map(Setting::name)
+          .filter(name -> !name.startsWith("remote.") && !name.startsWith("local.retention."))
+          .collect(Collectors.toUnmodifiableSet());
+
+  public LinkImage {
+    overrides = Map.copyOf(overrides);
+  }
+
+  public LinkImage in(MirrorState next) {
+    return new LinkImage(name, next, settings, overrides);
+  }
+
+  /** The source's addresses, as they were given. */
+  public String source() {
+    return String.join(",", settings.get(LinkSettings.BOOTSTRAP_SERVERS));
+  }
+
+  /**
+   * The name here of one of the source's topics.
+   *
+   * @throws StreamException INVALID_TOPIC if the prefix makes it too long
+   */
+  public TopicName mirrorName(TopicName source) {
+    return source.equals(InternalTopics.SCHEMAS)
+        ? source
+        : new TopicName(settings.get(LinkSettings.PREFIX) + source);
+  }
+
+  /** The changes that give a mirror with these settings those of its source, and the overrides. */
+  public Map<String, String> settingChanges(SettingValues mirror, Map<String, String> ofSource) {
+    Map<String, String> wanted = new HashMap<>();
+    FOLLOWED_SETTINGS.forEach(name -> wanted.put(name, ofSource.getOrDefault(name, "")));
+    wanted.putAll(overrides);
+    return mirror.effective(wanted);
+  }
+}

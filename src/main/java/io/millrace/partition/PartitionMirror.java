@@ -1,0 +1,151 @@
+package io.millrace.partition;
+
+import io.millrace.log.AppendOutcome;
+import io.millrace.log.LogTask;
+import io.millrace.log.PartitionLog;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.LogDescription.ActiveProducer;
+import io.millrace.model.TimeSource;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorState;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.PromotionMarker;
+import io.millrace.replication.LeaderReplica;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The side of a partition that is or was a copy of another cluster's. Its leader appends that
+ * cluster's batches unchanged and refuses those of clients. Once the mirror has ended, whoever
+ * leads closes the source's history before the first own record.
+ *
+ * <p>Threading: the partition's owner thread.
+ */
+public final class PartitionMirror {
+  private final Partition partition;
+  private final TimeSource time;
+  private @Nullable MirrorImage image;
+  private int closedInEpoch = -1;
+
+  PartitionMirror(Partition partition, TimeSource time) {
+    this.partition = partition;
+    this.time = time;
+  }
+
+  /** Takes the topic's origin, before the partition follows the same image. */
+  public void follow(Optional<MirrorImage> origin) {
+    image = origin.orElse(null);
+  }
+
+  /** The origin, if the topic is a mirror and this replica leads. */
+  public Optional<MirrorImage> led() {
+    return readOnly().filter(mirror -> partition.leading() != null);
+  }
+
+  Optional<MirrorImage> readOnly() {
+    return Optional.ofNullable(image).filter(MirrorImage::isReadOnly);
+  }
+
+  public int leaderEpoch() {
+    return partition.leaderEpoch();
+  }
+
+  /** Whether this replica leads, with a lease and with enough replicas to commit. */
+  public boolean canCommit() {
+    LeaderRole leading = partition.leading();
+    return leading != null && partition.hasLease() && leading.replica().hasEnoughInSync();
+  }
+
+  /** The producers of the open transactions, the oldest transaction first. */
+  public List<ActiveProducer> openTransactions() {
+    return partition.log().describe().producers().stream()
+        .filter(producer -> producer.transactionStart() >= 0)
+        .sorted(Comparator.comparingLong(ActiveProducer::transactionStart))
+        .toList();
+  }
+
+  /** Appends a batch with its own offsets and epoch; only while this replica leads. */
+  public AppendOutcome append(ByteBuffer batch) {
+    LeaderReplica leader = Objects.requireNonNull(partition.leading()).replica();
+    AppendOutcome outcome = partition.log().appendAsFollower(batch, partition.leaderEpoch());
+    if (outcome instanceof AppendOutcome.Appended appended) {
+      partition.onAppended(appended.lastOffset(), batch.remaining());
+      partition.onLocalEnd(leader);
+      partition.replicaWatchers().onCommitted(batch.remaining());
+    } else {
+      partition.checkHealth();
+    }
+    return outcome;
+  }
+
+  /** Deletes records that the source has deleted; the offset is at most the last stable one. */
+  public LogTask<?> deleteBefore(long offset) {
+    LogTask<?> task = partition.log().deleteRecordsBefore(offset);
+    partition.changed();
+    partition.consumerFetches().fireAll();
+    return task;
+  }
+
+  /** The leader's answer to a batch that it does not append now; null if it may. */
+  @Nullable BatchResult refuse(AppendOrigin origin) {
+    MirrorImage mirror = image;
+    if (mirror == null || !mirror.isReadOnly()) {
+      return closeHistory();
+    } else if (origin.isMarker()) {
+      // The transaction has no record here, and a refused marker would be sent for ever.
+      return new BatchResult(ErrorCode.NONE, "", -1, -1, -1, partition.leaderEpoch());
+    }
+    boolean endsSoon =
+        mirror.state() == MirrorState.PROMOTING || mirror.state() == MirrorState.FAILING_OVER;
+    return BatchResult.failed(
+        endsSoon ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.POLICY_VIOLATION,
+        mirror.refusal(partition.name().topic()));
+  }
+
+  /**
+   * Makes the log of an ended mirror forget the source's producers, and aborts their transactions.
+   * The log shows how far an earlier leader has come with that.
+   *
+   * @return the failure, after which it is tried again with the next batch; null if it is done
+   */
+  @Nullable BatchResult closeHistory() {
+    MirrorImage.Ending ending = image == null ? null : image.ending().orElse(null);
+    int epoch = partition.leaderEpoch();
+    // A partition that was added later has no such history, and low epochs.
+    if (ending == null
+        || closedInEpoch == epoch
+        || epoch < ending.firstEpoch()
+        || partition.leading() == null) {
+      return null;
+    }
+    PartitionLog log = partition.log();
+    long copiedEnd = log.endOfEpoch(ending.firstEpoch() - 1).endOffset();
+    List<ByteBuffer> markers = new ArrayList<>();
+    if (log.endOffset() > 0 && log.latestEpoch() < ending.firstEpoch()) {
+      markers.add(PromotionMarker.toBatch(time.wallClockMs()));
+    }
+    for (ActiveProducer producer : openTransactions()) {
+      if (producer.transactionStart() < copiedEnd) {
+        markers.add(
+            PromotionMarker.abort(
+                producer.producerId(), producer.producerEpoch(), time.wallClockMs()));
+      }
+    }
+    for (ByteBuffer marker : markers) {
+      BatchHeader.setBaseOffset(marker, 0, log.endOffset());
+      BatchHeader.setLeaderEpoch(marker, 0, epoch);
+      if (append(marker) instanceof AppendOutcome.Refused refused) {
+        return BatchResult.failed(refused.error(), refused.reason());
+      }
+    }
+    closedInEpoch = epoch;
+    return null;
+  }
+}

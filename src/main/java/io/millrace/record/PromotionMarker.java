@@ -1,0 +1,52 @@
+package io.millrace.record;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The control batch with which a mirror's own history begins. Producer ids start at 0 in every
+ * cluster, so behind it the log knows none of the producers before it. It has no producer, is in no
+ * transaction, and its one record is
+ *
+ * <pre>
+ *  key    version (2) = 0 | type (2) = 0x4d52
+ *  value  version (2) = 0
+ * </pre>
+ *
+ * <p>Kafka's clients skip a control record of an unknown type, if its key has this form.
+ */
+public final class PromotionMarker {
+  /** The coordinator epoch of a marker that aborts a transaction of another cluster's producer. */
+  public static final int NO_COORDINATOR = Integer.MAX_VALUE;
+
+  private static final int KEY = 0x4d52;
+
+  private PromotionMarker() {}
+
+  public static ByteBuffer toBatch(long timestampMs) {
+    RecordBatchBuilder builder =
+        new RecordBatchBuilder(CompressionType.NONE, BatchHeader.SIZE_BYTES);
+    builder.append(
+        timestampMs,
+        ByteBuffer.allocate(Integer.BYTES).putInt(0, KEY),
+        ByteBuffer.allocate(Short.BYTES),
+        List.of());
+    ByteBuffer batch = builder.build();
+    batch.putShort(BatchHeader.ATTRIBUTES, (short) BatchHeader.CONTROL_BIT);
+    BatchHeader.updateCrc(batch, 0);
+    return batch;
+  }
+
+  /** Whether a batch is one; its header tells. */
+  public static boolean isAt(ByteBuffer batch, int at) {
+    return BatchHeader.isControl(batch, at)
+        && BatchHeader.producerId(batch, at) == BatchHeader.NO_PRODUCER_ID;
+  }
+
+  /** The marker that aborts a transaction of the source, after which its producer is unknown. */
+  public static ByteBuffer abort(long producerId, short producerEpoch, long timestampMs) {
+    return new TransactionMarker(
+            producerId, (short) Math.max(0, producerEpoch), false, NO_COORDINATOR)
+        .toBatch(timestampMs);
+  }
+}

@@ -1,0 +1,98 @@
+package io.millrace.verticle.link;
+
+import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.NodeReportClient;
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.report.LinkReport;
+import io.millrace.link.Mirrors;
+import io.millrace.link.Source;
+import io.millrace.link.SourceException;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkChange;
+import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.MirrorStatus;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The parts of the node that links use. The clients are of the verticle's context, and reach all
+ * nodes.
+ *
+ * @param settings the broker's
+ */
+public record LinkEnvironment(
+    Context context,
+    NodeId self,
+    SettingValues settings,
+    MetadataClient metadata,
+    PartitionClient partitions,
+    GroupClient groups,
+    NodeReportClient reports,
+    Mirrors mirrors,
+    TimeSource time) {
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  ClusterImage image() {
+    return metadata.image();
+  }
+
+  /** The mirrors of a link that are in such a state now. */
+  List<TopicImage> mirrorsOf(String link, Predicate<MirrorState> state) {
+    return image().mirrorsOf(link).stream()
+        .filter(topic -> state.test(topic.mirror().orElseThrow().state()))
+        .toList();
+  }
+
+  /** Asks a link's source; completes on the context. */
+  <T> Future<T> ask(String link, Function<Source, CompletionStage<T>> question) {
+    return Future.fromCompletionStage(question.apply(mirrors.source(link)), context)
+        .recover(failure -> Future.failedFuture(SourceException.of(failure)));
+  }
+
+  /** The present status of a link's partitions. */
+  Future<Map<PartitionId, MirrorStatus>> statuses(String link) {
+    return LinkReport.ask(reports, image(), link, time.monotonicNanos())
+        .map(LinkReport::partitions);
+  }
+
+  Future<Void> change(String link, LinkChange change) {
+    return metadata.execute(new ControllerCommand.ChangeLink(link, change)).mapEmpty();
+  }
+
+  long deadlineNanos() {
+    return time.monotonicNanos() + TIMEOUT_NANOS;
+  }
+
+  /** Runs a step for each item, one after the other, until one fails. */
+  <T> Future<Void> inTurn(Iterator<T> items, Function<T, Future<?>> step) {
+    Promise<Void> done = Promise.promise();
+    next(items, step, done);
+    return done.future();
+  }
+
+  private <T> void next(Iterator<T> items, Function<T, Future<?>> step, Promise<Void> done) {
+    if (items.hasNext()) {
+      Future.succeededFuture(items.next())
+          .compose(item -> step.apply(item).mapEmpty())
+          .onSuccess(stepped -> context.runOnContext(later -> next(items, step, done)))
+          .onFailure(done::fail);
+    } else {
+      done.complete();
+    }
+  }
+}

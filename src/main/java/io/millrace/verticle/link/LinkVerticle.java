@@ -1,0 +1,113 @@
+package io.millrace.verticle.link;
+
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.link.LinkImage;
+import io.millrace.model.link.LinkStatus;
+import io.millrace.model.link.MirrorState;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verticle of links. While this node is the controller, it runs two loops for each link, so
+ * that a silent source does not hold a failover up. Without links it has no timer.
+ */
+public final class LinkVerticle extends VerticleBase {
+  private static final long SWITCHING_PAUSE_MS = 250;
+
+  private final Supplier<LinkEnvironment> environment;
+  private final Map<String, Supervision> links = new ConcurrentHashMap<>();
+  private MetadataClient.@Nullable Subscription images;
+
+  /** The loops of one link, and the state in which they last saw it. */
+  private final class Supervision {
+    final SourceSync sync;
+    final List<Rounds> loops;
+    List<Object> seen = List.of();
+    long pauseMs;
+
+    Supervision(LinkEnvironment node, String name) {
+      sync = new SourceSync(node, name);
+      loops =
+          List.of(
+              new Rounds(vertx, sync::round, () -> pauseMs),
+              new Rounds(vertx, new MirrorFacts(node, name)::round, () -> pauseMs));
+    }
+
+    void follow(LinkImage link, ClusterImage image) {
+      Set<MirrorState> states = EnumSet.of(link.state());
+      image
+          .mirrorsOf(link.name())
+          .forEach(topic -> states.add(topic.mirror().orElseThrow().state()));
+      boolean isSwitching =
+          states.contains(MirrorState.PROMOTING) || states.contains(MirrorState.FAILING_OVER);
+      pauseMs =
+          Math.min(
+              isSwitching ? SWITCHING_PAUSE_MS : Long.MAX_VALUE,
+              link.settings().get(LinkSettings.SYNC_INTERVAL_MS));
+      List<Object> now = List.of(link, states);
+      if (!now.equals(seen)) {
+        seen = now;
+        loops.forEach(Rounds::wake);
+      }
+    }
+
+    void stop() {
+      loops.forEach(Rounds::stop);
+    }
+  }
+
+  /**
+   * @param environment called once, on the verticle's context
+   */
+  public LinkVerticle(Supplier<LinkEnvironment> environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public Future<?> start() {
+    LinkEnvironment node = environment.get();
+    images = node.metadata().onImage(image -> follow(node, image));
+    return Future.succeededFuture();
+  }
+
+  private void follow(LinkEnvironment node, ClusterImage image) {
+    Map<String, LinkImage> wanted =
+        image.controller().equals(Optional.of(node.self())) ? image.links() : Map.of();
+    for (String name : List.copyOf(links.keySet())) {
+      if (!wanted.containsKey(name)) {
+        Objects.requireNonNull(links.remove(name)).stop();
+      }
+    }
+    wanted.forEach(
+        (name, link) ->
+            links.computeIfAbsent(name, first -> new Supervision(node, name)).follow(link, image));
+  }
+
+  /** The status of the links that this node supervises, by name; any thread. */
+  public Map<String, LinkStatus> statuses() {
+    Map<String, LinkStatus> statuses = new HashMap<>();
+    links.forEach((name, link) -> statuses.put(name, link.sync.status()));
+    return statuses;
+  }
+
+  @Override
+  public Future<?> stop() {
+    if (images != null) {
+      images.close();
+    }
+    links.values().forEach(Supervision::stop);
+    return Future.succeededFuture();
+  }
+}

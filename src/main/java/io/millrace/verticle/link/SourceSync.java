@@ -1,0 +1,194 @@
+package io.millrace.verticle.link;
+
+import io.millrace.link.MirrorTopics;
+import io.millrace.link.Source;
+import io.millrace.link.SourceException;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.PartitionId;
+import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LagCause;
+import io.millrace.model.link.LinkChange;
+import io.millrace.model.link.LinkImage;
+import io.millrace.model.link.LinkStatus;
+import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.MirrorStatus;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The work of a link with its source: in each round it copies topics, then groups' offsets, and
+ * then ends a promotion for which nothing is missing.
+ *
+ * <p>Threading: the verticle's context; {@link #status} any thread.
+ */
+final class SourceSync {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceSync.class);
+  private static final int MAX_NOTES = 100;
+
+  private final LinkEnvironment node;
+  private final String name;
+  private final OffsetCopier offsets;
+  private final Promotion promotion;
+  private volatile LinkStatus status = LinkStatus.UNKNOWN;
+
+  /** The findings of one round. */
+  private final class Round {
+    final Map<String, String> notes = new TreeMap<>();
+    long syncedMs = status.syncedMs();
+    int groups = status.groups();
+    String problem = "";
+    String waitsFor = "";
+
+    /** A topic that is not copied now, but may be in a moment; a promotion waits for it. */
+    String pending = "";
+
+    void note(String topic, String sentence) {
+      if (notes.size() < MAX_NOTES) {
+        notes.put(topic, sentence);
+      }
+    }
+  }
+
+  SourceSync(LinkEnvironment node, String name) {
+    this.node = node;
+    this.name = name;
+    this.offsets = new OffsetCopier(node);
+    this.promotion = new Promotion(node, name);
+  }
+
+  LinkStatus status() {
+    return status;
+  }
+
+  Future<Void> round() {
+    LinkImage link = node.image().requireLink(name);
+    Round round = new Round();
+    boolean copies = link.state().copies() || !node.mirrorsOf(name, MirrorState::copies).isEmpty();
+    if (!copies) {
+      round.notes.putAll(status.notes());
+    }
+    return (copies ? sync(link, round) : Future.<Void>succeededFuture())
+        .onFailure(failure -> round.problem = String.valueOf(failure.getMessage()))
+        .transform(synced -> publish(round, status.stillWritten()))
+        .compose(published -> promotion.stillWritten())
+        .compose(written -> publish(round, written));
+  }
+
+  private Future<Void> publish(Round round, List<String> stillWritten) {
+    if (!round.problem.equals(status.problem())) {
+      LOG.atLevel(round.problem.isEmpty() ? Level.INFO : Level.WARN)
+          .log(
+              "link {}: {}", name, round.problem.isEmpty() ? "its problem is over" : round.problem);
+    }
+    String waitsFor =
+        round.waitsFor.isEmpty() && promotion.isUnderWay() ? round.problem : round.waitsFor;
+    status =
+        new LinkStatus(
+            round.syncedMs, round.problem, round.groups, round.notes, waitsFor, stillWritten);
+    return Future.succeededFuture();
+  }
+
+  private Future<Void> sync(LinkImage link, Round round) {
+    boolean promotes = promotion.isUnderWay();
+    Future<Map<PartitionId, MirrorStatus>> before =
+        promotes ? node.statuses(name) : Future.succeededFuture(Map.of());
+    return before
+        .compose(statuses -> followTopics(link, round))
+        .compose(followed -> offsets.copy(link))
+        .compose(
+            copied -> {
+              round.syncedMs = node.time().wallClockMs();
+              round.groups = copied.groups();
+              round.problem = copied.problem();
+              return promotes && round.problem.isEmpty() && round.pending.isEmpty()
+                  ? promotion.proceed(before.result())
+                  : Future.succeededFuture(promotes ? round.pending : "");
+            })
+        .onSuccess(waitsFor -> round.waitsFor = waitsFor)
+        .mapEmpty();
+  }
+
+  private Future<Void> followTopics(LinkImage link, Round round) {
+    MirrorTopics choice =
+        new MirrorTopics(link, node.settings().get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
+    Map<String, TopicImage> mirrors = new HashMap<>();
+    node.image()
+        .mirrorsOf(name)
+        .forEach(topic -> mirrors.put(topic.mirror().orElseThrow().source().value(), topic));
+    Predicate<String> wanted =
+        topic ->
+            mirrors.containsKey(topic)
+                ? mirrors.get(topic).mirror().orElseThrow().state().copies()
+                : link.state().copies() && choice.isWanted(topic);
+    return node.ask(name, source -> source.topics(wanted))
+        .compose(
+            catalog -> {
+              if (catalog.clusterId().equals(node.image().clusterId())) {
+                throw new SourceException(
+                    LagCause.REFUSED, link.source() + " is this cluster itself");
+              }
+              Map<String, String> missing = new TreeMap<>();
+              mirrors.keySet().stream()
+                  .filter(wanted)
+                  .forEach(
+                      topic -> missing.put(topic, "the source does not show this topic any more"));
+              catalog.topics().forEach(topic -> missing.remove(topic.name().value()));
+              missing.putAll(catalog.problems());
+              missing.forEach((topic, why) -> notCopied(link, round, topic, why));
+              return node.inTurn(
+                  catalog.topics().iterator(),
+                  topic -> follow(link, choice, topic, mirrors.get(topic.name().value()), round));
+            });
+  }
+
+  private void notCopied(LinkImage link, Round round, String topic, String why) {
+    round.note(topic, "not copied: " + why);
+    if (link.state() == MirrorState.PROMOTING) {
+      round.pending = topic + " is not copied: " + why;
+    }
+  }
+
+  private Future<Void> follow(
+      LinkImage link,
+      MirrorTopics choice,
+      Source.Topic topic,
+      @Nullable TopicImage mirror,
+      Round round) {
+    if (mirror == null && MirrorTopics.isMirror(topic)) {
+      return Future.succeededFuture();
+    }
+    List<String> leftOut = new ArrayList<>();
+    LinkChange.FollowSource change = choice.follow(topic, node.time().wallClockMs(), leftOut);
+    if (!leftOut.isEmpty()) {
+      round.note(topic.name().value(), "a setting is not copied: " + String.join("; ", leftOut));
+    }
+    return mirror != null && !choice.isDue(mirror, change)
+        ? Future.succeededFuture()
+        : node.change(name, change)
+            .recover(
+                failure -> {
+                  boolean isKnownHere =
+                      topic.name().equals(InternalTopics.SCHEMAS)
+                          && node.image().topic(topic.name()).isPresent();
+                  if (mirror == null && isKnownHere) {
+                    // Two clusters that link each other both have a registry.
+                    round.note(
+                        topic.name().value(), "not copied: this cluster has schemas of its own");
+                  } else {
+                    notCopied(
+                        link, round, topic.name().value(), String.valueOf(failure.getMessage()));
+                  }
+                  return Future.succeededFuture();
+                });
+  }
+}

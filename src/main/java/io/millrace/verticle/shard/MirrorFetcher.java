@@ -1,0 +1,178 @@
+package io.millrace.verticle.shard;
+
+import io.millrace.link.MirrorPartition;
+import io.millrace.link.Mirrors;
+import io.millrace.link.SourceReply;
+import io.millrace.link.SourceRequest;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TimeSource;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.partition.Partition;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The fetcher for the mirrors that a shard leads: keeps one request to the source under way for
+ * each partition, and tells the node how they stand.
+ *
+ * <p>Threading: the shard's thread.
+ */
+final class MirrorFetcher {
+  private static final Logger LOGGER = LoggerFactory.getLogger(MirrorFetcher.class);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Mirrors mirrors;
+  private final TimeSource time;
+  private final FlushScheduler flushes;
+  private final FollowerReplyHandler deletions;
+  private final Consumer<Runnable> handBack;
+  private final Map<PartitionId, Copy> copies = new HashMap<>();
+  private final Set<Copy> waiting = new LinkedHashSet<>();
+
+  /** One partition for as long as it is a mirror and led here. */
+  private static final class Copy {
+    final HostedPartition hosted;
+    final MirrorPartition mirror;
+    boolean isAsking;
+    long dueNanos;
+
+    Copy(HostedPartition hosted, MirrorPartition mirror) {
+      this.hosted = hosted;
+      this.mirror = mirror;
+    }
+  }
+
+  /**
+   * @param handBack runs a task on the shard's thread
+   */
+  MirrorFetcher(
+      ShardEnvironment environment,
+      FlushScheduler flushes,
+      FollowerReplyHandler deletions,
+      Consumer<Runnable> handBack) {
+    this.mirrors = environment.mirrors();
+    this.time = environment.time();
+    this.flushes = flushes;
+    this.deletions = deletions;
+    this.handBack = handBack;
+  }
+
+  void onFollowed(HostedPartition hosted) {
+    MirrorImage image = hosted.partition().mirror().led().orElse(null);
+    if (image == null) {
+      onClosing(hosted);
+      return;
+    }
+    Copy copy =
+        copies.computeIfAbsent(
+            hosted.partition().id(),
+            id -> new Copy(hosted, new MirrorPartition(hosted.partition(), image, time)));
+    copy.mirror.follow(image);
+    proceed(copy);
+  }
+
+  void onClosing(HostedPartition hosted) {
+    Copy copy = copies.remove(hosted.partition().id());
+    if (copy != null) {
+      waiting.remove(copy);
+      mirrors.forget(hosted.partition().id());
+    }
+  }
+
+  /** Called every few milliseconds. */
+  void onTick() {
+    if (!waiting.isEmpty()) {
+      long nowNanos = time.monotonicNanos();
+      waiting.stream()
+          .filter(copy -> nowNanos - copy.dueNanos >= 0)
+          .toList()
+          .forEach(this::proceed);
+    }
+  }
+
+  private void proceed(Copy copy) {
+    if (!isLed(copy)) {
+      return;
+    }
+    copy.mirror
+        .newStartOffset()
+        .ifPresent(
+            start ->
+                deletions.delete(
+                    copy.hosted, copy.hosted.partition().mirror().deleteBefore(start)));
+    SourceRequest request = copy.isAsking ? null : copy.mirror.nextRequest().orElse(null);
+    if (request != null) {
+      waiting.remove(copy);
+      copy.isAsking = true;
+      mirrors
+          .source(copy.mirror.link())
+          .fetch(request, (reply, release) -> handBack.accept(() -> onReply(copy, reply, release)));
+    } else if (!copy.isAsking) {
+      await(copy, copy.mirror.isCopying() ? 0 : IDLE_NANOS);
+    }
+    report(copy);
+  }
+
+  /** A replica that goes offline stops leading without a new image. */
+  private boolean isLed(Copy copy) {
+    if (copies.get(copy.hosted.partition().id()) != copy) {
+      return false;
+    }
+    boolean isLed = copy.hosted.partition().mirror().led().isPresent();
+    if (!isLed) {
+      onClosing(copy.hosted);
+    }
+    return isLed;
+  }
+
+  private void onReply(Copy copy, SourceReply reply, Runnable release) {
+    copy.isAsking = false;
+    try {
+      if (isLed(copy) && apply(copy, reply)) {
+        proceed(copy);
+      } else if (isLed(copy)) {
+        await(copy, RETRY_NANOS);
+        report(copy);
+      }
+    } finally {
+      release.run();
+    }
+  }
+
+  private boolean apply(Copy copy, SourceReply reply) {
+    Partition partition = copy.hosted.partition();
+    long endBefore = partition.log().endOffset();
+    long sizeBefore = partition.log().sizeBytes();
+    boolean goesOn = false;
+    try {
+      goesOn = copy.mirror.onReply(reply);
+    } catch (RuntimeException e) {
+      LOGGER.error("taking partition offline after an unexpected error: {}", partition.name(), e);
+      partition.onFailed(new IOException("an invariant of the log is broken: " + e, e));
+    }
+    if (partition.log().endOffset() > endBefore) {
+      copy.hosted
+          .meters()
+          .appended(partition.log().sizeBytes() - sizeBefore, copy.mirror.takeRecordCount());
+      flushes.touched(copy.hosted);
+    }
+    return goesOn;
+  }
+
+  private void await(Copy copy, long delayNanos) {
+    copy.dueNanos = time.monotonicNanos() + delayNanos;
+    waiting.add(copy);
+  }
+
+  private void report(Copy copy) {
+    mirrors.report(copy.hosted.partition().id(), copy.mirror.status());
+  }
+}

@@ -1,0 +1,171 @@
+package io.millrace.link;
+
+import io.millrace.log.Batches;
+import io.millrace.log.ManualTime;
+import io.millrace.log.ReadOutcome;
+import io.millrace.log.segment.LastStop;
+import io.millrace.log.segment.LogLimits;
+import io.millrace.log.segment.OpenRequest;
+import io.millrace.log.segment.SegmentedLog;
+import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.Acks;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
+import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorState;
+import io.millrace.partition.Partition;
+import io.millrace.partition.PartitionEnvironment;
+import io.millrace.partition.PartitionLogs;
+import io.millrace.record.BatchHeader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The only replica of a mirror's partition, with a real log on a simulated disk. */
+final class MirrorFixture {
+  static final int FIRST_OWN_EPOCH = 70_000;
+  private static final NodeId SELF = new NodeId(1);
+  private static final TopicPartition NAME = new TopicPartition(new TopicName("orders"), 0);
+
+  final ManualTime time = new ManualTime();
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final SettingValues settings;
+  private int leaderEpoch = 1_000;
+  private MirrorImage image;
+  SegmentedLog log;
+  Partition partition;
+  MirrorPartition mirror;
+
+  MirrorFixture(Map<String, String> settings, Set<String> overridden) {
+    this.settings = TopicSettings.of(settings);
+    this.image =
+        new MirrorImage(
+            "east",
+            NAME.topic(),
+            "id",
+            MirrorState.COPYING,
+            "",
+            overridden,
+            time.wallClockMs(),
+            List.of(),
+            Optional.empty());
+    open(0);
+  }
+
+  private void open(long logStartOffset) {
+    TopicId id = new TopicId(1, 2);
+    try {
+      log =
+          SegmentedLog.open(
+              new OpenRequest(
+                  disk,
+                  Path.of("/orders-0"),
+                  NAME,
+                  id,
+                  settings,
+                  LogLimits.DEFAULTS,
+                  time,
+                  LastStop.PROCESS_DIED,
+                  OpenRequest.UNKNOWN_OFFSET,
+                  logStartOffset));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    partition =
+        new Partition(
+            new PartitionId(id, 0),
+            NAME,
+            PartitionEnvironment.alone(SELF, time, 10),
+            new PartitionLogs.OpenedLog(log, 0),
+            settings);
+    lead();
+    mirror = new MirrorPartition(partition, image, time);
+  }
+
+  private void lead() {
+    leaderEpoch++;
+    partition.mirror().follow(Optional.of(image));
+    partition.follow(
+        new PartitionImage(
+            0, Optional.of(SELF), leaderEpoch, leaderEpoch, List.of(SELF), List.of(SELF)),
+        settings);
+  }
+
+  /** Lets a leader that knows only the log and the image take over. */
+  void restart() {
+    Batches.run(log.close());
+    open(log.startOffset());
+  }
+
+  /** The same from the segments alone, as on a replica that has copied them. */
+  void rebuild() throws IOException {
+    Batches.run(log.close());
+    for (Path file : disk.files(Path.of("/orders-0"))) {
+      if (file.toString().endsWith(".producers")) {
+        disk.delete(file);
+      }
+    }
+    open(log.startOffset());
+  }
+
+  void failOver() {
+    image =
+        image.ended(
+            MirrorState.FAILED_OVER,
+            new MirrorImage.Ending(FIRST_OWN_EPOCH, time.wallClockMs(), List.of()));
+    leaderEpoch = FIRST_OWN_EPOCH;
+    lead();
+  }
+
+  /** Makes one request, if the mirror has one. */
+  void step(Function<SourceRequest, SourceReply> source) {
+    mirror.nextRequest().map(source).ifPresent(mirror::onReply);
+    mirror.newStartOffset().ifPresent(start -> Batches.run(partition.mirror().deleteBefore(start)));
+    Batches.flush(log);
+  }
+
+  void catchUp(Function<SourceRequest, SourceReply> source) {
+    for (int i = 0; i < 100; i++) {
+      step(source);
+    }
+  }
+
+  BatchResult append(ByteBuffer batch) {
+    List<BatchResult> results = new ArrayList<>();
+    partition.append(batch, Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), results::add);
+    return results.get(0);
+  }
+
+  /** All batches that the log has, by their base offsets. */
+  NavigableMap<Long, ByteBuffer> batches() {
+    NavigableMap<Long, ByteBuffer> batches = new TreeMap<>();
+    for (long next = log.firstOffset(); next < log.endOffset(); ) {
+      ReadOutcome outcome = log.readForReplica(next, 1 << 20);
+      outcome = outcome instanceof ReadOutcome.Cold cold ? Batches.run(cold.task()) : outcome;
+      ByteBuffer bytes = Batches.bytesOf(((ReadOutcome.Batches) outcome).slice());
+      for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeBytes(bytes, at)) {
+        batches.put(
+            BatchHeader.baseOffset(bytes, at), bytes.slice(at, BatchHeader.sizeBytes(bytes, at)));
+        next = BatchHeader.nextOffset(bytes, at);
+      }
+    }
+    return batches;
+  }
+}

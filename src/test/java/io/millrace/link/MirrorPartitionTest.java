@@ -1,0 +1,184 @@
+package io.millrace.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.Batches;
+import io.millrace.log.compaction.CompactionDriver;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.link.LagCause;
+import io.millrace.model.link.MirrorStatus;
+import io.millrace.partition.TestBatches;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
+import io.millrace.record.PromotionMarker;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.TransactionMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MirrorPartitionTest {
+  private static final Map<String, String> COMPACTED =
+      Map.of(
+          "cleanup.policy",
+          "compact",
+          "delete.retention.ms",
+          "60000",
+          "segment.bytes",
+          "1024",
+          "min.cleanable.dirty.ratio",
+          "0");
+
+  private final ModelSource source = new ModelSource(0);
+  private MirrorFixture fixture = new MirrorFixture(Map.of(), Set.of());
+
+  private ByteBuffer keyed(long producerId, int sequence) {
+    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 256);
+    builder.producer(producerId, (short) 0, sequence);
+    builder.append(
+        fixture.time.wallClockMs(),
+        ByteBuffer.allocate(8).putLong(0, producerId),
+        ByteBuffer.allocate(600),
+        List.of());
+    return builder.build();
+  }
+
+  @Test
+  void shouldNotTakeTheFirstOwnBatchForADuplicateOfTheSources() {
+    // given
+    source.append(keyed(0, 0));
+    fixture.catchUp(source::answer);
+    assertThat(fixture.append(keyed(0, 0)).error()).isEqualTo(ErrorCode.POLICY_VIOLATION);
+
+    // when
+    fixture.failOver();
+
+    // then
+    assertThat(fixture.append(keyed(0, 0)).baseOffset()).isEqualTo(2);
+    fixture.restart();
+    assertThat(fixture.append(keyed(0, 0)).baseOffset()).as("a true duplicate").isEqualTo(2);
+  }
+
+  @Test
+  void shouldForgetTheSourcesProducersAlsoOnAReplicaOfTheCompactedLog() throws IOException {
+    // given
+    fixture = new MirrorFixture(COMPACTED, Set.of());
+    source.append(keyed(0, 0));
+    fixture.catchUp(source::answer);
+    fixture.failOver();
+    for (int round = 0; round < 3; round++) {
+      fixture.append(keyed(9, 2 * round));
+      fixture.append(keyed(9, 2 * round + 1));
+      Batches.flush(fixture.log);
+      CompactionDriver.compact(fixture.log, fixture.time.monotonicNanos());
+      fixture.time.advanceMs(100_000);
+    }
+
+    // when
+    fixture.rebuild();
+
+    // then
+    long end = fixture.log.endOffset();
+    assertThat(fixture.append(keyed(0, 0)).baseOffset()).isEqualTo(end);
+  }
+
+  @Test
+  void shouldAbortTheSourcesTransactionsAlsoIfAnEarlierLeaderOnlyBegan() {
+    // given
+    source.append(TestBatches.transactional(1, 0, 5, 0));
+    fixture.catchUp(source::answer);
+    ByteBuffer marker = PromotionMarker.toBatch(1);
+    BatchHeader.setBaseOffset(marker, 0, 1);
+    BatchHeader.setLeaderEpoch(marker, 0, MirrorFixture.FIRST_OWN_EPOCH);
+    fixture.log.appendAsFollower(marker, MirrorFixture.FIRST_OWN_EPOCH);
+
+    // when
+    fixture.failOver();
+
+    // then
+    assertThat(fixture.partition.lastStableOffset()).isEqualTo(3);
+    assertThat(TransactionMarker.of(fixture.batches().get(2L), 0))
+        .returns(false, TransactionMarker::isCommit);
+    assertThat(fixture.append(keyed(0, 0)).baseOffset())
+        .as("an older epoch of the same id")
+        .isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60000, NONE, 3", "60001, STOPPED, 1"})
+  void shouldStopIfTheSourceMayHaveCompactedAnUnseenDeletion(
+      long pauseMs, LagCause cause, long end) {
+    // given
+    fixture = new MirrorFixture(COMPACTED, Set.of());
+    source.append(keyed(1, 0));
+    fixture.catchUp(source::answer);
+    source.append(keyed(1, 1));
+    source.append(keyed(2, 0));
+    source.batches().remove(1L);
+
+    // when
+    fixture.time.advanceMs(pauseMs);
+    fixture.catchUp(source::answer);
+
+    // then
+    assertThat(fixture.mirror.status().cause()).isEqualTo(cause);
+    assertThat(fixture.log.endOffset()).isEqualTo(end);
+  }
+
+  @Test
+  void shouldStopAtAFormatOfOldKafka() {
+    // given
+    source.append(keyed(1, 0));
+    source.batches().get(0L).put(16, (byte) 1);
+
+    // when
+    fixture.catchUp(source::answer);
+
+    // then
+    assertThat(fixture.mirror.status().reason()).contains("offset 0 has the record format v1");
+    assertThat(fixture.mirror.isCopying()).isFalse();
+  }
+
+  @Test
+  void shouldWaitAndNotStopForADeposedLeaderOfTheSource() {
+    // given
+    source.elect();
+    source.append(keyed(1, 0));
+    fixture.catchUp(source::answer);
+
+    // when
+    fixture.catchUp(new ModelSource(0)::answer);
+
+    // then
+    assertThat(fixture.mirror.status().reason()).contains("its broker is outdated");
+    source.append(keyed(1, 1));
+    fixture.catchUp(source::answer);
+    assertThat(fixture.log.endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldTellItsLagInRecordsAndInTime() {
+    // given
+    IntStream.range(0, 3).forEach(sequence -> source.append(keyed(1, sequence)));
+    source.limitReplies(1);
+    fixture.step(source::answer);
+    fixture.step(source::answer);
+
+    // when
+    fixture.time.advanceMs(7_000);
+    fixture.step(source::answer);
+
+    // then
+    MirrorStatus status = fixture.mirror.status();
+    assertThat(status.end().lag()).isEqualTo(1);
+    assertThat(status.behindMs(fixture.time.wallClockMs())).isEqualTo(7_000);
+    fixture.step(source::answer);
+    assertThat(fixture.mirror.status().behindMs(fixture.time.wallClockMs())).isZero();
+  }
+}

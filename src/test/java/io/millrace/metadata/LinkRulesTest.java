@@ -1,0 +1,200 @@
+package io.millrace.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.InternalTopics;
+import io.millrace.model.NodeId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkChange;
+import io.millrace.model.link.LinkChange.EndMirrors;
+import io.millrace.model.link.LinkChange.FollowSource;
+import io.millrace.model.link.LinkChange.MirrorEnds;
+import io.millrace.model.link.LinkChange.StoreLink;
+import io.millrace.model.link.LinkChange.SwitchLink;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorImage.PartitionEnd;
+import io.millrace.model.link.MirrorState;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LinkRulesTest {
+  private static final TopicName ORDERS = new TopicName("orders");
+  private static final StoreLink CREATE =
+      new StoreLink(Map.of("bootstrap.servers", "east:9092", "reuse", "true"), Map.of(), true);
+
+  private final RulesFixture rules = new RulesFixture();
+
+  @BeforeEach
+  void link() {
+    rules.brokers(new NodeId(1));
+    change(CREATE);
+  }
+
+  private void change(LinkChange change) {
+    rules.take(rules.controller.changeLink("east", change));
+  }
+
+  private static String refusal(Decision<?> decision) {
+    return decision instanceof Decision.Refused<?> refused ? refused.toString() : "not refused";
+  }
+
+  private static FollowSource source(TopicName name, Integer... epochs) {
+    return new FollowSource(name, "id", "", List.of(epochs), Map.of("retention.ms", "5"), 1);
+  }
+
+  private TopicImage topic(TopicName name) {
+    return rules.state().cluster().topic(name).orElseThrow();
+  }
+
+  private List<Integer> epochs() {
+    return topic(ORDERS).partitions().stream().map(PartitionImage::leaderEpoch).toList();
+  }
+
+  private EndMirrors promotionOf(TopicName name) {
+    List<PartitionEnd> ends =
+        Collections.nCopies(topic(name).partitions().size(), new PartitionEnd(7, 7, 1));
+    return new EndMirrors(
+        MirrorState.PROMOTING, List.of(new MirrorEnds(topic(name).id(), ends)), 2);
+  }
+
+  @Test
+  void shouldKeepLeaderEpochsAheadOfTheSources() {
+    // given
+    change(source(ORDERS, 0, 7));
+
+    // when
+    change(source(ORDERS, 50, 58, 3));
+
+    // then
+    assertThat(epochs()).containsExactly(100, 158, 103);
+  }
+
+  @Test
+  void shouldEndInOneEpochThatTheSourceWillNotReach() {
+    // given
+    change(source(ORDERS, 0, 7));
+    change(new SwitchLink(MirrorState.PROMOTING, List.of()));
+
+    // when
+    change(promotionOf(ORDERS));
+    change(source(ORDERS, 70_000, 70_000));
+
+    // then
+    assertThat(epochs()).containsExactly(65_643, 65_643);
+    assertThat(rules.state().cluster().requireLink("east").state()).isEqualTo(MirrorState.PROMOTED);
+    assertThat(
+            refusal(
+                rules.controller.changeLink(
+                    "east", new SwitchLink(MirrorState.COPYING, List.of()))))
+        .contains("copies no more");
+  }
+
+  @Test
+  void shouldNotEndAPromotionThatHasGotAnotherMirrorOrWasCalledOff() {
+    // given
+    change(source(ORDERS, 0));
+    change(new SwitchLink(MirrorState.PROMOTING, List.of()));
+    EndMirrors end = promotionOf(ORDERS);
+
+    // when // then
+    change(source(new TopicName("late"), 0));
+    assertThat(refusal(rules.controller.changeLink("east", end)))
+        .contains("have changed meanwhile");
+    change(new SwitchLink(MirrorState.COPYING, List.of()));
+    assertThat(refusal(rules.controller.changeLink("east", end)))
+        .contains("have changed meanwhile");
+  }
+
+  @Test
+  void shouldExpireNothingByItsOwnClockUntilItHasEnded() {
+    // given
+    change(source(ORDERS, 0));
+    TopicImage mirror = topic(ORDERS);
+    change(new SwitchLink(MirrorState.PROMOTING, List.of()));
+
+    // when
+    change(promotionOf(ORDERS));
+
+    // then
+    assertThat(
+            Stream.of(mirror, topic(ORDERS))
+                .map(
+                    each ->
+                        each.mirror()
+                            .orElseThrow()
+                            .retaining(each.settings())
+                            .get(TopicSettings.RETENTION_MS)))
+        .containsExactly(-1L, 5L);
+  }
+
+  @Test
+  void shouldNotReuseATopicThatOnlyHasTheSameName() {
+    // given
+    rules.take(rules.controller.createTopic(ORDERS, 1, 1, Map.of(), false));
+
+    // when
+    Decision<Integer> decision = rules.controller.changeLink("east", source(ORDERS, 0));
+
+    // then
+    assertThat(refusal(decision)).contains("another topic 'orders' exists here");
+  }
+
+  @Test
+  void shouldLetTheRegistryWriteOnlyAfterThePromotionOfItsTopic() {
+    // given
+    change(source(InternalTopics.SCHEMAS, 0));
+    assertThat(
+            refusal(
+                rules.controller.alterTopic(
+                    InternalTopics.SCHEMAS, Map.of("schema.registry", "true"))))
+        .contains("is a mirror");
+    change(new SwitchLink(MirrorState.PROMOTING, List.of()));
+
+    // when
+    change(promotionOf(InternalTopics.SCHEMAS));
+
+    // then
+    assertThat(topic(InternalTopics.SCHEMAS).settings().given())
+        .containsEntry("schema.registry", "true")
+        .containsEntry("cleanup.policy", "compact");
+  }
+
+  @Test
+  void shouldKeepLinksAndMirrorsInASnapshotAndInARecovery() {
+    // given
+    change(source(ORDERS, 0));
+    change(
+        new LinkChange.NoteMirror(
+            topic(ORDERS).id(), "why", 9, List.of(new MirrorImage.Gap(0, 1, 2, 3))));
+
+    // when
+    MetadataState restored = ImageApplier.restore(rules.state().index(), rules.state().toRecords());
+    ClusterImage recovered = SurvivorState.of(restored, new NodeId(1), Set.of(), "other").cluster();
+
+    // then
+    assertThat(recovered.links()).isEqualTo(rules.state().cluster().links());
+    assertThat(recovered.topic(ORDERS).orElseThrow().mirror())
+        .isEqualTo(topic(ORDERS).mirror())
+        .get()
+        .returns(MirrorState.STOPPED, MirrorImage::state);
+  }
+
+  @Test
+  void shouldRefuseALinkWhileANodeRunsAnEarlierRelease() {
+    // when
+    Decision<Integer> decision =
+        new RulesFixture(Map.of(), 6).controller.changeLink("east", CREATE);
+
+    // then
+    assertThat(refusal(decision)).contains("UNSUPPORTED_VERSION");
+  }
+}
