@@ -2,6 +2,7 @@ package io.millrace.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.internal.VertxInternal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,23 @@ class ClusteredBusIT {
     assertThat(one.receive()).as("to an address that nobody sent to before").isEqualTo(3);
     one.send(2, 7, 4);
     assertThat(two.receive()).isEqualTo(4);
+  }
+
+  @Test
+  void shouldStopDiscoveryThoughLeavingNeverEnds() throws Exception {
+    // given
+    pair(Map.of(), Map.of());
+    BusNode two = nodes.remove(1);
+    DiscoveredCluster discovery =
+        (DiscoveredCluster) ((VertxInternal) two.vertx()).clusterManager();
+
+    // when: the library leaves under this lock
+    synchronized (discovery) {
+      two.close();
+
+      // then
+      assertThat(discovery.getHazelcastInstance().getLifecycleService().isRunning()).isFalse();
+    }
   }
 
   @Test
