@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -29,7 +28,7 @@ final class Accidents {
 
   /** A copy of a node's disk, with the node's registration and the voters when it was taken. */
   private record Backup(
-      SimulatedDisk disk, String directoryId, long brokerEpoch, Set<MemberId> voters) {}
+      SimulatedDisk disk, String directoryId, long brokerEpoch, int voterChanges) {}
 
   private final OperatorWorld world;
   private final Operator operator;
@@ -60,7 +59,7 @@ final class Accidents {
   void takeBackups() {
     for (OperatedNode node : operator.serving()) {
       if (!backups.containsKey(node.id())
-          || !backups.get(node.id()).voters().equals(world.history().voters())
+          || backups.get(node.id()).voterChanges() != world.history().voterChanges()
           || random.nextInt(3) == 0) {
         world
             .image()
@@ -73,7 +72,7 @@ final class Accidents {
                             copy(node.disk()),
                             broker.directoryId(),
                             broker.incarnation(),
-                            world.history().voters())));
+                            world.history().voterChanges())));
       }
     }
   }
@@ -200,7 +199,7 @@ final class Accidents {
     if (backup == null
         || broker == null
         || !broker.directoryId().equals(backup.directoryId())
-        || !backup.voters().equals(world.history().voters())
+        || backup.voterChanges() != world.history().voterChanges()
         || !world.history().canLose(node)) {
       return;
     }

@@ -42,6 +42,7 @@ final class MetadataHistory {
   private final Set<MemberId> olderCopies = new HashSet<>();
   private ClusterImage committed = ClusterImage.empty();
   private Set<MemberId> voters = Set.of();
+  private int voterChanges;
   private Set<MemberId> wantedVoters = Set.of();
   private long newestTerm;
   private boolean recovered;
@@ -58,6 +59,11 @@ final class MetadataHistory {
   /** The voters according to the newest leader of the log; empty on a single node. */
   Set<MemberId> voters() {
     return voters;
+  }
+
+  /** Also counts changes that a later one has undone. */
+  int voterChanges() {
+    return voterChanges;
   }
 
   /** The log, with this history listening in. */
@@ -171,6 +177,7 @@ final class MetadataHistory {
           now,
           world.nodes());
       voters = now;
+      voterChanges++;
     }
   }
 
@@ -266,6 +273,7 @@ final class MetadataHistory {
     recovered = true;
     wantedVoters = Set.of();
     voters = Set.of();
+    voterChanges++;
     newestTerm = 0;
   }
 
