@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Takes one to five nodes through simulated courses with an operator and accidents for FULL_OPERATOR_MINUTES (default 60), from the seed
-# FULL_OPERATOR_FIRST on (default: a new one each time). A failure names its seed. Then each of the mistakes in OperatorMutationSimulationTest
+# FULL_OPERATOR_FIRST on (default: a new one each time), and as long with a link. A failure names its seed. Then each of the mistakes in OperatorMutationSimulationTest
 # is made in the program in turn, and must be found.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

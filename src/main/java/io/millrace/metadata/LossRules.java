@@ -10,6 +10,9 @@ import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +73,24 @@ final class LossRules {
             .map(this::decide)
             .filter(result -> isEachNamed || result.error() != ErrorCode.ELECTION_NOT_NEEDED)
             .toList();
-    return new RuleResult.Grant<>(dryRun ? List.of() : changes.records(), next -> results);
+    List<MetadataRecord> records = new ArrayList<>(changes.records());
+    if (results.stream().anyMatch(result -> result.error() == ErrorCode.NONE)) {
+      copyingMirror().ifPresent(mirror -> records.add(stop(mirror)));
+    }
+    return new RuleResult.Grant<>(dryRun ? List.of() : records, next -> results);
+  }
+
+  private Optional<MirrorImage> copyingMirror() {
+    return topic.readOnlyMirror().filter(mirror -> mirror.state() != MirrorState.FAILING_OVER);
+  }
+
+  /** A mirror with a hole must not be promoted as if nothing were missing. */
+  private MetadataRecord stop(MirrorImage mirror) {
+    return new MetadataRecord.MirrorChanged(
+        topic.id(),
+        mirror.in(
+            MirrorState.STOPPED,
+            "a loss was accepted here, of records that the source may still have"));
   }
 
   private PartitionResult decide(PartitionId id) {
@@ -131,6 +151,9 @@ final class LossRules {
   }
 
   private String consequence() {
+    if (copyingMirror().isPresent()) {
+      return " The mirror stops: delete the topic to copy it anew, or fail it over.";
+    }
     return topic.name().equals(InternalTopics.TRANSACTIONS)
         ? " Transactions whose outcome is among the lost records may be aborted in part, or stay open."
         : "";

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** A partition of another cluster that answers as Kafka's leader does. */
-final class ModelSource {
+public final class ModelSource {
   private final NavigableMap<Long, ByteBuffer> batches = new TreeMap<>();
   private final NavigableMap<Integer, Long> epochStarts = new TreeMap<>();
   private final Set<ByteBuffer> everHad = new HashSet<>();
@@ -21,17 +21,17 @@ final class ModelSource {
   private long end;
   private int maxBytes = Integer.MAX_VALUE;
 
-  ModelSource(long start) {
+  public ModelSource(long start) {
     this.start = start;
     this.end = start;
     epochStarts.put(0, start);
   }
 
-  long start() {
+  public long start() {
     return start;
   }
 
-  long end() {
+  public long end() {
     return end;
   }
 
@@ -44,11 +44,11 @@ final class ModelSource {
   }
 
   /** Cuts replies off after so many bytes, though never within their first batch. */
-  void limitReplies(int bytes) {
+  public void limitReplies(int bytes) {
     maxBytes = bytes;
   }
 
-  void append(ByteBuffer batch) {
+  public void append(ByteBuffer batch) {
     BatchHeader.setBaseOffset(batch, 0, end);
     BatchHeader.setLeaderEpoch(batch, 0, epochStarts.lastKey());
     batches.put(end, batch);
@@ -56,7 +56,11 @@ final class ModelSource {
     end = BatchHeader.nextOffset(batch, 0);
   }
 
-  void elect() {
+  public int leaderEpoch() {
+    return epochStarts.lastKey();
+  }
+
+  public void elect() {
     int next = epochStarts.lastKey() + 1;
     epochStarts.values().removeIf(offset -> offset >= end);
     epochStarts.put(next, end);
@@ -69,7 +73,7 @@ final class ModelSource {
     elect();
   }
 
-  void deleteBefore(long offset) {
+  public void deleteBefore(long offset) {
     start = offset;
     batches.values().removeIf(batch -> BatchHeader.nextOffset(batch, 0) <= offset);
     int first =
@@ -82,7 +86,7 @@ final class ModelSource {
     epochStarts.put(first, offset);
   }
 
-  SourceReply answer(SourceRequest request) {
+  public SourceReply answer(SourceRequest request) {
     if (request.checkedEpoch() != epochStarts.lastKey()) {
       int asked = Math.max(0, request.lastEpoch());
       Map.Entry<Integer, Long> next = epochStarts.higherEntry(asked);

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
+import io.millrace.model.RecordLoss;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.PartitionResult;
+import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -21,6 +25,7 @@ import io.millrace.model.link.MirrorState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,6 +171,30 @@ class LinkRulesTest {
     assertThat(topic(InternalTopics.SCHEMAS).settings().given())
         .containsEntry("schema.registry", "true")
         .containsEntry("cleanup.policy", "compact");
+  }
+
+  @Test
+  void shouldStopAMirrorWhoseLossIsAccepted() {
+    // given
+    NodeId node = new NodeId(1);
+    rules.topic(ORDERS, List.of(node));
+    change(new FollowSource(ORDERS, "id", topic(ORDERS).id().toString(), List.of(0), Map.of(), 1));
+    rules.fence(node);
+    rules.register(node, "disk" + node, true);
+    rules.unfence(node);
+    RecordLoss loss = new RecordLoss(0, 100, 100, 100, true);
+    rules.tellPosition(
+        node, ReplicaPosition.offline(rules.partition().leaderEpoch(), Optional.of(loss)));
+
+    // when
+    List<PartitionResult> results =
+        rules.decide(
+            brokers ->
+                brokers.acceptLoss(new ControllerCommand.AcceptLoss(ORDERS, List.of(0), false)));
+
+    // then
+    assertThat(results.get(0).reason()).contains("The mirror stops");
+    assertThat(topic(ORDERS).mirror().orElseThrow().state()).isEqualTo(MirrorState.STOPPED);
   }
 
   @Test

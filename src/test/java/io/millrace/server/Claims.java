@@ -69,6 +69,7 @@ final class Claims {
       if (seen.partition(id).equals(Optional.of(partition))
           && partition.leader().filter(leader -> !leader.equals(node.id())).isPresent()
           && partition.replicas().contains(node.id())
+          && !world.isMirror(id) // Its records are numbered before they arrive.
           && !partition.addingReplicas().contains(node.id())) {
         world.check(
             !world.ledger().lacksUpTo(node, id, newestAtStart),

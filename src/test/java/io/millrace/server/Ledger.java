@@ -153,6 +153,13 @@ final class Ledger {
     }
   }
 
+  /** Notes that the source of a mirror deletes these records, which the mirror then does too. */
+  void onExpiring(PartitionId id, long beforeOffset) {
+    owed(id).stream()
+        .filter(entry -> entry.offset() < beforeOffset)
+        .forEach(entry -> accounts.get(id).owed.clear(entry.number()));
+  }
+
   /** The records that the partition must serve, in the order of their offsets. */
   List<Entry> owed(PartitionId id) {
     Account account = accounts.get(id);

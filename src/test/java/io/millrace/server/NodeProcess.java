@@ -7,9 +7,11 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.Peers;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusMetadataClient;
+import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.request.Addresses;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.diagnosis.Problem;
@@ -54,11 +56,15 @@ import io.millrace.partition.SimulatedTime;
 import io.millrace.partition.storage.DirectoryLogs;
 import io.millrace.partition.storage.StoredPartitions;
 import io.millrace.verticle.HelloVerticle;
+import io.millrace.verticle.NodeReportVerticle;
 import io.millrace.verticle.controller.ClusterEnvironment;
 import io.millrace.verticle.controller.ClusterMetadataVerticle;
 import io.millrace.verticle.controller.MetadataEnvironment;
 import io.millrace.verticle.controller.MetadataLinks;
 import io.millrace.verticle.controller.MetadataVerticle;
+import io.millrace.verticle.link.LinkEnvironment;
+import io.millrace.verticle.link.LinkStatuses;
+import io.millrace.verticle.link.LinkVerticle;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.ReplicationEnvironment;
@@ -104,6 +110,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   private final List<Admission> admissions;
   private final ArrayDeque<VerticleBase> deployed = new ArrayDeque<>();
 
+  private final Mirrors mirrors;
   private TypedBus bus;
   private LoopBus calls;
   private NodeFiles files;
@@ -118,6 +125,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     this.world = world;
     this.node = node;
     this.disk = node.disk();
+    this.mirrors = new Mirrors(link -> world.link().orElseThrow().source().reachedFrom(this));
     this.settings = BrokerSettings.of(node.settings());
     this.limits = BusLimits.of(settings);
     this.clustered = ClusterConfig.isWanted(settings);
@@ -390,7 +398,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       () -> null,
                       BatchCheck.NONE,
                       unserved,
-                      new Mirrors(null))))
+                      mirrors)))
           .onFailure(this::giveUp);
     }
   }
@@ -406,8 +414,31 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         clustered
             ? BusPartitionClient.ofLeader(calls, admissions, node.id(), latest)
             : new BusPartitionClient(calls, admissions, () -> image().version());
+    world.link().ifPresent(linked -> startLinks());
     ready = true;
     node.onReady();
+  }
+
+  /** Without group coordinators, since the source has no groups. */
+  private void startLinks() {
+    LinkVerticle links =
+        new LinkVerticle(
+            () ->
+                new LinkEnvironment(
+                    loop.vertx().getOrCreateContext(),
+                    node.id(),
+                    settings,
+                    metadata,
+                    partitions,
+                    null,
+                    new BusNodeReportClient(calls, node.id(), latest::get),
+                    mirrors,
+                    node));
+    LinkStatuses statuses = new LinkStatuses(latest::get, mirrors, links::statuses, node);
+    NodeReportVerticle.Source report = about -> Future.succeededFuture(statuses.report(about));
+    deploy(new NodeReportVerticle(bus, node.id(), () -> Map.of(LinkReport.NAME, report)))
+        .compose(reporting -> deploy(links))
+        .onFailure(this::giveUp);
   }
 
   /** Stops as at SIGTERM; a process that is still starting just ends. */

@@ -2,6 +2,9 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.link.MirrorState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +20,9 @@ class OperatorSimulationTest {
   private static final long FIRST = Long.getLong("millrace.operator.first", 0);
   private static final long MINUTES = Long.getLong("millrace.operator.minutes", Long.MAX_VALUE);
 
+  /** Courses with a link leave out the first seeds, which favour no accident. */
+  private static final int FIRST_LINKED = OperatorAction.REPLACE_DISK.ordinal();
+
   @Test
   void shouldLoseNothingWhateverAnOperatorOrADiskDoes() {
     // given
@@ -25,8 +31,7 @@ class OperatorSimulationTest {
     int seeds = 0;
 
     // when
-    while (seeds < SEEDS
-        && TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - beganNanos) < MINUTES) {
+    while (seeds < SEEDS && hasTime(beganNanos)) {
       acknowledged += run(FIRST + seeds++).ledger().acknowledged();
     }
     System.out.printf("seeds %s to %s are clean%n", FIRST, FIRST + seeds - 1);
@@ -36,13 +41,37 @@ class OperatorSimulationTest {
   }
 
   @Test
+  void shouldLoseNothingOfAMirrorThatIsCopiedAndSwitchedOverMeanwhile() {
+    // given
+    long beganNanos = System.nanoTime();
+    List<OperatedLink> links = new ArrayList<>();
+
+    // when
+    while (links.size() < Math.max(SEEDS - FIRST_LINKED, SEEDS / 2) && hasTime(beganNanos)) {
+      links.add(run(FIRST + FIRST_LINKED + links.size(), true).link().orElseThrow());
+    }
+
+    // then
+    assertThat(links.stream().mapToInt(OperatedLink::copied).sum()).isGreaterThan(5 * links.size());
+    assertThat(links).extracting(link -> link.state().orElse(null)).contains(MirrorState.PROMOTED);
+  }
+
+  private static boolean hasTime(long beganNanos) {
+    return TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - beganNanos) < MINUTES;
+  }
+
+  @Test
   void shouldTakeTheSameCourseFromTheSameSeed() {
     // when // then
-    assertThat(run(1).digest()).isEqualTo(run(1).digest());
+    assertThat(run(1, true).digest()).isEqualTo(run(1, true).digest());
   }
 
   static OperatorWorld run(long seed) {
-    OperatorWorld world = new OperatorWorld(seed);
+    return run(seed, false);
+  }
+
+  private static OperatorWorld run(long seed, boolean isLinked) {
+    OperatorWorld world = new OperatorWorld(seed, isLinked);
     try {
       world.run();
     } catch (AssertionError | RuntimeException e) {

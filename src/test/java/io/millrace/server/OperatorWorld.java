@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -49,9 +50,17 @@ final class OperatorWorld {
   private final SimulatedClients clients;
   private final Outages outages;
   private final Operator operator;
+  private final Optional<OperatedLink> link;
   private @Nullable AssertionError violation;
 
   OperatorWorld(long seed) {
+    this(seed, false);
+  }
+
+  /**
+   * @param isLinked whether it also mirrors a topic of another cluster
+   */
+  OperatorWorld(long seed, boolean isLinked) {
     time = new SimulatedTime(seed);
     favoured = OperatorAction.favouredBy(seed);
     beganNanos = time.monotonicNanos();
@@ -61,6 +70,7 @@ final class OperatorWorld {
     clients = new SimulatedClients(this);
     outages = new Outages(this, network);
     operator = new Operator(this);
+    link = isLinked ? Optional.of(new OperatedLink(this)) : Optional.empty();
     settings.put("log.shards", pick(List.of("1", "1", "2")));
     settings.put("log.checkpoint.interval.ms", pick(List.of("1000", "5000")));
     settings.put("log.retention.check.interval.ms", "2000");
@@ -81,12 +91,14 @@ final class OperatorWorld {
     try {
       note("%s", settings);
       operator.install(pick(favoured.sizes()));
+      link.ifPresent(OperatedLink::begin);
       clients.begin();
       claims.begin();
       every(250, ledger::requireLastCopies);
       pass(2_000);
       outages.begin();
       for (int i = 0; i < ACTIONS; i++) {
+        link.ifPresent(OperatedLink::act);
         operator.act(i % 3 == 1 ? favoured : pick(List.of(OperatorAction.values())));
         pass(random.nextInt(3_000));
       }
@@ -135,6 +147,15 @@ final class OperatorWorld {
 
   Operator operator() {
     return operator;
+  }
+
+  Optional<OperatedLink> link() {
+    return link;
+  }
+
+  /** Whether a partition is a mirror that only its link writes to. */
+  boolean isMirror(PartitionId id) {
+    return image().topic(id.topicId()).flatMap(TopicImage::readOnlyMirror).isPresent();
   }
 
   /** Differs between runs that took different courses. */

@@ -60,6 +60,7 @@ final class Remedies {
       }
     }
     world.partitions().forEach(this::acceptLoss);
+    world.link().ifPresent(OperatedLink::repair);
   }
 
   private void repair(OperatedNode node) {
@@ -170,6 +171,7 @@ final class Remedies {
 
   private Optional<String> flaw() {
     return flawOfNodes()
+        .or(() -> world.link().flatMap(OperatedLink::flaw))
         .or(() -> firstFlaw(this::flawOfReplicas))
         .or(() -> firstFlaw(this::flawOfService));
   }
@@ -221,6 +223,9 @@ final class Remedies {
   }
 
   private Optional<String> flawOfService(PartitionId id) {
+    if (world.isMirror(id)) {
+      return world.link().orElseThrow().flawOfCopying(id);
+    }
     Promise<Void> written = Promise.promise();
     world
         .clients()

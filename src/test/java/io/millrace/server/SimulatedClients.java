@@ -87,7 +87,7 @@ final class SimulatedClients {
     NodeProcess process = leader.serving().orElseThrow();
     TopicImage topic = process.image().topic(id.topicId()).orElseThrow();
     TopicPartition name = new TopicPartition(topic.name(), id.partition());
-    int number = nextNumber++;
+    int number = nextNumber();
     RecordBatchBuilder batch = batch(id, number, isCompacted(topic));
     ProduceRequest request =
         new ProduceRequest(
@@ -106,6 +106,7 @@ final class SimulatedClients {
                     reply -> {
                       BatchResult result = reply.results().get(0);
                       if (result.error() == ErrorCode.NONE && !process.loop().hasEnded()) {
+                        world.check(!world.isMirror(id), "MirrorIsTrue: %s took a write", name);
                         world
                             .ledger()
                             .onAcknowledged(
@@ -116,6 +117,10 @@ final class SimulatedClients {
                         onAcknowledged.run();
                       }
                     }));
+  }
+
+  int nextNumber() {
+    return nextNumber++;
   }
 
   static boolean isCompacted(TopicImage topic) {
@@ -130,6 +135,10 @@ final class SimulatedClients {
     if (key != number) {
       world.ledger().onDeletingKey(id, number, key);
     }
+    return batch(number, key);
+  }
+
+  static RecordBatchBuilder batch(int number, int key) {
     RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 256);
     batch.append(
         StoredRecords.FIRST_TIMESTAMP_MS + number,
@@ -167,11 +176,16 @@ final class SimulatedClients {
 
   private static Future<ReadResult> fetch(
       NodeProcess process, PartitionId id, long offset, int epoch) {
+    return fetch(process, id, offset, epoch, 0);
+  }
+
+  static Future<ReadResult> fetch(
+      NodeProcess process, PartitionId id, long offset, int epoch, int minBytes) {
     Promise<ReadResult> result = Promise.promise();
     FetchRequest request =
         new FetchRequest(
             List.of(new FetchRequest.Entry(id, offset, epoch, 1 << 20)),
-            0,
+            minBytes,
             1 << 20,
             process.image().version(),
             process.deadline(TIMEOUT_MS));
@@ -208,7 +222,7 @@ final class SimulatedClients {
     return world.await(read, 2 * TIMEOUT_MS) ? read.result() : "in time";
   }
 
-  private static void collect(RecordSlice slice, Map<Long, Integer> served) {
+  static void collect(RecordSlice slice, Map<Long, Integer> served) {
     ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     try {
       slice.readFully(bytes, 0);

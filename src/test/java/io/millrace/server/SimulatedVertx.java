@@ -143,6 +143,7 @@ final class SimulatedVertx {
       case "getOrCreateContext" -> context;
       case "owner" -> vertx;
       case "eventBus" -> bus;
+      case "promise" -> Promise.promise();
       case "createSharedWorkerExecutor" -> worker;
       case "runOnContext", "execute" -> {
         execute(() -> SimulatedVertx.<Handler<Void>>last(arguments).handle(null));
