@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
+import java.util.regex.Pattern;
 
 /**
  * One damaged file or folder of one node, and the circumstances of the next start.
@@ -35,8 +36,9 @@ record DamageCase(
     LAST
   }
 
-  /** Draws all but kind and damage; empty if this damage cannot happen to this kind. */
-  static Optional<DamageCase> draw(Sample sample, FileKind kind, Damage damage, long seed) {
+  /** Draws all but kind and damage; empty if this damage cannot happen to such a file. */
+  static Optional<DamageCase> draw(
+      Sample sample, FileKind kind, Damage damage, long seed, Pattern files) {
     Random random = Seeds.random(seed * 31 + (kind + " " + damage).hashCode());
     Order order = shuffled(List.of(Order.values()), random).get(0);
     List<Stop> stops = shuffled(List.of(Stop.values()), random);
@@ -52,7 +54,9 @@ record DamageCase(
                 && !addresses(whole).containsAll(addresses(damaged))) {
               damaged = damage.apply(whole, target, older, random);
             }
-            if (!damaged.equals(whole) && !target.startsWith(Workload.QUIET)) {
+            if (!damaged.equals(whole)
+                && !target.startsWith(Workload.QUIET)
+                && files.matcher(target).find()) {
               return Optional.of(
                   new DamageCase(damage, stop, victim, order, target, whole, damaged));
             }

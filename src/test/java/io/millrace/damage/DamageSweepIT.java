@@ -23,11 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
  * and one other node; {@link Trial} has the rule. By default a sample of the cases runs.
  *
  * <p>System properties below {@code millrace.sweep}: {@code cases}, a pattern of the names of the
- * cases to run instead; {@code seed}, the first one; {@code single.seeds} and {@code
- * cluster.seeds}, how many; {@code lanes}, the clusters that run side by side.
+ * cases to run instead; {@code files}, a pattern of the paths to damage; {@code seed}, the first
+ * one; {@code single.seeds} and {@code cluster.seeds}, how many; {@code lanes}, the clusters that
+ * run side by side.
  */
 class DamageSweepIT {
   private static final String CASES = System.getProperty("millrace.sweep.cases", "");
+  private static final Pattern FILES =
+      Pattern.compile(System.getProperty("millrace.sweep.files", ""));
   private static final long SEED = Long.getLong("millrace.sweep.seed", 1);
   private static final int LANES = Integer.getInteger("millrace.sweep.lanes", 1);
   private static final int SAMPLED_SINGLE = 12;
@@ -51,10 +54,8 @@ class DamageSweepIT {
     List<Callable<Integer>> lanes = new ArrayList<>();
     for (int lane = 0; lane < LANES; lane++) {
       Path own = folder.resolve("lane-" + lane);
-      lanes.add(() -> run(single, new Nodes(own.resolve("single"), 1), SAMPLED_SINGLE));
-      lanes.add(
-          () ->
-              run(cluster, new Nodes(own.resolve("cluster"), Nodes.CLUSTER_SIZE), SAMPLED_CLUSTER));
+      lanes.add(() -> run(single, own.resolve("single"), 1, SAMPLED_SINGLE));
+      lanes.add(() -> run(cluster, own.resolve("cluster"), Nodes.CLUSTER_SIZE, SAMPLED_CLUSTER));
     }
 
     // when
@@ -92,20 +93,27 @@ class DamageSweepIT {
   }
 
   /** Takes cases from the plan; returns how many it ran. */
-  private int run(Queue<Planned> plan, Nodes nodes, int sampled) throws Exception {
+  private int run(Queue<Planned> plan, Path data, int size, int sampled) throws Exception {
     if (plan.isEmpty()) {
       return 0;
     }
     long began = System.nanoTime();
-    Sample sample = new Sample(nodes);
-    report("prepared " + nodes.ids(), began);
+    try (Sample sample = new Sample(data, size)) {
+      sample.prepare();
+      report("prepared " + sample.nodes.ids(), began);
+      return run(plan, sample, sampled);
+    }
+  }
+
+  private int run(Queue<Planned> plan, Sample sample, int sampled) throws Exception {
     int ran = 0;
     while (ran < sampled || !CASES.isEmpty()) {
       Planned next = plan.poll();
       if (next == null) {
         break;
       }
-      Optional<DamageCase> drawn = DamageCase.draw(sample, next.kind(), next.damage(), next.seed());
+      Optional<DamageCase> drawn =
+          DamageCase.draw(sample, next.kind(), next.damage(), next.seed(), FILES);
       if (drawn.isPresent()) {
         run(sample, drawn.get(), next + " (" + drawn.get() + ")");
         ran++;

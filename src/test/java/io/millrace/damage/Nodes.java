@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 
 /** A single node or a cluster in this process, at ports that stay. Nodes have numbers from 1. */
 final class Nodes {
@@ -38,6 +39,8 @@ final class Nodes {
           "1",
           "transaction.state.log.num.partitions",
           "1",
+          "transaction.max.timeout.ms",
+          "86400000",
           "offsets.topic.segment.bytes",
           "1024",
           "transaction.state.log.segment.bytes",
@@ -113,6 +116,18 @@ final class Nodes {
 
   String kafka(int node) {
     return "localhost:" + port(node, Port.KAFKA);
+  }
+
+  /** Kafka's client, which gives a call up soon. */
+  Admin admin(int node) {
+    return Admin.create(
+        Map.of(
+            "bootstrap.servers",
+            kafka(node),
+            "default.api.timeout.ms",
+            3_000,
+            "request.timeout.ms",
+            3_000));
   }
 
   private int port(int node, Port port) {

@@ -10,6 +10,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.testing.Await;
 import io.millrace.testing.Released;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.Map;
  * The data directories of a single node or a cluster, prepared once and copied for each case. A
  * killed process leaves its files as they are, so the copy of a node at rest stands for a kill.
  */
-final class Sample {
+final class Sample implements AutoCloseable {
   /**
    * The nodes of a cluster in the order of their clean stops. Node 1 is the founder; node 4 goes
    * before it could take a voter's place.
@@ -37,17 +38,26 @@ final class Sample {
   final Nodes nodes;
   final Workload workload;
 
+  /** The source of their link, which runs until the sample is closed. */
+  private final Nodes source;
+
   /** From before and from after the nodes' last start. */
   private final List<Map<Integer, DirectoryCopy>> older = new ArrayList<>();
 
   private final Map<Integer, DirectoryCopy> killed = new HashMap<>();
   private final Map<Integer, DirectoryCopy> clean = new HashMap<>();
 
-  Sample(Nodes nodes) throws Exception {
-    this.nodes = nodes;
-    this.workload = new Workload(nodes);
+  Sample(Path folder, int size) throws IOException {
+    this.nodes = new Nodes(folder, size);
+    this.source = new Nodes(folder.resolve("source"), 1);
+    this.workload = new Workload(nodes, source);
+  }
+
+  void prepare() throws Exception {
+    source.begin(1, false);
+    source.awaitReady(1);
     try {
-      prepare();
+      fill();
     } finally {
       nodes.stop(nodes.ids());
     }
@@ -60,7 +70,7 @@ final class Sample {
     }
   }
 
-  private void prepare() throws Exception {
+  private void fill() throws Exception {
     if (nodes.isCluster()) {
       start(List.of(1, 2, 3), false);
       Await.until(() -> voters());
@@ -79,6 +89,7 @@ final class Sample {
     start(nodes.ids(), true);
     workload.write(8);
     older.add(copiesAtRest());
+    workload.promote();
     workload.write(2);
     workload.finish();
     killed.putAll(copiesAtRest());
@@ -169,5 +180,10 @@ final class Sample {
 
   List<DirectoryCopy> olderCopies(int node) {
     return older.stream().map(copies -> copies.get(node)).toList();
+  }
+
+  @Override
+  public void close() {
+    source.stop(source.ids());
   }
 }

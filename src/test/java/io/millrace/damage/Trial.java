@@ -145,15 +145,7 @@ final class Trial {
     }
     requireEverythingFrom(victim);
     // Only a leader shows what its own replica has.
-    try (Admin admin =
-        Admin.create(
-            Map.of(
-                "bootstrap.servers",
-                nodes.kafka(victim),
-                "default.api.timeout.ms",
-                3_000,
-                "request.timeout.ms",
-                3_000))) {
+    try (Admin admin = nodes.admin(victim)) {
       Await.until(() -> admin.alterPartitionReassignments(victimFirst()).all().get());
       Workload.TOPICS.stream().filter(topic -> !leads(admin, topic)).forEach(offline::add);
     }
@@ -165,7 +157,7 @@ final class Trial {
     return Await.until(
         () -> {
           try {
-            sample.workload.check(nodes.http(victim), topic);
+            sample.workload.check(victim, topic);
             return false;
           } catch (IOException e) {
             String said = e.getMessage() + " " + why(topic);
@@ -181,7 +173,7 @@ final class Trial {
     for (String topic : Workload.TOPICS) {
       Await.until(
           () -> {
-            sample.workload.check(nodes.http(node), topic);
+            sample.workload.check(node, topic);
             return topic;
           });
     }
@@ -203,7 +195,7 @@ final class Trial {
         () -> {
           admin.electLeaders(ElectionType.PREFERRED, victimFirst().keySet()).partitions().get();
           if (http.partition(topic).get("leader").asInt() == victim) {
-            sample.workload.check(http, topic);
+            sample.workload.check(victim, topic);
             require(http.partition(topic).get("leader").asInt() == victim, "it gave up " + topic);
             return true;
           }

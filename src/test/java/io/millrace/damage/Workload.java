@@ -1,5 +1,7 @@
 package io.millrace.damage;
 
+import static io.millrace.damage.Link.MIRROR;
+import static io.millrace.damage.Link.PROMOTED;
 import static io.millrace.testing.Await.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,7 +41,17 @@ final class Workload {
 
   static final List<String> TOPICS =
       List.of(
-          PLAIN, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET, NEWEST, OFFSETS, TRANSACTIONS, SCHEMAS);
+          PLAIN,
+          TRIMMED,
+          COMPACTED,
+          TRANSACTIONAL,
+          QUIET,
+          NEWEST,
+          MIRROR,
+          PROMOTED,
+          OFFSETS,
+          TRANSACTIONS,
+          SCHEMAS);
 
   private static final int KEYS = 3;
 
@@ -48,31 +60,42 @@ final class Workload {
 
   private final Map<String, NavigableMap<Long, String>> kept = new HashMap<>();
   private final Nodes nodes;
+  private final Nodes source;
+  private final Link link;
   private final Http http;
   private int rounds;
+  private boolean isPromoted;
 
-  Workload(Nodes nodes) {
+  /**
+   * @param source that of the nodes' link
+   */
+  Workload(Nodes nodes, Nodes source) {
     this.nodes = nodes;
+    this.source = source;
+    this.link = new Link(nodes, source);
     this.http = nodes.http(1);
   }
 
   void createTopics() {
     for (String topic : List.of(PLAIN, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET)) {
-      create(topic);
+      create(http, topic);
     }
+    create(source.http(1), MIRROR);
+    create(source.http(1), PROMOTED);
+    link.create();
     change(
         "PATCH",
         "/v1/topics/" + COMPACTED,
         "{'settings':{'cleanup.policy':'compact','min.cleanable.dirty.ratio':'0.01'}}");
   }
 
-  private void create(String topic) {
+  private void create(Http node, String topic) {
     Await.until(
         () -> {
-          if (!http.get("/v1/topics").findValuesAsText("name").contains(topic)) {
-            http.send("POST", "/v1/topics/" + topic, "{'partitions':1}");
+          if (!node.get("/v1/topics").findValuesAsText("name").contains(topic)) {
+            node.send("POST", "/v1/topics/" + topic, "{'partitions':1}");
           }
-          return http.partition(topic);
+          return node.partition(topic);
         });
     committed.put(topic, new TreeMap<>());
     kept.put(topic, new TreeMap<>());
@@ -86,58 +109,101 @@ final class Workload {
   /** Writes so many batches to each topic, and once to each coordinator and the metadata. */
   void write(int batches) throws Exception {
     rounds++;
-    try (KafkaProducer<String, String> plain = producer(Map.of());
-        KafkaProducer<String, String> transactional = producer(Map.of("transactional.id", "t"))) {
-      transactional.initTransactions();
+    try (KafkaProducer<String, String> plain = producer(nodes, Map.of());
+        KafkaProducer<String, String> ofPromoted =
+            producer(isPromoted ? nodes : source, Map.of())) {
       for (int i = 0; i < batches; i++) {
         for (String topic : List.of(PLAIN, TRIMMED, COMPACTED)) {
           send(plain, topic, true);
         }
-        transactional.beginTransaction();
-        send(transactional, TRANSACTIONAL, i % 2 == 1);
-        if (i % 2 == 1) {
-          transactional.commitTransaction();
-        } else {
-          transactional.abortTransaction();
-        }
+        send(ofPromoted, PROMOTED, true);
       }
     }
+    transact(nodes, TRANSACTIONAL, batches);
+    transact(source, MIRROR, batches);
+    link.awaitCopied(isPromoted ? List.of(MIRROR) : List.of(MIRROR, PROMOTED));
     JsonNode written = change("POST", "/v1/transactions", transaction(rounds));
     acknowledge(QUIET, written.findValue("baseOffset").asLong(), "round " + rounds);
-    change("POST", "/v1/groups/g/positions", "{'topic':'" + QUIET + "','to':'latest'}");
+    // The marker follows the answer, and until then the latest offset is before the record.
+    Await.until(
+        () -> {
+          http.send("POST", "/v1/groups/g/positions", "{'topic':'" + QUIET + "','to':'latest'}");
+          check(1, OFFSETS);
+          return OFFSETS;
+        });
     change("POST", "/registry/subjects/s" + rounds + "/versions", schema(rounds));
     change("PATCH", "/v1/topics/" + QUIET, "{'settings':{'retention.ms':'" + retentionMs() + "'}}");
   }
 
-  /** The last writes: deleted records, a transaction that stays open, and a new topic. */
+  /** Aborts and commits so many transactions, in turn. */
+  private void transact(Nodes at, String topic, int count) throws Exception {
+    try (KafkaProducer<String, String> producer = producer(at, Map.of("transactional.id", "t"))) {
+      producer.initTransactions();
+      for (int i = 0; i < count; i++) {
+        producer.beginTransaction();
+        send(producer, topic, i % 2 == 1);
+        if (i % 2 == 1) {
+          producer.commitTransaction();
+        } else {
+          producer.abortTransaction();
+        }
+      }
+    }
+  }
+
+  /** Promotes one mirror. The other gets a hole, and all before that is deleted at the source. */
+  void promote() throws Exception {
+    link.promote();
+    isPromoted = true;
+    link.switchTo("pause", MIRROR, "paused");
+    try (KafkaProducer<String, String> plain = producer(source, Map.of())) {
+      for (int i = 0; i < 3; i++) {
+        send(plain, MIRROR, false);
+      }
+    }
+    deleteBefore(source, MIRROR, source.http(1).partition(MIRROR).get("endOffset").asLong());
+    link.switchTo("resume", MIRROR, "copying");
+  }
+
+  /** The last writes: deleted records, transactions that stay open, and a new topic. */
   void finish() throws Exception {
     long start = kept.get(TRIMMED).size() / 2;
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", nodes.kafka(1)))) {
-      admin
-          .deleteRecords(
-              Map.of(new TopicPartition(TRIMMED, 0), RecordsToDelete.beforeOffset(start)))
-          .all()
-          .get();
-    }
+    deleteBefore(nodes, TRIMMED, start);
     kept.get(TRIMMED).headMap(start).clear();
-    KafkaProducer<String, String> open =
-        producer(Map.of("transactional.id", "open", "transaction.timeout.ms", "900000"));
-    try {
-      open.initTransactions();
-      open.beginTransaction();
-      send(open, TRANSACTIONAL, false);
-    } finally {
-      open.close(Duration.ZERO); // Any other close would abort it.
-    }
-    create(NEWEST);
-    try (KafkaProducer<String, String> plain = producer(Map.of())) {
+    leaveOpen(nodes, TRANSACTIONAL);
+    leaveOpen(source, MIRROR);
+    link.finish();
+    create(http, NEWEST);
+    try (KafkaProducer<String, String> plain = producer(nodes, Map.of())) {
       send(plain, NEWEST, true);
     }
   }
 
-  private KafkaProducer<String, String> producer(Map<String, String> more) {
+  private static void deleteBefore(Nodes at, String topic, long offset) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", at.kafka(1)))) {
+      admin
+          .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
+          .all()
+          .get();
+    }
+  }
+
+  /** The timeout outlasts a sweep. */
+  private void leaveOpen(Nodes at, String topic) throws Exception {
+    KafkaProducer<String, String> open =
+        producer(at, Map.of("transactional.id", "open", "transaction.timeout.ms", "86400000"));
+    try {
+      open.initTransactions();
+      open.beginTransaction();
+      send(open, topic, false);
+    } finally {
+      open.close(Duration.ZERO); // Any other close would abort it.
+    }
+  }
+
+  private static KafkaProducer<String, String> producer(Nodes at, Map<String, String> more) {
     Map<String, Object> settings = new HashMap<>(more);
-    settings.put("bootstrap.servers", nodes.kafka(1));
+    settings.put("bootstrap.servers", at.kafka(1));
     settings.put("linger.ms", 0);
     settings.put("retry.backoff.ms", 10);
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
@@ -182,7 +248,8 @@ final class Workload {
    * @throws IllegalStateException if the answer lacks something, as while a leader catches up
    * @throws AssertionError if the answer is wrong
    */
-  void check(Http node, String topic) throws IOException, InterruptedException {
+  void check(int id, String topic) throws IOException, InterruptedException {
+    Http node = nodes.http(id);
     switch (topic) {
       case OFFSETS -> {
         List<String> positions = node.get("/v1/groups/g").findValuesAsText("position");
@@ -199,6 +266,10 @@ final class Workload {
       case SCHEMAS -> {
         JsonNode subjects = node.get("/registry/subjects");
         require(subjects.size() == rounds, "the subjects are " + subjects);
+      }
+      case MIRROR, PROMOTED -> {
+        checkRecords(node, topic);
+        link.check(id, topic);
       }
       default -> checkRecords(node, topic);
     }
