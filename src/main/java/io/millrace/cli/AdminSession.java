@@ -20,6 +20,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An admin client for one command, with blocking calls: the main thread waits for each reply. */
@@ -27,6 +30,7 @@ final class AdminSession implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
   private static final int LEAST_SETUP_MS = 2_000;
   private static final long PATIENCE_MS = 3_000;
+  private static final Pattern EVERY_ADDRESS = Pattern.compile("^(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
   private static final TopicLoad UNKNOWN_LOAD = new TopicLoad(0, 0, 0);
 
   private final Vertx vertx = CommandVertx.open();
@@ -113,6 +117,20 @@ final class AdminSession implements AutoCloseable {
 
   Admin admin() {
     return admin;
+  }
+
+  /** The Kafka listeners of the nodes that run, comma-separated. */
+  String kafkaAddresses() throws InterruptedException {
+    return await(admin.describeCluster()).nodes().stream()
+        .filter(node -> !node.fenced() && node.endpoints().containsKey("kafka"))
+        .map(node -> reachable(node.endpoints().get("kafka"), settings))
+        .collect(Collectors.joining(","));
+  }
+
+  /** A single node that listens on every address is at the host where a client has reached it. */
+  static String reachable(String address, Map<String, String> settings) {
+    String host = BrokerRegistry.bootstrapHost(settings);
+    return EVERY_ADDRESS.matcher(address).replaceFirst(Matcher.quoteReplacement(host));
   }
 
   /**

@@ -63,7 +63,7 @@ final class BrokerRegistry {
     return registry;
   }
 
-  /** The address by what the nodes advertise; a single node advertises nothing. */
+  /** The address by what the nodes advertise; a single node advertises no HTTP port. */
   static String url(Map<String, String> settings, List<NodeDetails> nodes) {
     List<String> addresses = addresses(settings);
     String address =
@@ -81,6 +81,11 @@ final class BrokerRegistry {
             .map(node -> portOf(node.endpoints().getOrDefault("http", ""), USUAL_PORT))
             .orElse(USUAL_PORT);
     return url(needsTls(hasTls(settings), address), hostOf(address), port);
+  }
+
+  /** The host of a client's first bootstrap server. */
+  static String bootstrapHost(Map<String, String> settings) {
+    return hostOf(addresses(settings).get(0));
   }
 
   private static List<String> addresses(Map<String, String> settings) {

@@ -301,17 +301,12 @@ final class LinkCommand implements Runnable {
 
   private void printSwitch(AdminSession session, LinkDescription link) throws InterruptedException {
     LinkText.notes(link).forEach(this::print);
-    String addresses =
-        AdminSession.await(session.admin().describeCluster()).nodes().stream()
-            .filter(node -> !node.fenced() && node.endpoints().containsKey("kafka"))
-            .map(node -> node.endpoints().get("kafka"))
-            .collect(Collectors.joining(","));
+    String addresses = session.kafkaAddresses();
     print(
-        "restart the clients with %s and this cluster's credentials"
-            .formatted(
-                addresses.isEmpty()
-                    ? "the address of this node's Kafka listener"
-                    : "bootstrap.servers=" + addresses));
+        addresses.isEmpty()
+            ? "Kafka's clients cannot connect here: no node has a Kafka listener (kafka.port)"
+            : "restart the clients with bootstrap.servers=%s and this cluster's credentials"
+                .formatted(addresses));
     String prefix = link.settings().getOrDefault(LinkSettings.PREFIX.name(), "");
     if (!prefix.isEmpty()) {
       print("the names of their topics begin with " + prefix + " here");

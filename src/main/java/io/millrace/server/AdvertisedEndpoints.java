@@ -11,6 +11,7 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -42,6 +43,19 @@ final class AdvertisedEndpoints {
     add(endpoints, BrokerListener.TCP, Listener.TCP, settings, bus);
     add(endpoints, BrokerListener.HTTP, Listener.HTTP, settings, bus);
     return endpoints;
+  }
+
+  /**
+   * The Kafka listener of a node without a cluster, whose host may stand for every address.
+   *
+   * @param boundPort -1 if the listener is off or not open yet
+   */
+  static Optional<BrokerEndpoint> kafkaOfSingleNode(SettingValues settings, int boundPort) {
+    String host = settings.get(Listener.KAFKA.host());
+    return boundPort == NO_LISTENER
+        ? Optional.empty()
+        : KafkaEndpoint.advertised(settings)
+            .or(() -> Optional.of(new BrokerEndpoint(BrokerListener.KAFKA, host, boundPort)));
   }
 
   /** A sentence for each listener whose port cannot be advertised. */

@@ -42,7 +42,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private final Supplier<E> factory;
   private final List<String> deployments = new ArrayList<>();
   private long certificateTimer = NO_TIMER;
-  private int boundPort = NO_LISTENER;
+  private volatile int boundPort = NO_LISTENER;
 
   EndpointStep(Listener listener, VertxStep loops, SettingValues settings, Supplier<E> factory) {
     this.listener = listener;

@@ -26,6 +26,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
@@ -53,6 +54,7 @@ final class Endpoints {
   private final Readers readers;
   private final LogLevels logLevels;
   private final LinkAdmin.SourceAcls sourceAcls;
+  private final Supplier<Optional<BrokerEndpoint>> kafkaListener;
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
   private final FetchSessionSlots fetchSessions;
@@ -73,7 +75,8 @@ final class Endpoints {
       LatestSchemas schemas,
       Readers readers,
       LogLevels logLevels,
-      LinkAdmin.SourceAcls sourceAcls) {
+      LinkAdmin.SourceAcls sourceAcls,
+      Supplier<Optional<BrokerEndpoint>> kafkaListener) {
     this.settings = settings;
     this.state = state;
     this.loops = loops;
@@ -85,6 +88,7 @@ final class Endpoints {
     this.readers = readers;
     this.logLevels = logLevels;
     this.sourceAcls = sourceAcls;
+    this.kafkaListener = kafkaListener;
     this.connections =
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
@@ -179,6 +183,7 @@ final class Endpoints {
         metadata.replication().lease(),
         TimeSource.SYSTEM,
         this::nodeId,
+        kafkaListener,
         version());
   }
 

@@ -138,7 +138,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             schemas,
             readers,
             logLevels,
-            links::acls);
+            links::acls,
+            () -> AdvertisedEndpoints.kafkaOfSingleNode(settings, port(Listener.KAFKA)));
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
         new EndpointStep<>(Listener.HTTP, loops, settings, () -> endpoints.http(Listener.HTTP));

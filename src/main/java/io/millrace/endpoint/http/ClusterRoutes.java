@@ -29,7 +29,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
-import java.util.Locale;
 
 /** Routes that show the cluster as this node knows it and change it: {@code /v1/cluster}. */
 final class ClusterRoutes implements HttpRoutes {
@@ -182,15 +181,15 @@ final class ClusterRoutes implements HttpRoutes {
     if (image.supports(Feature.BROKER_SETTINGS)) {
       features.add("config");
     }
+    if (image.supports(Feature.LINKS)) {
+      features.add("links");
+    }
     return features;
   }
 
-  private static JsonObject broker(BrokerImage broker, NodeShare share) {
+  private JsonObject broker(BrokerImage broker, NodeShare share) {
     JsonObject endpoints = new JsonObject();
-    broker
-        .endpoints()
-        .forEach(
-            each -> endpoints.put(each.listener().name().toLowerCase(Locale.ROOT), each.address()));
+    services.addressesOf(broker).forEach(endpoints::put);
     return new JsonObject()
         .put("nodeId", broker.id().value())
         .put("incarnation", JsonReply.number(broker.incarnation()))

@@ -15,8 +15,15 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
+import io.millrace.model.image.BrokerEndpoint;
+import io.millrace.model.image.BrokerImage;
 import io.millrace.quota.NodeQuotas;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * The dependencies of the sessions on one event loop.
@@ -38,6 +45,7 @@ import java.util.function.IntSupplier;
  * @param tokenNames those of the node's issuers
  * @param lease this node's; without it, clients are sent to another node
  * @param nodeId this node's number, once it has one
+ * @param kafkaListener this node's, while it is open
  * @param serverVersion the release, for display
  */
 public record SessionServices(
@@ -60,4 +68,19 @@ public record SessionServices(
     Lease lease,
     TimeSource time,
     IntSupplier nodeId,
-    String serverVersion) {}
+    Supplier<Optional<BrokerEndpoint>> kafkaListener,
+    String serverVersion) {
+  /**
+   * The host and port of a broker's listeners, by their names. A single node registers none, and
+   * tells only that of its Kafka listener.
+   */
+  public Map<String, String> addressesOf(BrokerImage broker) {
+    boolean isSingle = broker.endpoints().isEmpty() && broker.id().value() == nodeId.getAsInt();
+    Map<String, String> addresses = new TreeMap<>();
+    for (BrokerEndpoint endpoint :
+        isSingle ? kafkaListener.get().stream().toList() : broker.endpoints()) {
+      addresses.put(endpoint.listener().name().toLowerCase(Locale.ROOT), endpoint.address());
+    }
+    return addresses;
+  }
+}

@@ -51,6 +51,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
@@ -117,6 +118,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 },
                 this,
                 () -> 5,
+                Optional::empty,
                 "1.0"),
             new MessageHandlers(),
             new RequestMeters(Metrics.NONE, Listener.TCP));

@@ -7,7 +7,6 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
-import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
@@ -24,9 +23,6 @@ import io.millrace.protocol.stream.message.RemoveNode;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** The handlers of requests that describe the cluster and move replicas between brokers. */
 final class ClusterHandlers {
@@ -107,7 +103,7 @@ final class ClusterHandlers {
             summary.offline(),
             summary.underReplicated(),
             image.brokers().stream()
-                .map(broker -> node(broker, summary.of(broker.id())))
+                .map(broker -> node(session, broker, summary.of(broker.id())))
                 .toList()));
   }
 
@@ -115,17 +111,13 @@ final class ClusterHandlers {
     return nodes.stream().map(NodeId::value).sorted().toList();
   }
 
-  private static NodeDescription node(BrokerImage broker, NodeShare share) {
-    Map<String, String> endpoints = new TreeMap<>();
-    for (BrokerEndpoint endpoint : broker.endpoints()) {
-      endpoints.put(endpoint.listener().name().toLowerCase(Locale.ROOT), endpoint.address());
-    }
+  private static NodeDescription node(StreamSession session, BrokerImage broker, NodeShare share) {
     return new NodeDescription(
         broker.id().value(),
         broker.fenced(),
         broker.draining(),
         broker.rack().orElse(""),
-        endpoints,
+        session.loop().services().addressesOf(broker),
         share.leads(),
         share.replicas(),
         share.outOfSync());
