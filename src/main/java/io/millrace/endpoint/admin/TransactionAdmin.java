@@ -159,6 +159,9 @@ public final class TransactionAdmin {
       throw new StreamException(
           ErrorCode.INVALID_TOPIC,
           "a coordinator writes '" + topic + "'; abort with 'kafka-transactions.sh abort'");
+    } else if (found.readOnlyMirror().isPresent()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION, found.readOnlyMirror().get().refusal(found.name()));
     }
     return new HangingTransaction(
             services.partitions(),

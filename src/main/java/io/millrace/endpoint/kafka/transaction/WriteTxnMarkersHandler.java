@@ -94,6 +94,8 @@ final class WriteTxnMarkersHandler extends TransactionHandler<WriteTxnMarkersReq
       WritableTxnMarker marker, @Nullable TopicImage topic, int number, KafkaCall call) {
     if (topic == null || !topic.hasPartition(number)) {
       return Future.succeededFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    } else if (topic.readOnlyMirror().isPresent()) {
+      return Future.succeededFuture(Errors.POLICY_VIOLATION);
     }
     return topic.name().equals(InternalTopics.OFFSETS)
         ? writeToGroups(marker, number, call)
