@@ -4,6 +4,7 @@ import io.millrace.model.config.LinkSettings;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.LinkDescription.Mirror;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
+import io.millrace.model.link.MirrorOrigin;
 import io.millrace.model.link.MirrorState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -58,6 +59,15 @@ final class LinkText {
     lines.addAll(mirrors(link.mirrors()));
     lines.addAll(notes(link));
     return lines;
+  }
+
+  static String origin(MirrorOrigin of) {
+    return "read-only mirror of %s%s, by link %s: %s"
+        .formatted(
+            of.sourceTopic(),
+            of.source().isEmpty() ? "" : " at " + of.source(),
+            of.link(),
+            of.state().text());
   }
 
   /** A table of mirrors, and what those that have failed over lack. */

@@ -6,7 +6,9 @@ import io.millrace.client.TopicChange;
 import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
 import io.millrace.model.TopicName;
+import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,14 +119,19 @@ final class TopicCommand implements Runnable {
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       TopicReport report = session.describe(TopicNames.find(session.admin(), topic));
+      TopicDetails details = report.details();
+      Optional<MirrorOrigin> origin =
+          AdminSession.await(session.admin().links().originOf(new TopicName(details.name())));
       if (output.isJson()) {
-        print(report.json().encode());
+        JsonObject json = report.json();
+        origin.ifPresent(of -> json.put("mirror", of.toJson()));
+        print(json.encode());
         return ExitCode.OK;
       }
-      TopicDetails details = report.details();
       print(
           "topic %s, id %s, %s"
               .formatted(details.name(), details.topicId(), counted(details.partitions().size())));
+      origin.map(LinkText::origin).ifPresent(this::print);
       print("settings: " + settingsText(details));
       print("replication factor: " + report.replicationFactorText());
       print(
@@ -140,38 +147,34 @@ final class TopicCommand implements Runnable {
       if (lacking > 0) {
         print("under-replicated: " + counted((int) lacking));
       }
-      Table table =
-          new Table(
-              "PARTITION",
-              "LEADER",
-              "EPOCH",
-              "REPLICAS",
-              "ISR",
-              "START",
-              "END",
-              "RECORDS",
-              "STABLE");
-      for (PartitionReport partition : report.partitions()) {
-        PartitionDetails p = partition.details();
-        table.row(
-            p.partition(),
-            p.leader(),
-            p.leaderEpoch(),
-            p.replicas(),
-            p.inSyncReplicas(),
-            partition.logStartOffset(),
-            partition.highWatermark(),
-            partition.records(),
-            partition.lastStableOffset());
-      }
-      table.lines().forEach(this::print);
-      for (PartitionReport partition : report.partitions()) {
-        if (partition.blocking() != null) {
-          print(partition.waiting(partition.blocking()));
-        }
-      }
+      printPartitions(report);
     }
     return ExitCode.OK;
+  }
+
+  private void printPartitions(TopicReport report) {
+    Table table =
+        new Table(
+            "PARTITION", "LEADER", "EPOCH", "REPLICAS", "ISR", "START", "END", "RECORDS", "STABLE");
+    for (PartitionReport partition : report.partitions()) {
+      PartitionDetails p = partition.details();
+      table.row(
+          p.partition(),
+          p.leader(),
+          p.leaderEpoch(),
+          p.replicas(),
+          p.inSyncReplicas(),
+          partition.logStartOffset(),
+          partition.highWatermark(),
+          partition.records(),
+          partition.lastStableOffset());
+    }
+    table.lines().forEach(this::print);
+    for (PartitionReport partition : report.partitions()) {
+      if (partition.blocking() != null) {
+        print(partition.waiting(partition.blocking()));
+      }
+    }
   }
 
   @Command(

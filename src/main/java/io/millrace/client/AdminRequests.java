@@ -69,13 +69,17 @@ final class AdminRequests {
       this.what = what;
     }
 
+    Future<Boolean> areSupported() {
+      return isSupported(feature);
+    }
+
     /** Sends a request as {@link AdminRequests#ask} does. */
     <A extends SpecificRecord, T> Future<T> ask(
         LongFunction<SpecificRecord> message,
         boolean repeatable,
         Class<A> expected,
         Function<A, T> read) {
-      return isSupported(feature)
+      return areSupported()
           .compose(
               supported ->
                   supported

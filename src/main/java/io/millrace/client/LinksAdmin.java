@@ -2,8 +2,10 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
 import io.millrace.model.link.LinkDescription;
+import io.millrace.model.link.MirrorOrigin;
 import io.millrace.model.link.MirrorState;
 import io.millrace.protocol.stream.AclEntries;
 import io.millrace.protocol.stream.Features;
@@ -11,15 +13,18 @@ import io.millrace.protocol.stream.LinkEntries;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.DeleteLink;
 import io.millrace.protocol.stream.message.DescribeLinks;
+import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
 import io.millrace.protocol.stream.message.LinksDescribed;
+import io.millrace.protocol.stream.message.MirrorDescribed;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongFunction;
 import org.apache.avro.specific.SpecificRecord;
 
@@ -46,6 +51,36 @@ public final class LinksAdmin {
         ? Future.failedFuture(
             new StreamException(ErrorCode.NOT_FOUND, "the name of the link is empty"))
         : ask(name).map(links -> links.get(0));
+  }
+
+  /**
+   * The origin of a topic. It needs only the right to describe the topic.
+   *
+   * @return empty unless the topic is a read-only mirror, also from a release without links
+   */
+  public Future<Optional<MirrorOrigin>> originOf(TopicName topic) {
+    return requests
+        .areSupported()
+        .compose(
+            supported ->
+                supported
+                    ? requests.ask(
+                        id -> new DescribeMirror(id, topic.value()),
+                        true,
+                        MirrorDescribed.class,
+                        LinksAdmin::origin)
+                    : Future.succeededFuture(Optional.empty()));
+  }
+
+  private static Optional<MirrorOrigin> origin(MirrorDescribed reply) {
+    return reply.getLink().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new MirrorOrigin(
+                reply.getLink(),
+                AclEntries.constant(MirrorState.class, reply.getState()),
+                reply.getSourceTopic(),
+                reply.getSource()));
   }
 
   private Future<List<LinkDescription>> ask(String name) {

@@ -10,6 +10,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.TopicSettings;
@@ -23,17 +24,22 @@ import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
+import io.millrace.model.link.MirrorOrigin;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.MirrorStatus;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The operations that describe and change links to other clusters. */
 public final class LinkAdmin {
   public static final Needs TO_DESCRIBE = Needs.to(Operation.DESCRIBE, ResourceType.CLUSTER);
+  public static final Needs TO_DESCRIBE_MIRROR =
+      Needs.to(Operation.DESCRIBE, ResourceType.TOPIC)
+          .and(Operation.DESCRIBE, ResourceType.CLUSTER);
   public static final Needs TO_CHANGE = Needs.to(Operation.ALTER, ResourceType.CLUSTER);
 
   /** Descriptions within this time share the nodes' reports. */
@@ -118,6 +124,24 @@ public final class LinkAdmin {
             status.behindMs(services.time().wallClockMs()),
             status.cause(),
             status.reason());
+  }
+
+  /** The origin of a topic that the client may describe; empty unless it is a read-only mirror. */
+  public Optional<MirrorOrigin> originOf(TopicImage topic) {
+    return topic
+        .readOnlyMirror()
+        .map(
+            mirror ->
+                new MirrorOrigin(
+                    mirror.link(), mirror.state(), mirror.source().value(), sourceOf(mirror)));
+  }
+
+  private String sourceOf(MirrorImage mirror) {
+    LinkImage link = services.image().links().get(mirror.link());
+    return link != null
+            && access.allows(Operation.DESCRIBE, ResourceType.CLUSTER, ResourcePattern.CLUSTER_NAME)
+        ? link.source()
+        : "";
   }
 
   /**

@@ -157,7 +157,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     RecordDeletions deletions =
         new RecordDeletions(
             partitions, () -> metadata.image().version(), listener.time(), loop.settings());
-    routes.add(new TopicRoutes(descriptions, listing, deletions, bodies));
+    routes.add(new TopicRoutes(loop.admin(), descriptions, listing, deletions, bodies));
     routes.add(new GroupRoutes(loop.admin(), bodies));
     routes.add(new TransactionRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));

@@ -19,6 +19,7 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorImage;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
@@ -140,8 +141,13 @@ final class TopicListing {
     if (!access.allows(DESCRIBE_CONFIGS, TOPIC, row.name())) {
       return json;
     }
-    SettingValues settings = node.ofTopic(topic);
-    return json.put("retentionMs", JsonReply.number(settings.get(TopicSettings.RETENTION_MS)))
-        .put("compact", settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT));
+    SettingValues own = node.ofTopic(topic);
+    SettingValues settings = topic.mirror().map(mirror -> mirror.retaining(own)).orElse(own);
+    // Other mirrors keep records for as long as their source does, which is not known here.
+    if (topic.readOnlyMirror().map(MirrorImage::hasOwnRetention).orElse(true)) {
+      json.put("retentionMs", JsonReply.number(settings.get(TopicSettings.RETENTION_MS)));
+    }
+    return json.put(
+        "compact", settings.get(TopicSettings.CLEANUP_POLICY).contains(CleanupPolicy.COMPACT));
   }
 }

@@ -14,6 +14,8 @@ import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LossReport;
 import io.millrace.model.StreamException;
@@ -22,6 +24,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -29,6 +32,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Routes to list, describe, create, alter and delete topics, and to explain their settings.
@@ -38,16 +42,19 @@ import java.util.Map;
 final class TopicRoutes implements HttpRoutes {
   private static final BodyLimit LIMIT = new BodyLimit(256 * 1024, "of a topic's settings");
 
+  private final AdminServices admin;
   private final TopicDescriptions descriptions;
   private final TopicListing listing;
   private final RecordDeletions deletions;
   private final RequestBodies bodies;
 
   TopicRoutes(
+      AdminServices admin,
       TopicDescriptions descriptions,
       TopicListing listing,
       RecordDeletions deletions,
       RequestBodies bodies) {
+    this.admin = admin;
     this.listing = listing;
     this.deletions = deletions;
     this.bodies = bodies;
@@ -71,7 +78,9 @@ final class TopicRoutes implements HttpRoutes {
         .at("/v1/topics/:topic")
         .on(
             HttpMethod.GET,
-            Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC).and(DESCRIBE, TRANSACTIONAL_ID),
+            LinkAdmin.TO_DESCRIBE_MIRROR
+                .and(DESCRIBE_CONFIGS, TOPIC)
+                .and(DESCRIBE, TRANSACTIONAL_ID),
             this::describe)
         .on(
             HttpMethod.POST,
@@ -139,7 +148,13 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void describe(RoutingContext context, ClientAccess access) {
-    answerWith(context, access, 200, Future.succeededFuture(topic(context, DESCRIBE, access)));
+    TopicImage topic = topic(context, DESCRIBE, access);
+    Optional<MirrorOrigin> origin = new LinkAdmin(admin, access).originOf(topic);
+    JsonReply.answer(
+        context,
+        descriptions
+            .describe(topic, access)
+            .map(json -> origin.map(of -> json.put("mirror", of.toJson())).orElse(json)));
   }
 
   private void create(RoutingContext context, ClientAccess access) {

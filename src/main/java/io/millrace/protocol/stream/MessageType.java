@@ -34,6 +34,7 @@ import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
+import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
@@ -59,6 +60,7 @@ import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
+import io.millrace.protocol.stream.message.MirrorDescribed;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.OffsetsDeleted;
@@ -200,6 +202,8 @@ public enum MessageType {
   LINK_CHANGED(LinkChanged::new),
   COPY_LINK_ACLS(CopyLinkAcls::new),
   LINK_ACLS_COPIED(LinkAclsCopied::new),
+  DESCRIBE_MIRROR(DescribeMirror::new),
+  MIRROR_DESCRIBED(MirrorDescribed::new),
   DESCRIBE_ACCESS(DescribeAccess::new),
   ACCESS_DESCRIBED(AccessDescribed::new),
   STORE_USER(StoreUser::new),

@@ -18,12 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,10 +99,16 @@ class LinkIT {
     east.commit("billing", "orders", 2);
 
     // when
+    String mirror = west.command("topic describe orders");
+    String json = west.command("topic describe orders --output json");
     String promoted = west.command("link promote move");
 
     // then
-    assertThat(promoted).contains("promoted orders", "restart the clients with");
+    assertThat(promoted).contains("promoted orders", "bootstrap.servers=" + west.address() + " ");
+    assertThat(mirror)
+        .contains("read-only mirror of orders at " + east.address() + ", by link move: copying");
+    assertThat(json).contains("\"mirror\":{\"link\":\"move\"");
+    assertThat(west.command("topic describe orders")).doesNotContain("mirror");
     assertThat(west.read("orders")).isEqualTo(east.read("orders")).hasSize(3);
     assertThat(west.setting("orders", "retention.ms")).isEqualTo("123456789");
     west.awaitCommitted("billing", "orders", 2);
@@ -184,6 +192,10 @@ class LinkIT {
       west.link("lost", east, "--topics lost");
       until("the open transaction is copied", () -> west.offset("lost", OffsetSpec.latest()) == 2);
       west.tryCommand("link promote lost --timeout 0").assertFailed(1, "called off");
+      AbortTransactionSpec abort =
+          new AbortTransactionSpec(new TopicPartition("lost", 0), 0, (short) 0, 0);
+      assertThatThrownBy(() -> west.admin().abortTransaction(abort).all().get())
+          .hasCauseInstanceOf(PolicyViolationException.class);
 
       // when
       String told = west.command("link failover lost");

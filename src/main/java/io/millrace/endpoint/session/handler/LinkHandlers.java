@@ -4,15 +4,19 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.access.Operation;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.MirrorState;
 import io.millrace.protocol.stream.AclEntries;
 import io.millrace.protocol.stream.LinkEntries;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.DeleteLink;
 import io.millrace.protocol.stream.message.DescribeLinks;
+import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
 import io.millrace.protocol.stream.message.LinksDescribed;
+import io.millrace.protocol.stream.message.MirrorDescribed;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.netty.buffer.ByteBuf;
@@ -31,6 +35,20 @@ final class LinkHandlers {
         links ->
             new LinksDescribed(
                 message.getRequestId(), links.stream().map(LinkEntries::of).toList()));
+  }
+
+  static void describeMirror(
+      StreamSession session, DescribeMirror message, ByteBuf frame, ClientAccess access) {
+    long id = message.getRequestId();
+    TopicImage topic = access.requireTopic(Operation.DESCRIBE, message.getTopic());
+    session.send(
+        admin(session, access)
+            .originOf(topic)
+            .map(
+                of ->
+                    new MirrorDescribed(
+                        id, of.link(), of.state().name(), of.sourceTopic(), of.source()))
+            .orElseGet(() -> new MirrorDescribed(id, "", "", "", "")));
   }
 
   static void store(StreamSession session, StoreLink message, ByteBuf frame, ClientAccess access) {

@@ -47,6 +47,7 @@ import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
+import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
@@ -173,6 +174,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(SwitchLink.class, LinkAdmin.TO_CHANGE, LinkHandlers::switchTo);
     add(DeleteLink.class, LinkAdmin.TO_CHANGE, LinkHandlers::delete);
     add(CopyLinkAcls.class, LinkAdmin.TO_CHANGE, LinkHandlers::copyAcls);
+    add(DescribeMirror.class, LinkAdmin.TO_DESCRIBE_MIRROR, LinkHandlers::describeMirror);
   }
 
   private void addAccess() {
