@@ -98,6 +98,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not report the lag of some groups"
           description: "No alert covers them. Either their partitions do not answer, or there are more than metrics.max.group.lags."
+      - alert: MillraceLinkBehind
+        expr: max by (link) (millrace_link_lag_seconds) > 300 or sum by (link) (millrace_link_partitions{cause="stopped"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} is behind its source, or a mirror of it has stopped"
+          description: "A failover now would lose records. 'millrace link describe {{ $labels.link }}' names the cause."
       - alert: MillraceDiskLow
         expr: millrace_disk_free_bytes / millrace_disk_total_bytes < 0.15
         for: 5m

@@ -43,6 +43,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="MillraceGroupLagsMissing", instance="1"}', value: 1}
 
+  - name: links are behind or stopped, also while a leader changes, each reported once
+    interval: 1m
+    input_series:
+      - {series: 'millrace_link_lag_seconds{instance="1", link="late"}', values: 400x2 stale}
+      - {series: 'millrace_link_lag_seconds{instance="2", link="late"}', values: _x3 600x3}
+      - {series: 'millrace_link_partitions{instance="2", link="late", cause="stopped"}', values: _x5 1x1}
+      - {series: 'millrace_link_lag_seconds{instance="1", link="stopped"}', values: 0+30x6}
+      - {series: 'millrace_link_partitions{instance="1", link="stopped", cause="stopped"}', values: 1x6}
+      - {series: 'millrace_link_lag_seconds{instance="1", link="peak"}', values: 0x3 900x2}
+      - {series: 'millrace_link_lag_seconds{instance="1", link="fine"}', values: 20x6}
+      - {series: 'millrace_link_partitions{instance="1", link="fine", cause="rate_limit"}', values: 3x6}
+    promql_expr_test:
+      - eval_time: 6m
+        expr: count by (alertname, link) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="MillraceLinkBehind", link="late"}', value: 1}
+          - {labels: '{alertname="MillraceLinkBehind", link="stopped"}', value: 1}
+
   - name: disks fill up
     interval: 1m
     input_series:
