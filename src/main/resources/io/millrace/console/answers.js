@@ -1,13 +1,13 @@
 // What several pages ask for.
 import {html, useAnswer, Warn} from './ui.js';
-import {UNKNOWN, duration} from './format.js';
+import {duration} from './format.js';
 
 /** The topics that match, as the server finds and sorts them. */
 export const useTopics = ({search = '', sort = 'name', limit = 100, internal = false}, everyMs) =>
   useAnswer(`v1/topics?search=${encodeURIComponent(search)}&sort=${sort}&limit=${limit}&internal=${internal}`, everyMs);
 
 /** How long the records of a topic are kept, in words. */
-export const kept = (t) => t.retentionMs === undefined ? UNKNOWN : t.compact ? 'newest of each key' : duration(t.retentionMs);
+export const kept = (t) => t.compact ? 'newest of each key' : duration(t.retentionMs);
 
 export const useGroups = () => useAnswer('v1/groups', 5000);
 export const useProblems = () => useAnswer('v1/problems', 5000);

@@ -6,7 +6,7 @@ import {applyTheme, clock, duration, plural, setView, view} from './format.js';
 
 const SECTIONS = [['overview', 'Overview', '#/'], ['topics', 'Topics', '#/topics'], ['groups', 'Groups', '#/groups'], ['nodes', 'Nodes', '#/nodes'], ['why', 'Why', '#/why']];
 /** Those that a cluster has if it names the feature: the last entry, or else the first. */
-const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
+const FEATURES = [['transactions', 'Transactions', '#/transactions'], ['schemas', 'Schemas', '#/schemas'], ['links', 'Links', '#/links'], ['users', 'Users', '#/users'], ['quotas', 'Quotas', '#/quotas', 'users'], ['config', 'Settings', '#/config']];
 const LOOK_MS = 2000;
 const PREFIX_MS = 1200;
 const SETTLE_MS = 2000;
@@ -24,7 +24,7 @@ function place() {
 /** Each page has a file, loaded when it is first shown, and the rest some seconds after the first page. */
 const PAGES = ['overview', 'topics', 'topic', 'groups', 'group', 'nodes', 'why', 'config'];
 /** These are loaded only when they are shown. */
-const ON_DEMAND = ['transactions', 'schemas', 'users', 'quotas'];
+const ON_DEMAND = ['transactions', 'schemas', 'links', 'users', 'quotas'];
 const REST_MS = 3000;
 const load = (page) => import(`./${page}.js`);
 

@@ -22,7 +22,7 @@ export function Settings({topic, groups, again}) {
       <button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button></div>`)}</section>`)}
       <section><h2>Records and topic</h2>
         <div class="setting act"><p>Keeps ${plural(topic.replicationFactor, 'replica')} of each partition.</p><button onClick=${() => setReplicate(true)}>Change the replication factor…</button></div>
-        <div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>
+        ${!topic.mirror && html`<div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>`}
         <div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div></section></div>
     ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => setRemove(null)} />`}
     ${replicate && html`<${Replicate} topic=${topic} close=${() => { setReplicate(false); again(); }} />`}
@@ -61,6 +61,7 @@ function Remove({topic, groups, what, close}) {
   const size = `${bytes(topic.sizeBytes)} of records`;
   return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete ${size}`} run=${run} close=${close}>
     <p><strong>${size} are deleted, and do not come back.</strong></p>
+    ${topic.mirror && html`<p>Its link copies it anew, unless the link is paused or the source no longer has it.</p>`}
     <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : 'No group reads it now.'} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records a second are written to it.`}</p><//>`;
 }
 

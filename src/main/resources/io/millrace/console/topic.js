@@ -1,5 +1,5 @@
 // One topic: its figures, its partitions, and the tabs that have files of their own.
-import {html, useRef, useState, useAnswer, useLinked, Awaited, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, topicAddress} from './ui.js';
+import {html, useRef, useState, useAnswer, useLinked, Awaited, Facts, Failed, OnDemand, Table, Tabs, Text, TopicLink, Warn, linkAddress, topicAddress} from './ui.js';
 import {kept, useGroups, useTopics} from './answers.js';
 import {Chart} from './chart.js';
 import {bytes, count, duration, plural, short} from './format.js';
@@ -23,11 +23,12 @@ export default function Topic({name, tab = 'records', query, turn}) {
   const replicas = t.replicationFactor;
   const tabs = [['records', 'Records', ''], ['partitions', 'Partitions', '/partitions'], ...(groups ? [['groups', `Groups ${groups.length}`, '/groups']] : []), ...(t.settings ? [['settings', 'Settings', '/settings']] : [])];
   return html`
-    <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><button onClick=${() => setLike({})}>Write a record</button></div>
+    <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div>${t.mirror ? html`<p class="soft">A read-only mirror of <${Text} of=${t.mirror.sourceTopic} />${t.mirror.source && html` at <${Text} of=${t.mirror.source} />`}, by the link <a href=${linkAddress(t.mirror.link)}><${Text} of=${t.mirror.link} /></a>: <${Warn} when=${t.mirror.state !== 'copying'}>${t.mirror.state}<//>.</p>`
+      : html`<button onClick=${() => setLike({})}>Write a record</button>`}</div>
     <${Facts} facts=${[['Records/s', short(t.recordsInPerSecond)], ['Bytes/s', bytes(t.bytesInPerSecond)], ['Size', bytes(t.sizeBytes)], ['Kept', kept(t)], ['Partitions', `${t.partitionCount} × ${plural(replicas, 'replica')}`]]} />
     <${Tabs} label="About this topic" current=${tab} tabs=${tabs.map(([id, label, rest]) => [id, label, topicAddress(name, rest)])} />
     <${Failed} error=${error} again=${again} />
-    ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${setLike} />`}
+    ${tab === 'records' && html`<${Records} key=${turn} topic=${t} query=${query} writeLike=${!t.mirror && setLike} />`}
     ${tab === 'partitions' && html`<${Partitions} topic=${t} query=${query} again=${again} />`}
     ${tab === 'groups' && groups && (groups.length ? html`<${GroupTable} groups=${groups} />` : html`<p class="empty">No group reads this topic.</p>`)}
     ${tab === 'settings' && t.settings && html`<${Settings} topic=${t} groups=${groups || []} again=${again} />`}
@@ -56,7 +57,7 @@ function Partitions({topic, query, again}) {
   const blocked = partitions.filter((p) => p.blockingTransaction);
   return html`<${Chart} title="Records per second" of="topic:${topic.name}" format=${short} height=${120} />
     <p class="soft lead">${missing.length ? html`${plural(missing.length, 'partition')} short of a replica. <a href="#/why?about=${away === undefined ? `topic+${encodeURIComponent(topic.name)}` : `node+${away}`}">Why</a>` : unserved.length === 0 && 'Every replica is in sync.'}</p>
-    ${blocked.map((p) => html`<p class="note">Readers of committed records wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}. ${p.blockingTransaction.transactionalId ? html`<a href="#/transactions">Abort it…</a>`
+    ${blocked.map((p) => html`<p class="note">Readers of committed records wait in partition ${p.partition} at ${count(p.lastStableOffset)}, for the transaction <${Text} of=${p.blockingTransaction.transactionalId || `of producer ${p.blockingTransaction.producerId}`} />${p.blockingTransaction.ageMs >= 0 && `, open for ${duration(p.blockingTransaction.ageMs)}`}. ${topic.mirror ? 'Only the source can end it.' : p.blockingTransaction.transactionalId ? html`<a href="#/transactions">Abort it…</a>`
       : html`<button class="quiet" onClick=${() => setRepair({partition: p.partition, startOffset: p.lastStableOffset})}>Abort it…</button>`}</p>`)}
     ${unserved.slice(0, 10).map((p) => html`<p class="note">Partition ${p.partition} is not served. <a href="#/why?about=partition+${topic.name}+${p.partition}">Why</a>
       <button class="quiet" onClick=${() => setRepair({partition: p.partition})}>Accept the loss…</button></p>`)}

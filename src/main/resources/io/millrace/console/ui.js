@@ -65,6 +65,8 @@ export const Text = ({of}) => html`<bdi>${oneLine(String(of ?? ''), 5000)}</bdi>
 
 export const topicAddress = (name, rest = '') => `#/topics/${encodeURIComponent(name)}${rest}`;
 export const groupAddress = (name, rest = '') => `#/groups/${encodeURIComponent(name)}${rest}`;
+/** @type {(name: string) => string} */
+export const linkAddress = (name) => `#/links/${encodeURIComponent(name)}`;
 /** @type {(topic: string, partition: number, offset: string) => string} */
 export const recordAddress = (topic, partition, offset) => topicAddress(topic, `/records?from=offset&at=${offset}&partition=${partition}&open=${partition}:${offset}`);
 export const TopicLink = ({name}) => html`<a href=${topicAddress(name)}><${Text} of=${name} /></a>`;
@@ -220,6 +222,8 @@ export function Tabs({label, tabs, current}) {
  */
 function remedies({id = '', subject = '', record: r, todo = '', command = ''}) {
   const [, topic] = /^partition (\S+)/.exec(subject) || [];
+  const [, link] = /^millrace link describe (\S+)$/.exec(command) || [];
+  if (link) return [['Open the link', linkAddress(link)]];
   if (r) return [['Open the record', recordAddress(r.topic, r.partition, r.offset)], ['Skip it…', groupAddress(subject.slice('group '.length), `?skip=${r.topic}:${r.partition}:${r.offset}`)]];
   if (id.startsWith('open-transaction:')) return [['Abort it…', topic ? topicAddress(topic, '/partitions') : '#/transactions']];
   return topic && (todo + command).includes('accept-loss') ? [['Accept the loss…', topicAddress(topic, `/partitions?loss=${subject.split(' ')[2]}`)]] : [];

@@ -43,6 +43,7 @@ class ConsoleIT {
           List.of("#/why?about=group+delays", "What to do"),
           List.of("#/transactions", "No coordinator has an open transaction"),
           List.of("#/schemas", "No schema yet"),
+          List.of("#/links", "There is no link"),
           List.of("#/users", "Create a user"),
           List.of("#/quotas", "There is no quota"),
           List.of("#/config", "topic.defaults.retention.ms"),

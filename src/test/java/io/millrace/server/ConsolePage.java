@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.testing.BrowserPage;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -39,13 +41,15 @@ record ConsolePage(BrowserPage page) {
     var unused = page.eval("location.hash = " + Json.encode(address));
   }
 
-  /** Clicks the button or link with this text or label once it is enabled; in a dialog, there. */
+  /**
+   * Clicks the enabled button, link or checkbox with this text, label or name; in a dialog, there.
+   */
   void click(String label) {
     var unused =
         page.await(
             """
-            [...(document.querySelector('dialog') ?? document).querySelectorAll('button:enabled, a')]
-              .filter((e) => e.textContent === %1$s || e.ariaLabel === %1$s).slice(0, 1).map((e) => e.click()).length\
+            [...(document.querySelector('dialog') ?? document).querySelectorAll('button:enabled, a, [type=checkbox]')]
+              .filter((e) => [e.textContent, e.ariaLabel, e.name].includes(%1$s)).slice(0, 1).map((e) => e.click()).length\
             """
                 .formatted(Json.encode(label)));
   }
@@ -63,6 +67,26 @@ record ConsolePage(BrowserPage page) {
   /** The text of an element, once there is one. */
   String text(String selector) {
     return (String) page.await("document.querySelector(" + Json.encode(selector) + ").textContent");
+  }
+
+  /** Types the word that a dialog asks for, and clicks its button. */
+  void confirm(String typed, String button) {
+    fill("dialog input", typed);
+    click(button);
+  }
+
+  /** Checks what is shown on a dark phone; with {@code -Dmillrace.pictures} also wide. */
+  void assertUsable(String name) throws IOException {
+    page.look(PHONE, true);
+    List<String> faults = new ArrayList<>(faults(name + " phone"));
+    if (System.getProperty("millrace.pictures") != null) {
+      for (boolean isDark : new boolean[] {true, false}) {
+        page.look(WIDE, isDark);
+        faults.addAll(faults(name + (isDark ? " dark" : " light")));
+      }
+    }
+    page.look(WIDE, false);
+    assertThat(faults).isEmpty();
   }
 
   void awaitNoDialog() {

@@ -1,7 +1,5 @@
 package io.millrace.server;
 
-import static io.millrace.server.ConsolePage.PHONE;
-import static io.millrace.server.ConsolePage.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -94,20 +92,6 @@ class ConsoleTasksIT {
     }
   }
 
-  /** Checks what is shown on a dark phone; with {@code -Dmillrace.pictures} also wide. */
-  private static void assertUsable(String name) throws IOException {
-    page.look(PHONE, true);
-    List<String> faults = new ArrayList<>(console.faults(name + " phone"));
-    if (System.getProperty("millrace.pictures") != null) {
-      for (boolean isDark : new boolean[] {true, false}) {
-        page.look(WIDE, isDark);
-        faults.addAll(console.faults(name + (isDark ? " dark" : " light")));
-      }
-    }
-    page.look(WIDE, false);
-    assertThat(faults).isEmpty();
-  }
-
   private static void create(String topic, int partitions) throws Exception {
     broker.post("/v1/topics/" + topic, "{\"partitions\":" + partitions + "}");
   }
@@ -143,11 +127,6 @@ class ConsoleTasksIT {
     console.click("Write one like it");
   }
 
-  private static void confirm(String typed, String button) {
-    console.fill("dialog input", typed);
-    console.click(button);
-  }
-
   @Test
   void shouldWriteAnUnchangedRecordWithTheSameBytes() throws Exception {
     // given
@@ -167,7 +146,7 @@ class ConsoleTasksIT {
       writeLike("copies", offset);
       if (offset == 1) {
         page.awaitText("Keep the header");
-        assertUsable("write");
+        console.assertUsable("write");
       }
       console.click("Write");
       page.awaitText("Written to partition 0, offset " + (offset + 5));
@@ -296,7 +275,7 @@ class ConsoleTasksIT {
       shown = turn("Older", shown);
       older.addAll(shown);
     }
-    assertUsable("pages");
+    console.assertUsable("pages");
     List<String> newer = new ArrayList<>(shown);
     for (int i = 0; i < 3; i++) {
       shown = turn("Newer", shown);
@@ -378,7 +357,7 @@ class ConsoleTasksIT {
     String csv = download("saved.csv", 1, "9 records");
 
     // then
-    assertUsable("download");
+    console.assertUsable("download");
     assertThat(lines).contains("\"valueJson\":" + DIGITS + ",", "\"valueBase64\":\"+/8=\"");
     assertThat(lines.lines().map(line -> new JsonObject(line).getString("value")))
         .hasSize(9)
@@ -512,7 +491,7 @@ class ConsoleTasksIT {
       // when
       console.visit("#/why?about=group+packers");
       page.awaitText("Open the record");
-      assertUsable("stuck");
+      console.assertUsable("stuck");
       console.click("Open the record");
       assertThat(console.text("pre.whole")).isEqualTo("{broken");
       console.visit("#/groups/packers");
@@ -521,7 +500,7 @@ class ConsoleTasksIT {
       // then
       page.awaitText("Stop its consumers, skip the record here");
       page.awaitText("{broken");
-      assertUsable("skip");
+      console.assertUsable("skip");
       assertThat(page.eval("document.querySelector('dialog .main').disabled")).isEqualTo(true);
     }
     page.press("Escape");
@@ -529,7 +508,7 @@ class ConsoleTasksIT {
     console.click("Skip a record of parcels 1");
     console.click("Skip the record");
     page.awaitText("Offset 3 is skipped");
-    assertUsable("group");
+    console.assertUsable("group");
     assertThat(broker.get("/v1/groups/packers").getJsonArray("partitions"))
         .extracting(each -> ((JsonObject) each).getString("position"))
         .containsExactly("2", "4");
@@ -552,7 +531,7 @@ class ConsoleTasksIT {
     console.click("Register a schema");
     console.fill("[name=subject]", "crew-value");
     console.fill("dialog textarea", USER.formatted(""));
-    assertUsable("register");
+    console.assertUsable("register");
 
     // when
     console.click("Register");
@@ -566,17 +545,17 @@ class ConsoleTasksIT {
     // then
     page.awaitText("From version 1 to 2: 5 lines added, 0 removed.");
     assertThat(console.text(".difference")).contains("+       \"name\": \"age\",");
-    assertUsable("difference");
+    console.assertUsable("difference");
     console.click("Delete version 2…");
-    confirm("crew-value", "Delete version 2");
+    console.confirm("crew-value", "Delete version 2");
     console.awaitNoDialog();
     page.awaitText("Delete version 1");
     String versions = "/registry/subjects/crew-value/versions";
     assertThat(broker.send("GET", versions, "").body()).isEqualTo("[1]");
     console.click("Delete the subject…");
     page.awaitText("Producers no longer find its 1 version");
-    assertUsable("delete");
-    confirm("crew-value", "Delete the subject");
+    console.assertUsable("delete");
+    console.confirm("crew-value", "Delete the subject");
     page.awaitText("Register a schema");
     assertThat(broker.send("GET", versions, "").statusCode()).isEqualTo(404);
   }
@@ -623,7 +602,7 @@ class ConsoleTasksIT {
     console.fill("[name=clientId]", "*");
     console.fill("[name=value]", "1000000");
     page.awaitText("user ann with each client id may write 1.00 MB a second");
-    assertUsable("quota");
+    console.assertUsable("quota");
 
     // when
     console.click("Set");
@@ -636,7 +615,7 @@ class ConsoleTasksIT {
 
     // then
     page.awaitText("write 2.00 kB a second");
-    assertUsable("quotas");
+    console.assertUsable("quotas");
     console.click("Remove producer_byte_rate of user ann with each client id");
     console.click("Remove the quota");
     page.awaitText("There is no quota");
@@ -651,13 +630,13 @@ class ConsoleTasksIT {
       console.visit("#/topics/fees/partitions");
       console.click("Abort it…");
       page.awaitText("Transactional id");
-      assertUsable("transactions");
+      console.assertUsable("transactions");
 
       // when
       console.click("Abort billing-1");
       page.awaitText("is dropped, in fees");
-      assertUsable("abort");
-      confirm("abort", "Abort the transaction");
+      console.assertUsable("abort");
+      console.confirm("abort", "Abort the transaction");
 
       // then
       page.awaitText("No coordinator has an open transaction");
@@ -683,14 +662,14 @@ class ConsoleTasksIT {
     console.click("Accept the loss…");
     page.awaitText("is lost.");
     unused = page.errors();
-    assertUsable("loss");
-    confirm("__transaction_state", "Give up the records");
+    console.assertUsable("loss");
+    console.confirm("__transaction_state", "Give up the records");
     page.awaitText("The loss is accepted");
     console.visit("#/topics/taxes/partitions");
     console.click("Abort it…");
     page.awaitText("from offset 0 on, are dropped");
-    assertUsable("hanging");
-    confirm("abort", "Abort the transaction");
+    console.assertUsable("hanging");
+    console.confirm("abort", "Abort the transaction");
 
     // then
     page.awaitText("The transaction is aborted");
@@ -743,6 +722,6 @@ class ConsoleTasksIT {
     assertThat(console.text("dialog .failed"))
         .contains("may not WRITE topic 'crew'", "You lack the right");
     var unused = page.errors();
-    assertUsable("refused");
+    console.assertUsable("refused");
   }
 }

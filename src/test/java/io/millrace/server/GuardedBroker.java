@@ -56,8 +56,12 @@ final class GuardedBroker implements AutoCloseable {
     try (Reader file = Files.newBufferedReader(data.resolve("admin.properties"))) {
       login.load(file);
     }
-    login.put("bootstrap.servers", "127.0.0.1:" + server.port(Listener.KAFKA));
+    login.put("bootstrap.servers", address(Listener.KAFKA));
     return login;
+  }
+
+  String address(Listener listener) {
+    return "127.0.0.1:" + server.port(listener);
   }
 
   /** A producer whose open transaction has so many records in partition 0 of a topic. */

@@ -46,6 +46,7 @@ final class ConsoleFiles {
           "group.js",
           "groups.js",
           "icon.svg",
+          "links.js",
           "live.js",
           "nodes.js",
           "overview.js",

@@ -28,6 +28,11 @@ class ConsoleFilesTest {
   /** Its other files, which arrive only when their page or dialog is opened. */
   private static final int ON_DEMAND_BYTES = 55_000;
 
+  /** The page of links, which arrives only when it is opened. */
+  private static final String LINKS = "links.js";
+
+  private static final int LINKS_BYTES = 16_000;
+
   private static final int LIBRARY_BYTES = 75_000;
 
   /** What has to arrive, compressed, before the overview is there. */
@@ -142,8 +147,9 @@ class ConsoleFilesTest {
 
     // then
     assertThat(bytes(name -> !isLibrary(name) && always.contains(name))).isLessThan(OWN_BYTES);
-    assertThat(bytes(name -> !isLibrary(name) && !always.contains(name)))
+    assertThat(bytes(name -> !isLibrary(name) && !always.contains(name) && !name.equals(LINKS)))
         .isLessThan(ON_DEMAND_BYTES);
+    assertThat(bytes(LINKS::equals)).isLessThan(LINKS_BYTES);
     assertThat(bytes(ConsoleFilesTest::isLibrary)).isLessThan(LIBRARY_BYTES);
     assertThat(compressed).as("%s", first).isLessThan(FIRST_PAGE_BYTES);
   }
