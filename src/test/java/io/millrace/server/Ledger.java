@@ -342,6 +342,7 @@ final class Ledger {
   void onElected(PartitionId id, NodeId leader, List<OperatedNode> witnesses) {
     Account account = accounts.get(id);
     if (account == null
+        || world.node(leader).isGone() // It told what it had before the world wiped it.
         || !account.unknowable.intersects(account.owed)
         || !account.accepted.isEmpty()) {
       return;
