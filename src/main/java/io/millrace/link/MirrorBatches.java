@@ -3,6 +3,7 @@ package io.millrace.link;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.RecordReader;
 import io.millrace.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -82,8 +83,23 @@ final class MirrorBatches {
           "the batch at offset %s has leader epoch %s, expected 0 to %s"
               .formatted(base, epoch, leaderEpoch));
     }
-    if (BatchHeader.isControl(batch, 0) && batch.remaining() > TransactionMarker.MAX_BATCH_BYTES) {
-      throw corrupt("the marker at offset %s has %s bytes".formatted(base, batch.remaining()));
+    if (BatchHeader.isControl(batch, 0)) {
+      checkMarker(batch, base, count);
+    }
+  }
+
+  /** The log takes markers for a broker's own work, and reads them without doubt. */
+  private static void checkMarker(ByteBuffer batch, long base, int count) {
+    int compression = BatchHeader.compressionId(batch, 0);
+    if (batch.remaining() > TransactionMarker.MAX_BATCH_BYTES || count > 1 || compression != 0) {
+      throw corrupt(
+          "the marker at offset %s has %s bytes, %s records and compression %s"
+              .formatted(base, batch.remaining(), count, compression));
+    }
+    try (RecordReader records = RecordReader.of(batch, 0, TransactionMarker.MAX_BATCH_BYTES)) {
+      if (records.advance()) {
+        records.advance(); // It refuses bytes behind the record.
+      }
     }
   }
 

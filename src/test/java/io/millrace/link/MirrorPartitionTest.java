@@ -145,6 +145,23 @@ class MirrorPartitionTest {
     assertThat(fixture.mirror.isCopying()).isFalse();
   }
 
+  /** The bytes are the compression and the length of the record. */
+  @ParameterizedTest
+  @CsvSource({"22, 0x34", "61, 0x02"})
+  void shouldRefuseAMarkerThatCompactionCouldNotRead(int at, byte value) {
+    // given
+    ByteBuffer marker = new TransactionMarker(1, (short) 0, true, 0).toBatch(1).put(at, value);
+    BatchHeader.updateCrc(marker, 0);
+    source.append(marker);
+
+    // when
+    fixture.catchUp(source::answer);
+
+    // then
+    assertThat(fixture.mirror.status().cause()).isEqualTo(LagCause.INVALID_REPLY);
+    assertThat(fixture.log.endOffset()).isZero();
+  }
+
   @Test
   void shouldWaitAndNotStopForADeposedLeaderOfTheSource() {
     // given
