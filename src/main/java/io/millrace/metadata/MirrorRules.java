@@ -66,7 +66,10 @@ final class MirrorRules {
       begin(name, source);
     } else if (mirror == null || !mirror.state().copies()) {
       return;
-    } else if (!mirror.sourceId().isEmpty() && !mirror.sourceId().equals(source.sourceId())) {
+    } else if (mirror.sourceId().isEmpty()) {
+      // Topics get ids when their source is upgraded.
+      store(topic(name), mirror.withSourceId(source.sourceId()));
+    } else if (!mirror.sourceId().equals(source.sourceId())) {
       String reason =
           "the source's topic has id %s, not %s: it was created again, or this is another cluster"
               .formatted(source.sourceId(), mirror.sourceId());

@@ -84,6 +84,19 @@ class LinkRulesTest {
   }
 
   @Test
+  void shouldLearnTheIdThatATopicGetsWhenItsSourceIsUpgraded() {
+    // given
+    change(new FollowSource(ORDERS, "", "", List.of(0), Map.of(), 1));
+    change(source(ORDERS, 0));
+
+    // when
+    change(new FollowSource(ORDERS, "other", "", List.of(0), Map.of(), 1));
+
+    // then
+    assertThat(topic(ORDERS).mirror().orElseThrow().reason()).contains("it was created again");
+  }
+
+  @Test
   void shouldEndInOneEpochThatTheSourceWillNotReach() {
     // given
     change(source(ORDERS, 0, 7));

@@ -91,6 +91,10 @@ public record MirrorImage(
         otherLink, source, sourceId, state, reason, overrides, caughtUpMs, gaps, ending);
   }
 
+  public MirrorImage withSourceId(String id) {
+    return new MirrorImage(link, source, id, state, reason, overridden, caughtUpMs, gaps, ending);
+  }
+
   /** A copy with what its leaders have found. */
   public MirrorImage with(long newCaughtUpMs, List<Gap> found) {
     List<Gap> all =
