@@ -36,6 +36,7 @@ public final class Refusals {
       Set.of(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP);
 
   private static final String LOG_IN = "log in";
+  private static final String READ_ONLY = "write to a read-only topic";
 
   /** Clients can name themselves as they like. */
   private static final int MAX_NAME = 100;
@@ -93,9 +94,11 @@ public final class Refusals {
    */
   public void onRecords(
       String clientId, String address, String topic, ErrorCode error, String reason) {
-    if (OF_RECORDS.contains(error)) {
+    boolean isReadOnly = error == ErrorCode.POLICY_VIOLATION;
+    if (isReadOnly || OF_RECORDS.contains(error)) {
+      String what = isReadOnly ? READ_ONLY : "write";
       add(
-          new Refusal(Kind.RECORDS_REFUSED, clientId, address, "write", Resource.topic(topic)),
+          new Refusal(Kind.RECORDS_REFUSED, clientId, address, what, Resource.topic(topic)),
           reason);
     }
   }
@@ -176,7 +179,7 @@ public final class Refusals {
     }
     Wording wording =
         switch (refusal.kind()) {
-          case RECORDS_REFUSED -> ofRecords(name, resource.name(), count.reason);
+          case RECORDS_REFUSED -> ofRecords(name, refusal, count.reason);
           case RECORDS_MISSED -> ofDeletedRecords(name, resource.name(), count.reason);
           default ->
               refusal.what().equals(LOG_IN)
@@ -199,11 +202,14 @@ public final class Refusals {
 
   private record Wording(String text, String cause, String todo, String command) {}
 
-  private static Wording ofRecords(String client, String topic, String reason) {
+  private static Wording ofRecords(String client, Refusal refusal, String reason) {
+    String topic = refusal.resource().name();
     return new Wording(
         "Topic %s refuses records of client %s.".formatted(topic, client),
         sentence(reason),
-        "Change what the producer sends; or the topic's settings, if such records are welcome.",
+        refusal.what().equals(READ_ONLY)
+            ? "Let the producer write elsewhere while that is so."
+            : "Change what the producer sends; or the topic's settings, if such records are welcome.",
         ShellCommand.of("millrace topic describe", topic));
   }
 

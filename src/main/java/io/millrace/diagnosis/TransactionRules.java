@@ -51,6 +51,23 @@ public final class TransactionRules {
         List.of(Resource.topic(topic)));
   }
 
+  /** The problem with a transaction of a link's source that stays open in a mirror. */
+  public static Problem ofSource(TopicPartition partition, long startOffset, String link) {
+    String topic = partition.topic().value();
+    return new Problem(
+        Kind.OPEN_TRANSACTION,
+        List.of(
+            "partition " + topic + " " + partition.partition(), "topic " + topic, "link " + link),
+        Problem.SINCE_SEEN,
+        "A transaction stays open in partition %s of mirror %s; readers of committed records wait at offset %s."
+            .formatted(partition.partition(), topic, startOffset),
+        "It is open at the source of link %s, or its end is not copied yet.".formatted(link),
+        List.of(),
+        "End it at the source; a promotion waits for that. A failover aborts it here.",
+        "millrace link describe " + link,
+        List.of(Resource.CLUSTER, Resource.topic(topic)));
+  }
+
   /** The problem with a transaction; empty if it is not open for long. */
   public Optional<Problem> examine(OpenTransaction transaction, long nowMs) {
     if (!isLate(transaction.startMs(), nowMs) || transaction.partitions().isEmpty()) {

@@ -74,6 +74,7 @@ public final class NodeDiagnosis {
   private final ReaderFinder readers;
   private final TransactionExaminer transactions;
   private final HangingTransactionFinder hanging;
+  private final MirroredTransactionFinder mirrored;
   private final GroupRules groupRules;
   private final TransactionRules transactionRules;
   private final ProblemLog known;
@@ -102,6 +103,7 @@ public final class NodeDiagnosis {
     this.hanging =
         new HangingTransactionFinder(
             node.self(), node.partitions(), node.allTransactions()::listAll);
+    this.mirrored = new MirroredTransactionFinder(node, transactionRules);
     this.known = new ProblemLog(delayMs);
     node.metadata().onImage(node.events()::onImage);
     sampleTraffic();
@@ -235,9 +237,10 @@ public final class NodeDiagnosis {
     Future<Examined> statuses = withReaders(groups.examineAll(deadlineNanos));
     Future<List<OpenTransaction>> open = transactions.examine(deadlineNanos);
     Future<List<Problem>> endless = hanging.find(node.metadata().image(), deadlineNanos);
+    Future<List<Problem>> ofSources = mirrored.find(node.metadata().image(), deadlineNanos);
     Future<List<Problem>> own = node.vertx().executeBlocking(this::problemsOfNode, false);
     Future<Findings> result =
-        Future.join(statuses, open, endless, own)
+        Future.join(statuses, open, endless, ofSources, own)
             .transform(
                 done -> {
                   examination = null;
@@ -256,12 +259,14 @@ public final class NodeDiagnosis {
                   } else {
                     omissions.put("its transactions", GroupExaminer.reason(open.cause()));
                   }
-                  if (endless.succeeded()) {
-                    problems.addAll(endless.result());
-                  } else {
-                    omissions.put(
-                        "the transactions in its partitions",
-                        GroupExaminer.reason(endless.cause()));
+                  for (Future<List<Problem>> found : List.of(endless, ofSources)) {
+                    if (found.succeeded()) {
+                      problems.addAll(found.result());
+                    } else {
+                      omissions.put(
+                          "the transactions in its partitions",
+                          GroupExaminer.reason(found.cause()));
+                    }
                   }
                   problems.addAll(
                       own.succeeded() ? own.result() : List.of(unknownSelf(own.cause())));
