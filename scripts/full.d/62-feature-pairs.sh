@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs FeaturePairsIT with all cases of more seeds, each on a new cluster: every pair of a topic's features and of the ways to write and to read.
+# Runs FeaturePairsIT with all cases of more seeds, each on new clusters: every pair of a topic's features and of the ways to write and to read.
 # A failure names its seed and case.
 #
 # Environment: PAIRS_SEED (ten times the day of the year), the first seed; PAIRS_SEEDS (10), how many.

@@ -8,6 +8,7 @@ import io.millrace.testing.FreePorts;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class Cluster implements AutoCloseable {
       Map.ofEntries(
           Map.entry("security.mode", "enforce"),
           Map.entry("allow.everyone.if.no.acl.found", "true"),
+          Map.entry("links.max", "100"),
           Map.entry("event.loops", "2"),
           Map.entry("shutdown.timeout.ms", "1000"),
           Map.entry("offsets.topic.num.partitions", "3"),
@@ -61,7 +63,7 @@ final class Cluster implements AutoCloseable {
   private List<String> scraped = List.of();
   private long scrapedNanos = System.nanoTime();
 
-  Cluster(Path folder) throws IOException {
+  Cluster(Path folder) {
     this.folder = folder;
     List<Integer> ports = FreePorts.next(2 * SIZE);
     // Side by side: no node is ready before it has heard from the others.
@@ -80,8 +82,13 @@ final class Cluster implements AutoCloseable {
   }
 
   private static <T> List<T> onEach(Function<Integer, T> step) {
+    return sideBySide(SIZE, step);
+  }
+
+  /** Runs a step for each number from 1 to the count, each on a thread of its own. */
+  static <T> List<T> sideBySide(int count, Function<Integer, T> step) {
     List<CompletableFuture<T>> begun =
-        IntStream.rangeClosed(1, SIZE)
+        IntStream.rangeClosed(1, count)
             .mapToObj(
                 node ->
                     CompletableFuture.supplyAsync(
@@ -93,6 +100,7 @@ final class Cluster implements AutoCloseable {
   private Map<String, String> settings(int node, List<Integer> ports) {
     Map<String, String> settings = SettingPairs.ofBroker(data(node));
     settings.putAll(SETTINGS);
+    settings.put("link.config.dir", folder.toString());
     for (Listener listener : List.of(Listener.TCP, Listener.HTTP, Listener.KAFKA)) {
       settings.put(listener.port().name(), Integer.toString(FreePorts.next()));
     }
@@ -109,21 +117,25 @@ final class Cluster implements AutoCloseable {
   }
 
   /** The node that was first has made the administrator. */
-  private String adminPassword() throws IOException {
+  private String adminPassword() {
     Path file =
         IntStream.rangeClosed(1, SIZE)
             .mapToObj(node -> data(node).resolve("admin.properties"))
             .filter(Files::exists)
             .findFirst()
             .orElseThrow();
-    return Files.readString(file).replaceFirst("(?s).*password=\"(\\w+)\".*", "$1");
+    try {
+      return Files.readString(file).replaceFirst("(?s).*password=\"(\\w+)\".*", "$1");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   Path data(int node) {
     return folder.resolve("node-" + node);
   }
 
-  /** A folder for the files of commands. */
+  /** A folder for the files of commands and links. */
   Path folder() {
     return folder;
   }
@@ -132,14 +144,20 @@ final class Cluster implements AutoCloseable {
     return new Login("admin", password, ticket, nodes.get(node - 1));
   }
 
+  /** A user that {@link #newUser} has made. */
+  Login user(String name, int node) {
+    return new Login(name, name + "-secret", "", nodes.get(node - 1));
+  }
+
   Login newUser(String name, int node) throws Exception {
-    String secret = name + "-secret";
+    Login user = user(name, node);
+    String secret = user.password();
     ScramCredentialInfo info = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
     kafka
         .alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(name, info, secret)))
         .all()
         .get();
-    return new Login(name, secret, "", nodes.get(node - 1));
+    return user;
   }
 
   /** The series about groups that all nodes export; cases that ask meanwhile share a scrape. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs topics with drawn features ({@link Row}) and drawn ways to write and to read ({@link Way})
  * on one cluster, and holds their records, the lag of their groups and {@code why} against a model.
+ * Links copy to a second cluster.
  *
  * <p>A failure names its seed and case. {@code -Dmillrace.pairs.seed=7 -Dmillrace.pairs.cases=12}
  * runs that one alone; the cases are a pattern. By default the first ten run, of which the first
@@ -34,16 +35,19 @@ class FeaturePairsIT {
   private static final long CASE_LIMIT_SECONDS = 3 * Await.LIMIT.toSeconds();
 
   @TempDir Path folder;
+  @TempDir Path ofStandby;
 
-  /** Starts all cases; closing the stream stops the cluster. */
+  /** Starts all cases; closing the stream stops the clusters. */
   @TestFactory
   Stream<DynamicTest> shouldAgreeWithTheModel() throws IOException {
-    Cluster cluster = new Cluster(folder);
+    List<Cluster> clusters =
+        Cluster.sideBySide(2, number -> new Cluster(number == 1 ? folder : ofStandby));
+    Link.copySchemas(clusters.get(0), clusters.get(1));
     ExecutorService lanes = Executors.newFixedThreadPool(LANES);
     List<DynamicTest> tests = new ArrayList<>();
     for (Case drawn : Case.covering(SEED)) {
       if (Integer.toString(drawn.number()).matches(CASES)) {
-        Future<?> result = lanes.submit(() -> run(drawn, cluster));
+        Future<?> result = lanes.submit(() -> run(drawn, clusters));
         tests.add(DynamicTest.dynamicTest(drawn.toString(), () -> await(drawn, result)));
       }
     }
@@ -51,14 +55,19 @@ class FeaturePairsIT {
         .onClose(
             () -> {
               lanes.shutdownNow();
-              cluster.close();
+              Cluster.sideBySide(2, number -> close(clusters.get(number - 1)));
             });
   }
 
-  private static Case run(Case drawn, Cluster cluster) throws Exception {
+  private static Cluster close(Cluster cluster) {
+    cluster.close();
+    return cluster;
+  }
+
+  private static Case run(Case drawn, List<Cluster> clusters) throws Exception {
     long startNanos = System.nanoTime();
     Thread.currentThread().setName(drawn.toString());
-    try (Trial trial = new Trial(drawn, cluster)) {
+    try (Trial trial = new Trial(drawn, clusters.get(0), clusters.get(1))) {
       trial.run();
     }
     System.out.printf("pairs: %s, %.1f s%n", drawn, (System.nanoTime() - startNanos) / 1e9);
@@ -67,7 +76,8 @@ class FeaturePairsIT {
 
   private static void await(Case drawn, Future<?> result) throws InterruptedException {
     try {
-      result.get(CASE_LIMIT_SECONDS, TimeUnit.SECONDS);
+      // With a link, all is done in two clusters.
+      result.get(CASE_LIMIT_SECONDS * (drawn.rows().contains(Row.LINKS) ? 2 : 1), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new AssertionError(drawn + ": " + e.getCause().getMessage(), e.getCause());
     } catch (TimeoutException e) {

@@ -29,9 +29,17 @@ final class Groups {
 
   private final Trial trial;
   private final Http admin;
+  private final String prefix;
+  private final Cluster origin;
 
-  Groups(Trial trial) {
+  /**
+   * @param prefix of their names
+   * @param origin the cluster at which their offsets are committed; a mirror gets them by its link
+   */
+  Groups(Trial trial, String prefix, Cluster origin) {
     this.trial = trial;
+    this.prefix = prefix;
+    this.origin = origin;
     this.admin = trial.admin().http();
   }
 
@@ -44,13 +52,13 @@ final class Groups {
     private long missed;
 
     Group(String role, ToLongFunction<Model> position) throws Exception {
-      name = trial.topic() + "-" + role;
+      name = prefix + role;
       Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
       for (Model model : trial.models()) {
         positions.put(model, position.applyAsLong(model));
         offsets.put(trial.partition(model), new OffsetAndMetadata(positions.get(model)));
       }
-      trial.cluster().kafka().alterConsumerGroupOffsets(name, offsets).all().get();
+      origin.kafka().alterConsumerGroupOffsets(name, offsets).all().get();
       missed = sum(Model::missed);
       if (missed > 0) {
         trial.findings().expect("topic " + trial.topic(), Kind.GROUP_MISSED_RECORDS);

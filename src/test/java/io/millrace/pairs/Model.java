@@ -27,7 +27,7 @@ final class Model {
   }
 
   /**
-   * @param message null for the marker of a transaction
+   * @param message null for a marker
    */
   private record Entry(long offset, Message message, Outcome outcome) {}
 
@@ -44,6 +44,24 @@ final class Model {
     if (outcome == Outcome.COMMITTED || outcome == Outcome.ABORTED) {
       log.add(new Entry(end(), null, outcome));
     }
+  }
+
+  /** Aborts the open transaction, if there is one. */
+  void abortOpen() {
+    if (end(true) < end()) {
+      log.replaceAll(
+          each ->
+              each.outcome() == Outcome.OPEN
+                  ? new Entry(each.offset(), each.message(), Outcome.ABORTED)
+                  : each);
+      append(List.of(), Outcome.ABORTED);
+    }
+  }
+
+  /** Ends a mirror: a marker takes an offset, and the source's transaction is aborted. */
+  void promote() {
+    log.add(new Entry(end(), null, Outcome.PLAIN));
+    abortOpen();
   }
 
   void deleteBefore(long offset) {

@@ -26,7 +26,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,18 +36,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -126,7 +119,7 @@ enum Row {
       Message small = trial.messages().filler(1);
       Buffer zeros = small.value().copy().appendBytes(new byte[Trial.SEGMENT_BYTES / 2]);
       trial.write(model, List.of(small.withValue(zeros)));
-      int leader = trial.leader(model);
+      int leader = trial.leader(trial.cluster(), model);
       Path folder = trial.cluster().data(leader).resolve(trial.partition(model).toString());
       Trial.eventually(
           () -> {
@@ -146,21 +139,18 @@ enum Row {
   ACLS(Feature.ACCESS_CONTROL) {
     @Override
     void prepare(Trial trial) throws Exception {
-      List<AclBinding> acls = new ArrayList<>();
       for (Client writer : List.of(trial.writer(), trial.bystander())) {
-        acls.add(allow(writer, AclOperation.WRITE, ResourceType.TOPIC));
-        acls.add(allow(writer, AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID));
+        trial.allow(writer.login, ResourceType.TOPIC, AclOperation.WRITE);
+        trial.allow(writer.login, ResourceType.TRANSACTIONAL_ID, AclOperation.WRITE);
       }
-      acls.add(allow(trial.reader(), AclOperation.READ, ResourceType.TOPIC));
-      acls.add(allow(trial.reader(), AclOperation.READ, ResourceType.GROUP));
-      trial.cluster().kafka().createAcls(acls).all().get();
+      trial.allow(trial.reader().login, ResourceType.TOPIC, AclOperation.READ);
+      trial.allow(trial.reader().login, ResourceType.GROUP, AclOperation.READ);
     }
 
-    private AclBinding allow(Client client, AclOperation operation, ResourceType type) {
-      return new AclBinding(
-          new ResourcePattern(type, client.topic, PatternType.PREFIXED),
-          new AccessControlEntry(
-              "User:" + client.login.user(), "*", operation, AclPermissionType.ALLOW));
+    @Override
+    void onMirror(Trial trial) throws Exception {
+      trial.admin().run("link copy-acls " + trial.topic());
+      act(trial);
     }
 
     /** A stranger may not write, and who may write may not read. */
@@ -188,26 +178,31 @@ enum Row {
       Read both = new Read(model.partition(), model.end(), 0, true);
       limit(
           trial,
-          trial.writer(),
+          trial.writer().login,
           "producer_byte_rate",
           () -> {
             trial.write(model, List.of(trial.messages().filler(11 * BYTES_PER_SECOND)));
             trial.write(model, List.of(trial.messages().filler(1)));
           });
-      limit(trial, trial.reader(), "consumer_byte_rate", () -> trial.checkRead(both));
+      limit(trial, trial.reader().login, "consumer_byte_rate", () -> trial.checkRead(both));
+      Link link = trial.link().orElse(null);
+      if (link != null) {
+        Message large = trial.messages().filler(11 * BYTES_PER_SECOND);
+        limit(trial, link.user(), "consumer_byte_rate", () -> trial.write(model, List.of(large)));
+      }
     }
 
-    private void limit(Trial trial, Client client, String quota, Client.Step use) throws Exception {
-      setQuota(trial, client, quota, (double) BYTES_PER_SECOND);
+    private void limit(Trial trial, Login login, String quota, Client.Step use) throws Exception {
+      setQuota(trial, login, quota, (double) BYTES_PER_SECOND);
       use.run();
-      String subject = Trial.client(client.login);
+      String subject = Trial.client(login);
       Trial.eventually(
           () -> assertThat(trial.admin().http().why(subject).encode()).contains(quota));
-      setQuota(trial, client, quota, null);
+      setQuota(trial, login, quota, null);
     }
 
-    private void setQuota(Trial trial, Client client, String quota, Double rate) throws Exception {
-      ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", client.login.user()));
+    private void setQuota(Trial trial, Login login, String quota, Double rate) throws Exception {
+      ClientQuotaEntity user = new ClientQuotaEntity(Map.of("user", login.user()));
       ClientQuotaAlteration change = new ClientQuotaAlteration(user, List.of(new Op(quota, rate)));
       trial.cluster().kafka().alterClientQuotas(List.of(change)).all().get();
     }
@@ -219,9 +214,15 @@ enum Row {
     void act(Trial trial) throws Exception {
       long futureMs = System.currentTimeMillis() + TimeUnit.MINUTES.toMillis(50);
       for (Model model : trial.models()) {
+        if (trial.isPromoted()) {
+          // The source's record of the future would keep all that follows it.
+          trial.roll(model, UnaryOperator.identity());
+          trial.deleteBefore(model, model.end() - 1);
+        }
         trial.roll(model, first -> first.at(futureMs));
         model.deleteBefore(model.end() - 1);
       }
+      trial.link().ifPresent(Link::awaitCopied);
       trial.alter(RETENTION_MS, 1);
       trial.awaitOffsets(trial.admin());
     }
@@ -250,8 +251,9 @@ enum Row {
     /** Later rows write less than a segment, so nothing more is compacted. */
     @Override
     void finish(Trial trial) throws Exception {
-      // Tombstones of replicated partitions stay for half a minute at least.
-      boolean keepsTombstones = trial.has(REPLICAS) || trial.oneOf(true, false);
+      // Tombstones of replicated partitions stay for half a minute at least, and a mirror stops if
+      // it is behind for longer than they stay.
+      boolean keepsTombstones = trial.has(REPLICAS) || trial.has(LINKS) || trial.oneOf(true, false);
       if (!keepsTombstones) {
         trial.alter(DELETE_RETENTION_MS, 0);
       }
@@ -286,6 +288,11 @@ enum Row {
       trial.write(open, trial.messages().some());
       trial.findings().expect("topic " + trial.topic(), Kind.OPEN_TRANSACTION);
     }
+
+    @Override
+    void onMirror(Trial trial) {
+      trial.findings().expect("topic " + trial.topic(), Kind.OPEN_TRANSACTION);
+    }
   },
 
   /** The start of a partition may lie within a batch or a transaction. */
@@ -293,9 +300,7 @@ enum Row {
     @Override
     void finish(Trial trial) throws Exception {
       for (Model model : trial.models()) {
-        model.deleteBefore(trial.between(model.start() + 1, model.lastRecord()));
-        RecordsToDelete before = RecordsToDelete.beforeOffset(model.start());
-        trial.cluster().kafka().deleteRecords(Map.of(trial.partition(model), before)).all().get();
+        trial.deleteBefore(model, trial.between(model.start() + 1, model.lastRecord()));
       }
     }
   },
@@ -320,11 +325,19 @@ enum Row {
     }
 
     private void moveLeader(Trial trial, Model model) throws Exception {
+      moveLeader(trial, trial.cluster(), model);
+      Link link = trial.link().orElse(null);
+      if (link != null) {
+        moveLeader(trial, link.target(), model);
+      }
+    }
+
+    private void moveLeader(Trial trial, Cluster cluster, Model model) throws Exception {
       TopicPartition partition = trial.partition(model);
-      int old = trial.leader(model);
+      int old = trial.leader(cluster, model);
       List<Integer> replicas =
           IntStream.range(0, Cluster.SIZE).mapToObj(i -> (old + i) % Cluster.SIZE + 1).toList();
-      Admin kafka = trial.cluster().kafka();
+      Admin kafka = cluster.kafka();
       kafka
           .alterPartitionReassignments(
               Map.of(partition, Optional.of(new NewPartitionReassignment(replicas))))
@@ -333,8 +346,36 @@ enum Row {
       Trial.eventually(
           () -> {
             kafka.electLeaders(ElectionType.PREFERRED, Set.of(partition)).partitions().get();
-            assertThat(trial.leader(model)).as("the leader").isEqualTo(replicas.get(0));
+            assertThat(trial.leader(cluster, model)).as("the leader").isEqualTo(replicas.get(0));
           });
+    }
+  },
+
+  /**
+   * The topic is read through a mirror, which begins among the other rows' acts or after them all.
+   * Once that has ended, all rows act again.
+   */
+  LINKS(Feature.LINKS) {
+    @Override
+    void act(Trial trial) throws Exception {
+      if (!trial.isPromoted() && trial.oneOf(true, true, false)) {
+        trial.createLink();
+        trial.link().orElseThrow().interrupt();
+      }
+    }
+
+    @Override
+    void finish(Trial trial) throws Exception {
+      if (!trial.isPromoted() && trial.link().isEmpty()) {
+        trial.createLink();
+      }
+    }
+
+    @Override
+    void onMirror(Trial trial) throws Exception {
+      Link link = trial.link().orElseThrow();
+      link.checkReadOnly();
+      link.awaitCopied();
     }
   };
 
@@ -359,4 +400,7 @@ enum Row {
 
   /** Runs after the writes and before the reads, in the order of the rows. */
   void finish(Trial trial) throws Exception {}
+
+  /** Runs when the clients have moved to the mirror, before they read it. */
+  void onMirror(Trial trial) throws Exception {}
 }

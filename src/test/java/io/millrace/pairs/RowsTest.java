@@ -47,8 +47,6 @@ class RowsTest {
               TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
               Feature.ELIGIBLE_LEADERS,
               Feature.SAFE_OPERATIONS),
-          "it needs a second cluster, which LinkIT and LinkClusterIT have",
-          List.of(Feature.LINKS),
           "it replaces the timestamps by which the cases steer retention",
           List.of(TopicSettings.MESSAGE_TIMESTAMP_TYPE),
           "it has no effect on the records of users' topics",

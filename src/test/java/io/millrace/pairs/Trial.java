@@ -22,14 +22,23 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * The run of one {@link Case}: a topic with its own users and groups, and the model of it. Each
@@ -41,28 +50,48 @@ final class Trial implements AutoCloseable {
   private static final int PARTITIONS = 2;
 
   private final Case drawn;
-  private final Cluster cluster;
+  private final Cluster standby;
   private final Random random;
   private final Messages messages;
   private final List<Model> models = IntStream.range(0, PARTITIONS).mapToObj(Model::new).toList();
   private final Map<String, String> settings = new HashMap<>();
-  private final Findings findings = new Findings();
-  private final Login admin;
-  private final Client writer;
-  private final Client reader;
-  private final KafkaClient bystander;
+  private final List<Client> clients = new ArrayList<>();
   private int replicas = 1;
   private String producerCompression = "none";
 
-  Trial(Case drawn, Cluster cluster) throws Exception {
+  /** Null while there is none. */
+  private Link link;
+
+  // These change when the clients move to the standby.
+  private Cluster cluster;
+  private Findings findings;
+  private Login admin;
+  private Client writer;
+  private Client reader;
+  private KafkaClient bystander;
+
+  /**
+   * @param standby the cluster to which a link copies the topic
+   */
+  Trial(Case drawn, Cluster cluster, Cluster standby) throws Exception {
     this.drawn = drawn;
-    this.cluster = cluster;
+    this.standby = standby;
     this.random = Seeds.random(drawn.seed() * 1_000 + drawn.number());
     this.messages = new Messages(random);
-    this.admin = cluster.admin(someNode());
-    this.writer = drawn.writer().open(this, newUser("writer"));
-    this.reader = drawn.reader().open(this, newUser("reader"));
-    this.bystander = new KafkaClient(this, newUser("bystander"));
+    for (String role : List.of("writer", "reader", "bystander")) {
+      cluster.newUser(userName(role), 1);
+    }
+    connectTo(cluster);
+  }
+
+  private void connectTo(Cluster next) {
+    cluster = next;
+    findings = new Findings();
+    admin = next.admin(someNode());
+    writer = drawn.writer().open(this, next.user(userName("writer"), someNode()));
+    reader = drawn.reader().open(this, next.user(userName("reader"), someNode()));
+    bystander = new KafkaClient(this, next.user(userName("bystander"), someNode()));
+    clients.addAll(List.of(writer, reader, bystander));
   }
 
   void run() throws Exception {
@@ -72,9 +101,17 @@ final class Trial implements AutoCloseable {
     }
     NewTopic topic = new NewTopic(topic(), PARTITIONS, (short) replicas).configs(settings);
     cluster.kafka().createTopics(List.of(topic)).all().get();
-    for (int node = 1; node <= Cluster.SIZE; node++) {
-      awaitOffsets(cluster.admin(node));
+    exercise();
+    if (has(Row.LINKS)) {
+      moveToStandby();
+      exercise();
     }
+    check(new Groups(this, topic() + "-", cluster));
+  }
+
+  /** Writes to the topic, and makes all its features act. */
+  private void exercise() throws Exception {
+    awaitOffsetsAtAllNodes();
     List<Row> shuffled = new ArrayList<>(drawn.rows());
     Collections.shuffle(shuffled, random);
     for (Row row : shuffled) {
@@ -88,12 +125,48 @@ final class Trial implements AutoCloseable {
     for (Row row : drawn.rows()) {
       row.finish(this);
     }
+  }
+
+  private void check(Groups groups) throws Exception {
     awaitRecords();
     for (Model model : models) {
       checkReads(model);
     }
-    new Groups(this).check();
+    groups.check();
+    checkFindings();
+  }
+
+  private void checkFindings() {
     findings.checkAll(admin, "topic " + topic(), client(writer.login), client(reader.login));
+  }
+
+  /** Checks the mirror as the topic itself would be checked, and ends the link. */
+  private void moveToStandby() throws Exception {
+    Cluster source = cluster;
+    KafkaClient ofSource = bystander;
+    checkFindings();
+    connectTo(standby);
+    awaitOffsetsAtAllNodes();
+    for (Row row : drawn.rows()) {
+      row.onMirror(this);
+    }
+    check(new Groups(this, topic() + "-copied-", source));
+    link.end(ofSource);
+    link = null;
+  }
+
+  void createLink() throws Exception {
+    link = new Link(this, standby);
+  }
+
+  /** The link, while it copies the topic. */
+  Optional<Link> link() {
+    return Optional.ofNullable(link);
+  }
+
+  /** Whether the topic was a mirror, and is this cluster's now. */
+  boolean isPromoted() {
+    return cluster == standby && link == null;
   }
 
   /** Writes some records; in a transaction every other time, if the case has transactions. */
@@ -159,6 +232,12 @@ final class Trial implements AutoCloseable {
     assertThat(names).contains(error.name());
   }
 
+  private void awaitOffsetsAtAllNodes() {
+    for (int node = 1; node <= Cluster.SIZE; node++) {
+      awaitOffsets(cluster.admin(node));
+    }
+  }
+
   /** Waits until a node describes the partitions with the model's offsets. */
   void awaitOffsets(Login at) {
     eventually(
@@ -175,8 +254,8 @@ final class Trial implements AutoCloseable {
         });
   }
 
-  int leader(Model model) throws IOException {
-    return describe(admin).get(model.partition()).getInteger("leader");
+  int leader(Cluster in, Model model) throws IOException {
+    return describe(in.admin(1)).get(model.partition()).getInteger("leader");
   }
 
   private List<JsonObject> describe(Login at) throws IOException {
@@ -241,6 +320,33 @@ final class Trial implements AutoCloseable {
     settings.put(setting.name(), value.toString());
   }
 
+  /** The value that {@link #set} has given a setting. */
+  Optional<String> given(Setting<?> setting) {
+    return Optional.ofNullable(settings.get(setting.name()));
+  }
+
+  /** Deletes the records before an offset, once a link has copied them. */
+  void deleteBefore(Model model, long offset) throws Exception {
+    link().ifPresent(Link::awaitCopied);
+    model.deleteBefore(offset);
+    RecordsToDelete before = RecordsToDelete.beforeOffset(offset);
+    cluster.kafka().deleteRecords(Map.of(partition(model), before)).all().get();
+  }
+
+  /** Allows a user operations on all that is named after the topic. */
+  void allow(Login login, ResourceType type, AclOperation... operations) throws Exception {
+    ResourcePattern named = new ResourcePattern(type, topic(), PatternType.PREFIXED);
+    List<AclBinding> acls =
+        Stream.of(operations)
+            .map(
+                operation ->
+                    new AccessControlEntry(
+                        "User:" + login.user(), "*", operation, AclPermissionType.ALLOW))
+            .map(entry -> new AclBinding(named, entry))
+            .toList();
+    cluster.kafka().createAcls(acls).all().get();
+  }
+
   /** Changes a setting of the topic that exists, and waits until all nodes have it. */
   void alter(Setting<?> setting, Object value) throws IOException {
     JsonObject change = JsonObject.of("settings", JsonObject.of(setting.name(), value.toString()));
@@ -267,7 +373,11 @@ final class Trial implements AutoCloseable {
   }
 
   Login newUser(String role) throws Exception {
-    return cluster.newUser(topic() + "-" + role, someNode());
+    return cluster.newUser(userName(role), someNode());
+  }
+
+  private String userName(String role) {
+    return topic() + "-" + role;
   }
 
   /** The subject under which {@code why} knows a user. */
@@ -356,8 +466,6 @@ final class Trial implements AutoCloseable {
 
   @Override
   public void close() {
-    writer.close();
-    reader.close();
-    bystander.close();
+    clients.forEach(Client::close);
   }
 }
