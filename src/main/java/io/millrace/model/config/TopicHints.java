@@ -7,6 +7,16 @@ import java.util.List;
  * effect: they tune how Kafka stores records, and change nothing that a client can read.
  */
 final class TopicHints {
+  private static final Setting<?> FILE_DELETE_DELAY_MS =
+      Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE)
+          .doc("Delay before Kafka deletes the files of a deleted segment.");
+  private static final Setting<?> PREALLOCATE =
+      Setting.bool("preallocate", false)
+          .doc("Whether a new segment's file is created with its full size.");
+
+  /** The hints that every release of Kafka knows. */
+  static final List<Setting<?>> OLD = List.of(FILE_DELETE_DELAY_MS, PREALLOCATE);
+
   static final List<Setting<?>> ALL =
       List.of(
           Setting.integer("compression.gzip.level", -1, -1, 9)
@@ -16,10 +26,8 @@ final class TopicHints {
               .doc("Compression level of lz4 on the server."),
           Setting.integer("compression.zstd.level", 3, -131_072, 22)
               .doc("Compression level of zstd on the server."),
-          Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE)
-              .doc("Delay before Kafka deletes the files of a deleted segment."),
-          Setting.bool("preallocate", false)
-              .doc("Whether a new segment's file is created with its full size."),
+          FILE_DELETE_DELAY_MS,
+          PREALLOCATE,
           Setting.bool("remote.log.copy.disable", false)
               .doc("Whether copying to tiered storage is stopped."),
           Setting.bool("remote.log.delete.on.disable", false)

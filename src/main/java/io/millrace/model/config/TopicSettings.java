@@ -221,6 +221,11 @@ public final class TopicSettings {
     return TopicHints.ALL.contains(setting);
   }
 
+  /** True if the setting is a hint that earlier releases of Kafka do not know. */
+  public static boolean isRecentHint(Setting<?> setting) {
+    return isHint(setting) && !TopicHints.OLD.contains(setting);
+  }
+
   /** True if this sets a hint to another value than its default, which earlier releases refuse. */
   public static boolean changesHint(String name, String value) {
     return !value.isEmpty()

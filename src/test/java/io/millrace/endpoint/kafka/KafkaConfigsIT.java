@@ -166,8 +166,10 @@ final class KafkaConfigsIT {
     assertThat(copied)
         .contains("retention.ms", "segment.jitter.ms")
         .doesNotContain("flush.mode", "validate.records")
+        .as("so that the copy loses them when the topic does")
+        .contains("preallocate", "file.delete.delay.ms")
         .as("which Kafka has from 4.4 on")
-        .doesNotContain("errors.deadletterqueue.group.enable");
+        .doesNotContain("errors.deadletterqueue.group.enable", "remote.copy.lag.ms");
     assertThat(describe(resource()).get("flush.mode").value()).isEqualTo("ack");
   }
 

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Tools that copy a topic's settings to another cluster skip read-only ones, and a Kafka server
  * refuses all of a topic's settings if it does not know one of them. So settings that only this
- * server has are reported as read-only, and so are those with a fixed value here and hints that are
- * not set, since earlier releases of Kafka do not know all of them.
+ * server has are reported as read-only, and so are those with a fixed value here and recent hints
+ * that are not set, since earlier releases of Kafka do not know all of them. MirrorMaker does not
+ * remove a read-only setting from its copy either.
  */
 final class TopicConfigs {
   private static final SettingValues DEFAULTS = TopicSettings.of(Map.of());
@@ -80,7 +81,7 @@ final class TopicConfigs {
               setting,
               TopicSettings.isOnlyHere(setting)
                   || TopicSettings.isFixed(setting)
-                  || (TopicSettings.isHint(setting) && !isSet),
+                  || (TopicSettings.isRecentHint(setting) && !isSet),
               told(setting, node.levels(topic, setting), replicas)));
     }
     return all;
