@@ -6,11 +6,13 @@
 #
 # Reads: nodes (1 or 3), work (a directory), kafka_libraries (a directory of jars), load (the command of Load.java), root (of the project),
 # flush (async by default; ack: an fsync before each acknowledgement), tls (if set, a directory with certificate.pem and key.pem: clients
-# need TLS then, and Millrace's start is not timed), millrace_ports (32000: where Millrace's ports begin).
+# need TLS then, and Millrace's start is not timed), millrace_ports and kafka_ports (32000 and 31000: where their ports
+# begin), kafka_settings (more lines for Kafka's properties).
 # shellcheck shell=bash disable=SC2154
 
 pids=()
 bootstrap=
+kafka_ports=31000
 
 # begin_ready PORT: a process that waits for a broker at that port; end_ready sets started_ms.
 begin_ready() {
@@ -36,7 +38,7 @@ addresses() {
 # What Kafka ships as config/server.properties, with loopback addresses.
 kafka_properties() {
   local i=$1 listeners
-  listeners=PLAINTEXT://127.0.0.1:$((31000 + 10 * i)),CONTROLLER://127.0.0.1:$((31001 + 10 * i))${tls:+,SSL://127.0.0.1:$((31002 + 10 * i))}
+  listeners=PLAINTEXT://127.0.0.1:$((kafka_ports + 10 * i)),CONTROLLER://127.0.0.1:$((kafka_ports + 1 + 10 * i))${tls:+,SSL://127.0.0.1:$((kafka_ports + 2 + 10 * i))}
   cat <<END
 process.roles=broker,controller
 node.id=$i
@@ -45,7 +47,7 @@ advertised.listeners=$listeners
 inter.broker.listener.name=PLAINTEXT
 controller.listener.names=CONTROLLER
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL
-controller.quorum.bootstrap.servers=$(addresses 31001)
+controller.quorum.bootstrap.servers=$(addresses $((kafka_ports + 1)))
 num.network.threads=3
 num.io.threads=8
 socket.send.buffer.bytes=102400
@@ -62,6 +64,7 @@ transaction.state.log.min.isr=1
 log.retention.hours=168
 log.segment.bytes=1073741824
 log.retention.check.interval.ms=300000
+${kafka_settings:-}
 END
   [ "${flush:-async}" = async ] || echo log.flush.interval.messages=1
   if [ -n "${tls:-}" ]; then
@@ -74,15 +77,17 @@ END
 kafka_controllers() {
   local i all=
   for ((i = 1; i <= nodes; i++)); do
-    all+=${all:+,}$i@127.0.0.1:$((31001 + 10 * i)):AAAAAAAAQACAAAAAAAAA${i}Q
+    all+=${all:+,}$i@127.0.0.1:$((kafka_ports + 1 + 10 * i)):AAAAAAAAQACAAAAAAAAA${i}Q
   done
   echo "$all"
 }
 
+KAFKA_JVM=(-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
+  -XX:MaxInlineLevel=15 -Djava.awt.headless=true)
+
 # run_kafka I: what kafka-run-class.sh of the release runs, in the background.
 run_kafka() {
-  java -Xmx1G -Xms1G -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
-    -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=15 -Djava.awt.headless=true -Dlog4j2.level=ERROR \
+  java -Xmx1G -Xms1G "${KAFKA_JVM[@]}" -Dlog4j2.level=ERROR \
     -cp "$kafka_libraries/*" kafka.Kafka "$work/kafka-$1.properties" >"$work/kafka-$1.log" 2>&1 </dev/null &
   pids[$1]=$!
   disown "$!"
@@ -97,9 +102,9 @@ start_kafka() {
       --initial-controllers "$(kafka_controllers)" -c "$work/kafka-$i.properties" >"$work/format-$i.log" 2>&1 ||
       { tail -n 3 "$work/format-$i.log" >&2; exit 1; }
   done
-  bootstrap=$(addresses 31000)
-  [ -z "${tls:-}" ] || bootstrap=$(addresses 31002)
-  begin_ready 31010
+  bootstrap=$(addresses "$kafka_ports")
+  [ -z "${tls:-}" ] || bootstrap=$(addresses $((kafka_ports + 2)))
+  begin_ready $((kafka_ports + 10))
   local begun
   begun=$(date +%s%3N)
   for ((i = 1; i <= nodes; i++)); do run_kafka "$i"; done
@@ -111,7 +116,8 @@ millrace_ports=32000
 node_host() { echo 127.0.0.1; }
 node_port() { local_port "$millrace_ports" "$@"; }
 node_data() { echo "$NODES_DIR/data-$1"; }
-node_command() { :; }
+# A node has a session of its own, and would outlive a script that is killed.
+node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
 node_settings() {
   [ "${flush:-async}" = async ] || echo topic.defaults.flush.mode=ack
   [ -z "${tls:-}" ] || printf '%s\n' kafka.tls.enable=true "tls.certificate.file=$tls/certificate.pem" "tls.key.file=$tls/key.pem"

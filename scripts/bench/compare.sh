@@ -68,8 +68,6 @@ done
 
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
-# A node has a session of its own, and would outlive a script that is killed.
-node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
 
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 \
   -keyout "$work/key.pem" -out "$work/certificate.pem" 2>"$work/err" || refuse "openssl made no certificate: $(<"$work/err")"

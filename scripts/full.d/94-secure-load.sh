@@ -22,7 +22,6 @@ for node in 1 2 3; do
   certify "$node" -CA "$work/authority.pem" -CAkey "$work/authority.key" -addext basicConstraints=CA:FALSE
 done
 
-node_command() { printf '%s\n' setpriv --pdeathsig KILL; }
 node_settings() {
   printf '%s\n' security.mode=enforce tls.engine=boringssl kafka.tls.enable=true log.retention.check.interval.ms=10000 \
     "tls.certificate.file=$work/$1.pem" "tls.key.file=$work/$1.key" \

@@ -20,6 +20,14 @@ final class CpuTime {
     this.uncounted = "(?s)(C[12] Compiler" + (others.isEmpty() ? "" : "|" + others) + ").*";
   }
 
+  /** The nanoseconds of a whole process. */
+  static long withCompiler(String pid) throws IOException {
+    return ProcessHandle.of(Long.parseLong(pid))
+        .flatMap(process -> process.info().totalCpuDuration())
+        .orElseThrow(() -> new IOException("the measured process " + pid + " has ended"))
+        .toNanos();
+  }
+
   long nanos() throws IOException {
     long nanos = 0;
     try (DirectoryStream<Path> all = Files.newDirectoryStream(threads)) {

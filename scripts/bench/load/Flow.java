@@ -154,6 +154,13 @@ final class Flow {
     }
   }
 
+  /** Sleeps rather than spins: the broker needs that processor. */
+  static void awaitDue(long due) {
+    for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
+      LockSupport.parkNanos(Math.max(left, 500_000));
+    }
+  }
+
   /** Sends all records; the first is due at this {@link System#nanoTime}. */
   void write(long begun) {
     byte[] padding = new byte[load.size()];
@@ -164,10 +171,7 @@ final class Flow {
           break;
         }
         long due = begun + (long) (i * (1e9 / load.rate()));
-        // It sleeps rather than spins: the broker needs that processor.
-        for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-          LockSupport.parkNanos(Math.max(left, 500_000));
-        }
+        awaitDue(due);
         byte[] value = padding.clone();
         ByteBuffer.wrap(value).putLong(due).putInt(i);
         byte[] key =

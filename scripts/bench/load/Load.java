@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -26,6 +27,7 @@ final class Load {
       ping-pong BOOTSTRAP TOPIC RECORDS SIZE           one record at a time: sent (acks=all) until it is received
       flow BOOTSTRAP TOPIC GROUPS RATE SECONDS SIZE    records at a rate, read by each of the groups
       paced TOPIC,... RATE WARM_UP SECONDS BOOTSTRAP=PID,... ...  keyed 1 KiB records to the first topic of each cluster at once
+      copied SOURCE=PID TEXT RATE,... WARM_UP SECONDS ROUNDS NAME,TOPIC,BOOTSTRAP,COPY,PID... ...  the same through each copier in turn
       write|read BOOTSTRAP TOPIC PID UNCOUNTED SECONDS  1 KiB records as fast as possible; CPU time of the broker with this pid
       connections BOOTSTRAP COUNT                      opens them, asks one question each, holds them until stdin ends
       ready HOST PORT                                  reads when a broker was started (ms since 1970), waits for it
@@ -60,6 +62,14 @@ final class Load {
               number(args[3]),
               number(args[4]),
               List.of(args).subList(5, args.length));
+      case "copied" ->
+          new Copied(args[1], Files.readAllBytes(Path.of(args[2])))
+              .run(
+                  Stream.of(args[3].split(",")).mapToInt(Load::number).toArray(),
+                  number(args[4]),
+                  number(args[5]),
+                  number(args[6]),
+                  List.of(args).subList(7, args.length));
       case "write" -> steady(args).write(args[1], args[2]);
       case "read" -> steady(args).read(args[1], args[2]);
       case "transactions" ->

@@ -79,10 +79,7 @@ final class Paced {
     long cpuNanos = 0;
     long withoutCompiler = 0;
     for (String pid : pids) {
-      ProcessHandle broker =
-          ProcessHandle.of(Long.parseLong(pid))
-              .orElseThrow(() -> new IOException("a broker of " + bootstrap + " has ended"));
-      cpuNanos += broker.info().totalCpuDuration().orElseThrow().toNanos();
+      cpuNanos += CpuTime.withCompiler(pid);
       withoutCompiler += new CpuTime(pid, "").nanos();
     }
     samples.add(new Sample(System.nanoTime(), flow.received(), cpuNanos, withoutCompiler));
