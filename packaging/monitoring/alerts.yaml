@@ -99,11 +99,11 @@ groups:
           summary: "{{ $labels.instance }} does not report the lag of some groups"
           description: "No alert covers them. Either their partitions do not answer, or there are more than metrics.max.group.lags."
       - alert: MillraceLinkBehind
-        expr: max by (link) (millrace_link_lag_seconds) > 300 or sum by (link) (millrace_link_partitions{cause="stopped"}) > 0
+        expr: max by (link) (millrace_link_lag_seconds) > 300 or sum by (link) (millrace_link_partitions{cause="stopped"}) > 0 or max by (link) (millrace_link_failing) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Link {{ $labels.link }} is behind its source, or a mirror of it has stopped"
+          summary: "Link {{ $labels.link }} is behind its source or fails, or a mirror of it has stopped"
           description: "A failover now would lose records. 'millrace link describe {{ $labels.link }}' names the cause."
       - alert: MillraceDiskLow
         expr: millrace_disk_free_bytes / millrace_disk_total_bytes < 0.15

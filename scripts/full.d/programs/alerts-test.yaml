@@ -54,11 +54,14 @@ tests:
       - {series: 'millrace_link_lag_seconds{instance="1", link="peak"}', values: 0x3 900x2}
       - {series: 'millrace_link_lag_seconds{instance="1", link="fine"}', values: 20x6}
       - {series: 'millrace_link_partitions{instance="1", link="fine", cause="rate_limit"}', values: 3x6}
+      - {series: 'millrace_link_failing{instance="1", link="fine"}', values: 0x6}
+      - {series: 'millrace_link_failing{instance="1", link="refused"}', values: 1x6}
     promql_expr_test:
       - eval_time: 6m
         expr: count by (alertname, link) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="MillraceLinkBehind", link="late"}', value: 1}
+          - {labels: '{alertname="MillraceLinkBehind", link="refused"}', value: 1}
           - {labels: '{alertname="MillraceLinkBehind", link="stopped"}', value: 1}
 
   - name: disks fill up

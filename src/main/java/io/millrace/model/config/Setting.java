@@ -364,9 +364,13 @@ public final class Setting<T> {
     } catch (IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
-          "%s is '%s', expected %s%s (default %s)"
+          "%s is '%s', expected %s%s%s"
               .formatted(
-                  name, text, type().equals("choice") ? "" : type() + ", ", range(), defaultText()),
+                  name,
+                  text,
+                  type().equals("choice") ? "" : type() + ", ",
+                  range(),
+                  defaultText().isEmpty() ? "" : " (default " + defaultText() + ")"),
           e);
     }
   }

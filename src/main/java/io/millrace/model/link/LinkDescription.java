@@ -68,11 +68,16 @@ public record LinkDescription(
 
   /** As {@link Mirror#lag}, of those that have not ended. */
   public long lag() {
-    return sum(readOnly().mapToLong(Mirror::lag));
+    return isUnseen() ? -1 : sum(readOnly().mapToLong(Mirror::lag));
   }
 
   public long behindMs() {
-    return most(readOnly().mapToLong(Mirror::behindMs));
+    return isUnseen() ? -1 : most(readOnly().mapToLong(Mirror::behindMs));
+  }
+
+  /** Whether it is not known yet which topics the source has. */
+  private boolean isUnseen() {
+    return mirrors.isEmpty() && status.syncedMs() < 0;
   }
 
   public String cause() {

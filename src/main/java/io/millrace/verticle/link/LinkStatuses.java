@@ -80,6 +80,16 @@ public record LinkStatuses(
         "millrace.link.partitions",
         "Partitions of mirrors that this node leads, by the cause for which they do not keep up.",
         this::causes);
+    metrics.gauges(
+        "millrace.link.failing",
+        "1 on the controller's node while a link cannot copy topics, settings or groups' offsets.",
+        () ->
+            links.get().entrySet().stream()
+                .map(
+                    link ->
+                        Metrics.Sample.of(
+                            link.getValue().problem().isEmpty() ? 0 : 1, "link", link.getKey()))
+                .toList());
   }
 
   private List<Metrics.Sample> samples(ToDoubleFunction<Stream<MirrorStatus>> value) {

@@ -400,6 +400,18 @@ class LinkIT {
     assertThat(http("GET", "/metrics", "")).contains("millrace_link_lag_records{link=\"web\"} 0");
   }
 
+  @Test
+  void shouldClaimNoLagBeforeItHasSeenTheSource() throws Exception {
+    // when
+    CommandResult created = west.tryCommand("link create void --from " + west.address());
+
+    // then
+    assertThat(created.err()).contains("is this cluster itself");
+    assertThat(http("GET", "/v1/links/void", "")).contains("\"lag\":\"-1\",\"behindMs\":\"-1\"");
+    assertThat(http("GET", "/metrics", "")).contains("millrace_link_failing{link=\"void\"} 1");
+    west.command("link delete void");
+  }
+
   private static String http(String method, String path, String body) throws Exception {
     HttpResponse<String> response =
         HttpClient.newBuilder()
