@@ -44,7 +44,7 @@ public sealed interface LinkChange {
 
     /** Whether a mirror's epoch is raised: early, so that it need not wait for that. */
     public static boolean isNear(int sourceEpoch, int mirrorEpoch) {
-      return mirrorEpoch - sourceEpoch < EPOCH_LEAD / 2;
+      return (long) mirrorEpoch - sourceEpoch < EPOCH_LEAD / 2;
     }
   }
 
