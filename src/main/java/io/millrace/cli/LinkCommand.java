@@ -301,6 +301,12 @@ final class LinkCommand implements Runnable {
 
   private void printSwitch(AdminSession session, LinkDescription link) throws InterruptedException {
     LinkText.notes(link).forEach(this::print);
+    if (link.status().syncedMs() >= 0) {
+      print(
+          link.status().groups() > 0
+              ? "the offsets of %s groups were copied".formatted(link.status().groups())
+              : "no group's offsets were copied; a source hides those that the link's user may not describe");
+    }
     String addresses = session.kafkaAddresses();
     print(
         addresses.isEmpty()

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Links as lines for a terminal. */
 final class LinkText {
@@ -127,12 +128,17 @@ final class LinkText {
                               gap.fromOffset(),
                               gap.endOffset() - 1)));
     }
-    link.status()
-        .stillWritten()
+    link.mirrors().stream()
+        .filter(mirror -> link.status().stillWritten().contains(mirror.topic()))
         .forEach(
-            topic ->
+            mirror ->
                 lines.add(
-                    topic + ": the source is still written to, and those records are not copied"));
+                    "%s: the source is still written to, and those records are not copied; its partitions ended here at the offsets %s"
+                        .formatted(
+                            mirror.topic(),
+                            mirror.partitions().stream()
+                                .map(partition -> known(partition.end().endOffset()))
+                                .collect(Collectors.joining(", ")))));
     return lines;
   }
 

@@ -169,7 +169,7 @@ public final class MirrorPartition {
                 theirs.endOffset(),
                 log.endOfEpoch(theirs.leaderEpoch() < 0 ? last : theirs.leaderEpoch()).endOffset());
     checkedEpoch = reply.leaderEpoch();
-    sourceStart = 0; // Another leader may have more.
+    sourceStart = reply.logStartOffset(); // Another leader may have more.
     doubtedFrom = common < log.endOffset() ? common : NONE;
     return true;
   }

@@ -2,6 +2,7 @@ package io.millrace.link;
 
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicSettings;
@@ -12,7 +13,9 @@ import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The choice of a link among its source's topics, and what their mirrors need. */
@@ -21,6 +24,9 @@ public final class MirrorTopics {
   private static final NamePattern INTERNAL =
       NamePattern.of(
           "__.*|_redpanda\\..*|mm2-.*\\.internal|.*\\.checkpoints\\.internal|(.*\\.)?heartbeats");
+
+  /** A comma outside a repetition; no topic's name has one. */
+  private static final Pattern LIST_COMMA = Pattern.compile(",(?!\\d*}) *");
 
   private final LinkImage link;
   private final NamePattern names;
@@ -31,8 +37,23 @@ public final class MirrorTopics {
    */
   public MirrorTopics(LinkImage link, int maxRequestBytes) {
     this.link = link;
-    this.names = NamePattern.of(link.settings().get(LinkSettings.TOPICS));
+    this.names =
+        NamePattern.of(
+            LIST_COMMA.matcher(link.settings().get(LinkSettings.TOPICS)).replaceAll("|"));
     this.maxRequestBytes = maxRequestBytes;
+  }
+
+  /** If the link lists its topics by name, those that none of these matches. */
+  public List<String> namedButNotIn(Set<String> shown) {
+    List<String> parts = List.of(names.text().split("\\|", -1));
+    return parts.stream().allMatch(TopicName::isValid)
+        ? parts.stream()
+            .filter(
+                part ->
+                    !shown.contains(part)
+                        && shown.stream().noneMatch(NamePattern.of(part)::matches))
+            .toList()
+        : List.of();
   }
 
   /** Whether a topic of this name gets a mirror; an internal one only if it is named literally. */

@@ -65,7 +65,9 @@ public interface Source {
   /**
    * The offsets of groups.
    *
+   * @param active those that have members
    * @param problem why some may be missing; empty if none is
    */
-  record Groups(Map<String, List<GroupRequest.OffsetCommit>> offsets, String problem) {}
+  record Groups(
+      Map<String, List<GroupRequest.OffsetCommit>> offsets, Set<String> active, String problem) {}
 }

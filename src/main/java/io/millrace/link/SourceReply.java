@@ -19,8 +19,13 @@ public sealed interface SourceReply {
    *
    * @param leaderEpoch the source's present one
    * @param end -1 in both parts if the source keeps no epochs
+   * @param logStartOffset 0 if it was not asked for
    */
-  record EpochEnded(int leaderEpoch, EpochEnd end) implements SourceReply {}
+  record EpochEnded(int leaderEpoch, EpochEnd end, long logStartOffset) implements SourceReply {
+    public EpochEnded(int leaderEpoch, EpochEnd end) {
+      this(leaderEpoch, end, 0);
+    }
+  }
 
   /** The source's log does not have the offset. */
   record OutOfRange(long logStartOffset) implements SourceReply {}

@@ -140,6 +140,11 @@ final class LinkRules {
     if (next.isEnded() || next == MirrorState.STOPPED) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "a link cannot be switched to " + next);
     }
+    if (next == MirrorState.PROMOTING && draft.image().mirrorsOf(link.name()).isEmpty()) {
+      throw refused(
+          "link '%s' has no mirror to promote; see 'millrace link describe %s'"
+              .formatted(link.name(), link.name()));
+    }
     boolean isNamed = !wanted.topics().isEmpty();
     if (!isNamed && changes("link '" + link.name() + "'", link.state(), next)) {
       draft.add(new LinkChanged(link.in(next)));

@@ -103,7 +103,7 @@ final class SimulatedSource {
 
     @Override
     public CompletionStage<Groups> groups(Predicate<String> groups, Set<String> topics) {
-      return ask(() -> new Groups(Map.of(), ""));
+      return ask(() -> new Groups(Map.of(), Set.of(), ""));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.link.LagCause;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,10 +42,14 @@ final class SourceGroups {
   /** The kinds of groups that have no committed offsets. */
   private static final Set<String> WITHOUT_OFFSETS = Set.of("share", "connect", "sr");
 
+  /** The states of groups without members; Kafka before 2.6 tells none. */
+  private static final Set<String> WITHOUT_MEMBERS = Set.of("", "Empty", "Dead");
+
   private final SourceNetwork network;
   private final Predicate<String> groups;
   private final Set<String> topics;
   private final Map<String, List<OffsetCommit>> offsets = new TreeMap<>();
+  private final Set<String> active = new HashSet<>();
   private int count;
   private String problem = "";
 
@@ -56,7 +61,7 @@ final class SourceGroups {
 
   CompletableFuture<Source.Groups> read(Collection<SourceAddress> brokers) {
     return all(brokers.stream().map(this::readFrom))
-        .thenApply(done -> new Source.Groups(offsets, problem));
+        .thenApply(done -> new Source.Groups(offsets, active, problem));
   }
 
   /** Waits for all parts; the failure of one becomes the problem. */
@@ -84,14 +89,17 @@ final class SourceGroups {
               return all(
                   reply.data().groups().stream()
                       .filter(group -> !WITHOUT_OFFSETS.contains(group.protocolType()))
-                      .map(ListedGroup::groupId)
-                      .filter(groups)
+                      .filter(group -> groups.test(group.groupId()))
                       .limit(MAX_OFFSETS + 1)
                       .map(group -> read(broker, group)));
             });
   }
 
-  private CompletableFuture<Void> read(SourceAddress broker, String group) {
+  private CompletableFuture<Void> read(SourceAddress broker, ListedGroup listed) {
+    String group = listed.groupId();
+    if (!WITHOUT_MEMBERS.contains(listed.groupState())) {
+      active.add(group);
+    }
     OffsetFetchRequestData request =
         new OffsetFetchRequestData()
             .setGroups(List.of(new OffsetFetchRequestGroup().setGroupId(group).setTopics(null)));

@@ -81,12 +81,21 @@ final class SourceOffsets {
             leader,
             OffsetsForLeaderEpochRequest.Builder.forConsumer(topics),
             OffsetsForLeaderEpochResponse.class)
-        .thenApply(
-            reply -> {
+        .thenCombine(
+            // A source takes a fetch below its start for a consumer that has missed records.
+            request.offset() == 0
+                ? find(
+                    network,
+                    leader,
+                    request.partition(),
+                    leaderEpoch,
+                    ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                : CompletableFuture.completedFuture(0L),
+            (reply, start) -> {
               EpochEndOffset end = reply.data().topics().iterator().next().partitions().get(0);
               require(end.errorCode(), request.partition());
               return new SourceReply.EpochEnded(
-                  leaderEpoch, new EpochEnd(end.leaderEpoch(), end.endOffset()));
+                  leaderEpoch, new EpochEnd(end.leaderEpoch(), end.endOffset()), start);
             });
   }
 

@@ -5,6 +5,7 @@ import io.millrace.link.Source;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.group.GroupError;
@@ -19,12 +20,14 @@ import io.millrace.model.link.MirrorState;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -44,7 +47,17 @@ final class OffsetCopier {
       Set.of(
           ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.ILLEGAL_GENERATION, ErrorCode.STALE_MEMBER_EPOCH);
 
+  /**
+   * The quiet times of a promotion that a reader is waited for, since it commits only now and then.
+   */
+  private static final int QUIET_TIMES_OF_READERS = 6;
+
   private final LinkEnvironment node;
+  private final SourceReaders readers;
+
+  /** The groups that have members here, with the mirrors in which they are behind their source. */
+  private final Map<String, Set<TopicName>> held = new TreeMap<>();
+
   private final Map<String, Copied> copied = new HashMap<>();
 
   private record Copied(List<OffsetCommit> offsets, long atNanos) {}
@@ -61,10 +74,34 @@ final class OffsetCopier {
 
   OffsetCopier(LinkEnvironment node) {
     this.node = node;
+    this.readers = new SourceReaders(node.time());
+  }
+
+  /** The groups whose offsets the last round could not copy, since they have members here. */
+  Set<String> held() {
+    return held.keySet();
+  }
+
+  /** The reason why a group would not continue here where it was; empty if there is none. */
+  Optional<String> obstacle(LinkImage link, TopicImage mirror) {
+    long quietMs = link.settings().get(LinkSettings.PROMOTION_QUIET_MS);
+    return held.entrySet().stream()
+        .filter(group -> group.getValue().contains(mirror.name()))
+        .findFirst()
+        .map(
+            group ->
+                "group '%s' has members here, so its offsets in %s cannot be copied; stop them"
+                    .formatted(group.getKey(), mirror.name()))
+        .or(
+            () ->
+                readers
+                    .of(mirror.mirror().orElseThrow().source(), QUIET_TIMES_OF_READERS * quietMs)
+                    .map("group '%s' still reads at the source; stop its members"::formatted));
   }
 
   Future<Result> copy(LinkImage link) {
     List<TopicImage> mirrors = node.mirrorsOf(link.name(), MirrorState::copies);
+    held.clear();
     if (mirrors.isEmpty()) {
       return Future.succeededFuture(new Result(0, ""));
     }
@@ -107,6 +144,7 @@ final class OffsetCopier {
   }
 
   private Future<Result> commit(Source.Groups groups, Map<TopicPartition, End> ends) {
+    readers.onGroups(groups);
     if (groups.problem().isEmpty()) {
       copied.keySet().retainAll(groups.offsets().keySet());
     }
@@ -137,7 +175,10 @@ final class OffsetCopier {
                                     .formatted(group, failure.getMessage())))
                     .otherwiseEmpty())
         .map(
-            done -> new Result(groups.offsets().size(), problems.isEmpty() ? "" : problems.get(0)));
+            done ->
+                new Result(
+                    groups.offsets().size() - held.size(),
+                    problems.isEmpty() ? "" : problems.get(0)));
   }
 
   private static List<OffsetCommit> here(
@@ -171,14 +212,13 @@ final class OffsetCopier {
                 ask(
                     new GroupRequest.FetchOffsets(
                         group, null, GroupRequest.NO_GENERATION, partitions, false)))
-        .compose(
-            present ->
-                ask(
-                    new GroupRequest.CommitOffsets(
-                        group,
-                        NOBODY,
-                        GroupRequest.NO_GENERATION,
-                        notBack(group, wanted, present.offsets()))))
+        .compose(present -> commit(group, wanted, present.offsets()));
+  }
+
+  private Future<Void> commit(
+      String group, List<OffsetCommit> wanted, List<CommittedOffset> present) {
+    List<OffsetCommit> due = notBack(group, wanted, present);
+    return ask(new GroupRequest.CommitOffsets(group, NOBODY, GroupRequest.NO_GENERATION, due))
         .<Void>map(
             reply -> {
               reply.partitions().forEach(result -> require(result.error()));
@@ -186,17 +226,31 @@ final class OffsetCopier {
               return null;
             })
         .recover(
-            failure ->
-                HAS_MEMBERS.contains(StreamException.of(failure).code())
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(failure));
+            failure -> {
+              if (!HAS_MEMBERS.contains(StreamException.of(failure).code())) {
+                return Future.failedFuture(failure);
+              }
+              Map<TopicPartition, Long> own = byPartition(present);
+              due.stream()
+                  .filter(each -> own.getOrDefault(each.partition(), -1L) < each.offset())
+                  .forEach(
+                      each ->
+                          held.computeIfAbsent(group, first -> new HashSet<>())
+                              .add(each.partition().topic()));
+              return Future.succeededFuture();
+            });
+  }
+
+  private static Map<TopicPartition, Long> byPartition(List<CommittedOffset> offsets) {
+    Map<TopicPartition, Long> own = new HashMap<>();
+    offsets.forEach(each -> own.put(each.partition(), each.offset()));
+    return own;
   }
 
   /** An offset moves back only if it is the one that was copied last. */
   private List<OffsetCommit> notBack(
       String group, List<OffsetCommit> wanted, List<CommittedOffset> present) {
-    Map<TopicPartition, Long> own = new HashMap<>();
-    present.forEach(each -> own.put(each.partition(), each.offset()));
+    Map<TopicPartition, Long> own = byPartition(present);
     copied
         .getOrDefault(group, new Copied(List.of(), 0))
         .offsets()

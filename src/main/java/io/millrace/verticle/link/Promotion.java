@@ -94,6 +94,8 @@ final class Promotion {
     } else if (end.endOffset() != end.sourceEndOffset()) {
       return "the source ends at offset %s, the mirror at %s"
           .formatted(end.sourceEndOffset(), end.endOffset());
+    } else if (!status.gaps().isEmpty()) {
+      return "records that the source has deleted are not yet noted as missing";
     } else if (status.quietMs() < quietMs) {
       return "the source must have had no write for %s ms".formatted(quietMs);
     }

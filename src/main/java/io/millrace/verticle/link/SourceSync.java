@@ -16,8 +16,10 @@ import io.millrace.model.link.MirrorStatus;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +112,16 @@ final class SourceSync {
               round.syncedMs = node.time().wallClockMs();
               round.groups = copied.groups();
               round.problem = copied.problem();
+              offsets
+                  .held()
+                  .forEach(
+                      group ->
+                          round.note(
+                              "group " + group, "offsets not copied while it has members here"));
+              node.mirrorsOf(name, MirrorState.PROMOTING::equals).stream()
+                  .flatMap(mirror -> offsets.obstacle(link, mirror).stream())
+                  .findFirst()
+                  .ifPresent(obstacle -> round.pending = obstacle);
               return promotes && round.problem.isEmpty() && round.pending.isEmpty()
                   ? promotion.proceed(before.result())
                   : Future.succeededFuture(promotes ? round.pending : "");
@@ -145,6 +157,18 @@ final class SourceSync {
               catalog.topics().forEach(topic -> missing.remove(topic.name().value()));
               missing.putAll(catalog.problems());
               missing.forEach((topic, why) -> notCopied(link, round, topic, why));
+              if (link.state().copies()) {
+                Set<String> shown = new HashSet<>(mirrors.keySet());
+                shown.addAll(catalog.problems().keySet());
+                catalog.topics().forEach(topic -> shown.add(topic.name().value()));
+                choice
+                    .namedButNotIn(shown)
+                    .forEach(
+                        topic ->
+                            round.note(
+                                topic,
+                                "not copied: the source has no such topic, or the link's user may not see it"));
+              }
               return node.inTurn(
                   catalog.topics().iterator(),
                   topic -> follow(link, choice, topic, mirrors.get(topic.name().value()), round));

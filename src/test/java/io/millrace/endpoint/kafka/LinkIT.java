@@ -407,7 +407,7 @@ class LinkIT {
 
     // then
     assertThat(created.err()).contains("is this cluster itself");
-    assertThat(http("GET", "/v1/links/void", "")).contains("\"lag\":\"-1\",\"behindMs\":\"-1\"");
+    assertThat(http("GET", "/v1/links/void", "")).contains("\"lag\":-1,\"behindMs\":-1");
     assertThat(http("GET", "/metrics", "")).contains("millrace_link_failing{link=\"void\"} 1");
     west.command("link delete void");
   }

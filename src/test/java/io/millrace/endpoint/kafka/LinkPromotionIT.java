@@ -1,0 +1,154 @@
+package io.millrace.endpoint.kafka;
+
+import static io.millrace.endpoint.kafka.KafkaBroker.await;
+import static io.millrace.endpoint.kafka.KafkaCluster.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The things that a promotion waits for, or names, so that nothing is lost unnoticed. */
+class LinkPromotionIT {
+  @TempDir static Path folder;
+  private static KafkaBroker eastBroker;
+  private static KafkaBroker westBroker;
+  private static LinkSite east;
+  private static LinkSite west;
+
+  @BeforeAll
+  static void start() {
+    eastBroker = broker("east");
+    westBroker = broker("west");
+    east = new LinkSite(eastBroker.client(), eastBroker.tcpPort());
+    west = new LinkSite(westBroker.client(), westBroker.tcpPort());
+  }
+
+  private static KafkaBroker broker(String name) {
+    return new KafkaBroker(
+        folder.resolve(name), "tcp.port", "0", "offsets.topic.num.partitions", "2");
+  }
+
+  @AfterAll
+  static void stop() {
+    east.close();
+    west.close();
+    westBroker.close();
+    eastBroker.close();
+  }
+
+  private static KafkaConsumer<String, String> member(LinkSite site, String group, String topic) {
+    Properties all = new Properties();
+    all.putAll(site.client());
+    all.putAll(
+        Map.of("group.id", group, "group.protocol", "consumer", "enable.auto.commit", "false"));
+    KafkaConsumer<String, String> member =
+        new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+    member.subscribe(List.of(topic));
+    until(
+        group + " has a member",
+        () -> {
+          member.poll(Duration.ofMillis(50));
+          return !member.assignment().isEmpty();
+        });
+    return member;
+  }
+
+  @Test
+  void shouldWaitForAGroupThatHasMembersHere() throws Exception {
+    // given
+    east.create("held", 1, Map.of());
+    east.write("held", "a", "b");
+    east.commit("both", "held", 2);
+    west.create("other", 1, Map.of());
+    KafkaConsumer<String, String> member = member(west, "both", "other");
+    west.link("held", east, "--topics held");
+
+    // when
+    CompletableFuture<String> promoted = promote("held");
+
+    // then
+    west.awaitDescription("held", "waits: group 'both' has members here");
+    assertThat(west.command("link describe held")).contains("group both: offsets not copied");
+    member.close();
+    assertThat(promoted.get()).contains("the offsets of 1 groups were copied");
+    west.awaitCommitted("both", "held", 2);
+  }
+
+  @Test
+  void shouldWaitForAGroupThatStillReadsAtTheSource() throws Exception {
+    // given
+    east.create("read", 1, Map.of());
+    east.write("read", "a", "b");
+    KafkaConsumer<String, String> member = member(east, "slow", "read");
+    TopicPartition first = new TopicPartition("read", 0);
+    member.commitSync(Map.of(first, new OffsetAndMetadata(1, "kept")));
+    west.link("read", east, "--topics read");
+    west.command("link alter read --set promotion.quiet.ms=3600000");
+
+    // when
+    CompletableFuture<String> promoted = promote("read");
+
+    // then
+    west.awaitDescription("read", "waits: group 'slow' still reads at the source");
+    member.commitSync(Map.of(first, new OffsetAndMetadata(2, "kept")));
+    member.close();
+    west.awaitDescription("read", "must have had no write");
+    west.command("link alter read --set promotion.quiet.ms=0");
+    assertThat(promoted.get()).contains("promoted read");
+    west.awaitCommitted("slow", "read", 2);
+  }
+
+  @Test
+  void shouldNameRecordsThatWereDeletedDuringAPause() {
+    // given
+    east.create("gap", 1, Map.of());
+    east.write("gap", "a");
+    west.link("gap", east, "--topics gap");
+    west.awaitValues("gap", "a");
+    west.command("link pause gap");
+    east.write("gap", "b", "c");
+    await(
+        east.admin()
+            .deleteRecords(Map.of(new TopicPartition("gap", 0), RecordsToDelete.beforeOffset(2)))
+            .all());
+
+    // when
+    String promoted = west.command("link promote gap");
+
+    // then
+    assertThat(promoted)
+        .contains("gap-0: the source had deleted offsets 1 to 1", "no group's offsets were copied");
+  }
+
+  @Test
+  void shouldTakeAListOfTopicsAndNameThoseThatTheSourceDoesNotShow() {
+    // given
+    east.create("listed", 1, Map.of());
+
+    // when
+    String some = west.link("some", east, "--topics listed,hidden");
+    west.link("none", east, "--topics hidden");
+
+    // then
+    assertThat(some).contains("it copies listed", "hidden: not copied: the source has no such");
+    assertThat(west.tryCommand("link promote none").err()).contains("has no mirror to promote");
+  }
+
+  private static CompletableFuture<String> promote(String link) {
+    return CompletableFuture.supplyAsync(
+        () -> west.command("link promote " + link), task -> new Thread(task).start());
+  }
+}
