@@ -67,6 +67,13 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
   private static final String STOPPED_LOOPS =
       "io.netty.util.concurrent.DefaultPromise.rejectedExecution";
 
+  /**
+   * Loggers that report each failed connection and log-in of a link, every two seconds while its
+   * source is away. The link logs its problem once, and shows it as long as it lasts.
+   */
+  private static final List<String> OF_SOURCES =
+      List.of("org.apache.kafka.clients.NetworkClient", "org.apache.kafka.common.network.Selector");
+
   private static PatternLayoutEncoder text() {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setPattern(PATTERN);
@@ -108,6 +115,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
     SILENT.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
     if (root.getLevel().isGreaterOrEqual(Level.INFO)) {
       OF_PEERS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+      OF_SOURCES.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
       context.getLogger(CONNECTIONS).setLevel(Level.OFF);
       context.getLogger(STOPPED_LOOPS).setLevel(Level.OFF);
     }

@@ -13,6 +13,8 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.common.network.Selector;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,16 @@ class ConsoleLoggingTest {
     assertThat(levelOf("io.vertx.core.eventbus.impl.clustered.OutboundConnection"))
         .isEqualTo(Level.WARN);
     assertThat(levelOf("io.millrace.bus.PeerOutage")).isEqualTo(Level.INFO);
+  }
+
+  @Test
+  void shouldLeaveItToALinkToSayThatItsSourceIsAwayOrRefusesIt() {
+    // when
+    ConsoleLogging.configure(context, null, null);
+
+    // then
+    assertThat(levelOf(NetworkClient.class.getName())).isEqualTo(Level.OFF);
+    assertThat(levelOf(Selector.class.getName())).isEqualTo(Level.OFF);
   }
 
   @Test
@@ -108,6 +120,7 @@ class ConsoleLoggingTest {
     // then
     assertThat(OF_PEERS).allMatch(name -> levelOf(name).equals(Level.WARN));
     assertThat(levelOf(CONNECTIONS)).isEqualTo(Level.WARN);
+    assertThat(levelOf(NetworkClient.class.getName())).isEqualTo(Level.WARN);
     assertThat(levelOf("io.millrace.bus.PeerOutage")).isEqualTo(Level.DEBUG);
   }
 }
