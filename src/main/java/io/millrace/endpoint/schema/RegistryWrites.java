@@ -173,8 +173,12 @@ final class RegistryWrites {
             topic -> {
               throw new SchemaException(
                   SchemaError.NOT_PERMITTED,
-                  "another schema registry writes to topic _schemas; stop it, then run 'millrace"
-                      + " schema adopt'");
+                  topic
+                      .readOnlyMirror()
+                      .map(mirror -> mirror.refusal(topic.name()))
+                      .orElse(
+                          "another schema registry writes to topic _schemas; stop it, then run 'millrace"
+                              + " schema adopt'"));
             });
   }
 
