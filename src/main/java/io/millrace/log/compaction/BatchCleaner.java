@@ -101,6 +101,11 @@ final class BatchCleaner {
     if (transactions.end(buffer, at, isInIndex) || offset >= endOffset || isRemembered(offset)) {
       return KEEP;
     }
+    int count = BatchHeader.recordCount(buffer, at);
+    if (count != 1) {
+      // Only a link brings these: Kafka's compaction keeps the header of a producer's last marker.
+      return count == 0 ? DROP : KEEP;
+    }
     kept.clear();
     kept.set(0, isInIndex || !isPastHorizon(buffer, at));
     return verdict(buffer, at, 1, !kept.isEmpty());
