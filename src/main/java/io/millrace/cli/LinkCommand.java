@@ -185,8 +185,18 @@ final class LinkCommand implements Runnable {
     if (options.settings().isEmpty() && options.overrides().isEmpty()) {
       throw new ParameterException(spec.commandLine(), "link alter needs something to change");
     }
-    ask(client, links -> links.alter(name, options.settings(), options.overrides()));
-    print("changed link " + name);
+    LinkDescription link =
+        ask(
+            client,
+            links ->
+                links
+                    .alter(name, options.settings(), options.overrides())
+                    .compose(changed -> links.describe(name)));
+    print(
+        link.state().isEnded()
+            ? "changed link %s, which has ended; to copy again, delete it and create a new one"
+                .formatted(name)
+            : "changed link " + name);
     return ExitCode.OK;
   }
 

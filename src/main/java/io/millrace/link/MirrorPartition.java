@@ -1,5 +1,6 @@
 package io.millrace.link;
 
+import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
@@ -17,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The copying of one partition by its leader: what to ask the source for, and whether to append its
@@ -26,17 +28,28 @@ import java.util.OptionalLong;
  * that is before its own end, it fetches from there: any record that the source has in between
  * differs from this log, and the mirror stops, since this may be the only copy. It never cuts.
  *
+ * <p>After each break it also fetches its {@link LastBatch} again, and appends nothing before the
+ * source is known to have the same.
+ *
  * <p>Threading: the partition's owner thread.
  */
 public final class MirrorPartition {
   private static final long NONE = -1;
+
+  /** Longer than a source holds a fetch, and shorter than it takes to restore one. */
+  private static final long BREAK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Partition partition;
   private final PartitionLog log;
   private final TimeSource time;
   private final MirrorWriter writer;
   private final MirrorProgress progress;
+  private final LastBatch lastBatch;
   private MirrorImage mirror;
+  private boolean isCompared;
+  private boolean overlaps;
+  private boolean isSourceShorter;
+  private long repliedNanos;
   private int checkedEpoch = SourceRequest.UNCHECKED;
   private long doubtedFrom = NONE;
   private long sourceStart;
@@ -52,6 +65,16 @@ public final class MirrorPartition {
     this.time = time;
     this.writer = new MirrorWriter(partition);
     this.progress = new MirrorProgress(time);
+    this.lastBatch = new LastBatch(log);
+  }
+
+  /** Reads what {@link #onLastBatch} needs before the first request. */
+  public LogTask<Optional<ByteBuffer>> readLastBatch() {
+    return lastBatch.read();
+  }
+
+  public void onLastBatch(ByteBuffer header) {
+    lastBatch.set(header);
   }
 
   public String link() {
@@ -85,6 +108,9 @@ public final class MirrorPartition {
       onFailure(e);
       return Optional.empty();
     }
+    isCompared &= time.monotonicNanos() - repliedNanos < BREAK_NANOS;
+    // A source that seems shorter is asked at the end here, where it tells whether it really is.
+    overlaps = needsComparison() && !isSourceShorter;
     return Optional.of(
         new SourceRequest(
             new TopicPartition(mirror.source(), partition.name().partition()),
@@ -111,7 +137,15 @@ public final class MirrorPartition {
   }
 
   private long fetchOffset() {
-    return Math.max(sourceStart, doubtedFrom == NONE ? log.endOffset() : doubtedFrom);
+    long end = overlaps ? log.endOffset() - 1 : log.endOffset();
+    return Math.max(sourceStart, doubtedFrom == NONE ? end : doubtedFrom);
+  }
+
+  private boolean needsComparison() {
+    return !isCompared
+        && doubtedFrom == NONE
+        && sourceStart < log.endOffset()
+        && lastBatch.isComparable();
   }
 
   /**
@@ -123,6 +157,8 @@ public final class MirrorPartition {
     if (!isCopying()) {
       return true;
     }
+    repliedNanos = time.monotonicNanos();
+    isCompared &= reply instanceof SourceReply.Fetched;
     try {
       if (reply instanceof SourceReply.Fetched fetched) {
         onFetched(fetched);
@@ -203,12 +239,14 @@ public final class MirrorPartition {
     if (doubtedFrom != NONE && !resolveDoubt(batches, reply.highWatermark())) {
       return;
     }
+    isCompared = !needsComparison() || compare(batches, reply.highWatermark());
     boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
     boolean hadRecords = log.endOffset() > log.startOffset() && !losesAll;
     if (!hadRecords) {
       progress.onEmpty();
     }
-    if (sourceStart <= log.endOffset() || fillDeleted(batches, reply.highWatermark())) {
+    if (isCompared
+        && (sourceStart <= log.endOffset() || fillDeleted(batches, reply.highWatermark()))) {
       append(batches, hadRecords);
     }
     progress.onHeard(reply.highWatermark(), log.endOffset());
@@ -223,6 +261,17 @@ public final class MirrorPartition {
             : reply.slowedBy() == LagCause.THROTTLED
                 ? "a quota of the source slows the link down"
                 : "the link is at its rate.bytes.per.second");
+  }
+
+  /** Whether the source is now known to have no other batch than the last one here. */
+  private boolean compare(List<ByteBuffer> batches, long highWatermark) {
+    isSourceShorter = highWatermark < log.endOffset();
+    if (overlaps && !batches.isEmpty() && lastBatch.differsFrom(batches.get(0))) {
+      throw MirrorWriter.stop(
+          "the source has another record at offset %s than this cluster: it was restored from a backup, and only this cluster may have what it lost"
+              .formatted(log.endOffset() - 1));
+    }
+    return overlaps && !isSourceShorter && !batches.isEmpty();
   }
 
   /** Whether the source is now known to have no record between the doubt and this log's end. */
@@ -273,7 +322,7 @@ public final class MirrorPartition {
     for (ByteBuffer batch : batches) {
       long base = BatchHeader.baseOffset(batch, 0);
       if (BatchHeader.nextOffset(batch, 0) <= log.endOffset()) {
-        continue; // A hole that was in doubt.
+        continue; // It was compared, or is a hole that was in doubt.
       }
       if (base != log.endOffset() || MirrorBatches.isCompacted(batch)) {
         BatchHeader.requireValid(batch, 0);
@@ -290,6 +339,7 @@ public final class MirrorPartition {
         return;
       }
       writer.append(batch);
+      lastBatch.set(batch);
     }
   }
 

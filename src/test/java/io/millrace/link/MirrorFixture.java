@@ -97,6 +97,7 @@ final class MirrorFixture {
             settings);
     lead();
     mirror = new MirrorPartition(partition, image, time);
+    Batches.run(mirror.readLastBatch()).ifPresent(mirror::onLastBatch);
   }
 
   private void lead() {

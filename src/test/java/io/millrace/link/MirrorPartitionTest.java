@@ -49,6 +49,30 @@ class MirrorPartitionTest {
     return builder.build();
   }
 
+  @ParameterizedTest
+  @CsvSource({"restart, 3", "failure, 3", "silence, 3", "restart, 1", "restart, 0"})
+  void shouldStopIfARestoredSourceHasOtherRecordsInTheSameEpoch(String interruption, int written) {
+    // given
+    ModelSource restored = new ModelSource(0);
+    restored.append(keyed(0, 0));
+    source.append(keyed(0, 0));
+    source.append(keyed(0, 1));
+    fixture.catchUp(source::answer);
+    IntStream.range(0, written).forEach(sequence -> restored.append(keyed(1, sequence)));
+
+    // when
+    switch (interruption) {
+      case "restart" -> fixture.restart();
+      case "failure" -> fixture.step(request -> new SourceReply.Failed(LagCause.UNREACHABLE, ""));
+      default -> fixture.time.advanceMs(60_000);
+    }
+    fixture.catchUp(restored::answer);
+
+    // then
+    assertThat(fixture.mirror.status().cause()).isEqualTo(LagCause.STOPPED);
+    assertThat(fixture.batches()).isEqualTo(source.batches());
+  }
+
   @Test
   void shouldNotTakeTheFirstOwnBatchForADuplicateOfTheSources() {
     // given
@@ -189,6 +213,7 @@ class MirrorPartitionTest {
 
     // when
     fixture.time.advanceMs(7_000);
+    fixture.step(source::answer); // Compares the last batch after this break.
     fixture.step(source::answer);
 
     // then

@@ -236,7 +236,9 @@ final class SourceNetwork {
           call.reply(),
           new SourceException(
               LagCause.REFUSED,
-              connection.address + " is too old: " + response.versionMismatch().getMessage()));
+              connection.address
+                  + " is too old, or no broker's listener: "
+                  + response.versionMismatch().getMessage()));
     } else {
       fail(
           call.reply(),

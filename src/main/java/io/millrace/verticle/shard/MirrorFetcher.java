@@ -31,6 +31,7 @@ final class MirrorFetcher {
 
   private final Mirrors mirrors;
   private final TimeSource time;
+  private final Tasks tasks;
   private final FlushScheduler flushes;
   private final FollowerReplyHandler deletions;
   private final Consumer<Runnable> handBack;
@@ -55,11 +56,13 @@ final class MirrorFetcher {
    */
   MirrorFetcher(
       ShardEnvironment environment,
+      Tasks tasks,
       FlushScheduler flushes,
       FollowerReplyHandler deletions,
       Consumer<Runnable> handBack) {
     this.mirrors = environment.mirrors();
     this.time = environment.time();
+    this.tasks = tasks;
     this.flushes = flushes;
     this.deletions = deletions;
     this.handBack = handBack;
@@ -71,12 +74,34 @@ final class MirrorFetcher {
       onClosing(hosted);
       return;
     }
-    Copy copy =
-        copies.computeIfAbsent(
-            hosted.partition().id(),
-            id -> new Copy(hosted, new MirrorPartition(hosted.partition(), image, time)));
-    copy.mirror.follow(image);
-    proceed(copy);
+    Copy copy = copies.get(hosted.partition().id());
+    if (copy == null) {
+      begin(new Copy(hosted, new MirrorPartition(hosted.partition(), image, time)));
+    } else {
+      copy.mirror.follow(image);
+      proceed(copy);
+    }
+  }
+
+  private void begin(Copy copy) {
+    Partition partition = copy.hosted.partition();
+    copies.put(partition.id(), copy);
+    copy.isAsking = true;
+    report(copy);
+    tasks.run(
+        Tasks.Pool.READ,
+        copy.mirror.readLastBatch(),
+        header -> {
+          header.ifPresent(copy.mirror::onLastBatch);
+          copy.isAsking = false;
+          proceed(copy);
+        },
+        failure -> {
+          LOGGER.warn(
+              "cannot compare the end of a mirror with its source: {}", partition.name(), failure);
+          copy.isAsking = false;
+          proceed(copy);
+        });
   }
 
   void onClosing(HostedPartition hosted) {

@@ -87,7 +87,7 @@ final class Shard {
     this.upkeep = new ShardMaintenance(environment, tasks, flushes);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
     this.fetcher = fetcher(environment, peers, replies);
-    this.mirrors = new MirrorFetcher(environment, flushes, replies, handBack);
+    this.mirrors = new MirrorFetcher(environment, tasks, flushes, replies, handBack);
     this.partitions =
         new ShardPartitions(
             environment,

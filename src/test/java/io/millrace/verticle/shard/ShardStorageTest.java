@@ -119,7 +119,8 @@ final class ShardStorageTest {
         new ShardPartitions(
             environment,
             tasks,
-            new PartitionListeners(upkeep, idle, new MirrorFetcher(environment, null, null, null)),
+            new PartitionListeners(
+                upkeep, idle, new MirrorFetcher(environment, null, null, null, null)),
             TransactionVerifier.NOBODY);
   }
 
