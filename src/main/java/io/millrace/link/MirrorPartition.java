@@ -302,12 +302,13 @@ public final class MirrorPartition {
       BatchHeader.requireValid(first, 0);
     }
     long end = first == null ? sourceStart : BatchHeader.baseOffset(first, 0);
-    if (end <= log.endOffset()) {
-      return true;
+    if (end <= log.endOffset() && mirror.hasOwnRetention()) {
+      return true; // The source's start is within a batch, all of which is kept here.
     }
     gapFrom = gapFrom == NONE ? log.endOffset() : gapFrom;
-    if (!writer.fillDeletedTo(
-        end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0))) {
+    if (end > log.endOffset()
+        && !writer.fillDeletedTo(
+            end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0))) {
       return false;
     }
     progress.onGap(partition.name().partition(), gapFrom, sourceStart);

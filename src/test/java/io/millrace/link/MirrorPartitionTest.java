@@ -6,6 +6,7 @@ import io.millrace.log.Batches;
 import io.millrace.log.compaction.CompactionDriver;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.link.LagCause;
+import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorStatus;
 import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
@@ -71,6 +72,24 @@ class MirrorPartitionTest {
     // then
     assertThat(fixture.mirror.status().cause()).isEqualTo(LagCause.STOPPED);
     assertThat(fixture.batches()).isEqualTo(source.batches());
+  }
+
+  @Test
+  void shouldNameAGapThatEndsWithinABatch() {
+    // given
+    source.append(TestBatches.of(10));
+    fixture.catchUp(source::answer);
+    source.append(TestBatches.of(30));
+    source.deleteBefore(25);
+
+    // when
+    fixture.catchUp(source::answer);
+
+    // then
+    assertThat(fixture.mirror.status().gaps())
+        .singleElement()
+        .returns(10L, MirrorImage.Gap::fromOffset)
+        .returns(25L, MirrorImage.Gap::endOffset);
   }
 
   @Test
