@@ -103,10 +103,11 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
         checkStart(first);
       }
       List<long[]> swaps = files.swapRanges();
-      for (Segment segment : segments) {
+      for (int i = 0; i < segments.size(); i++) {
+        Segment segment = segments.get(i);
         if (isBeingReplaced(swaps, segment.baseOffset())) {
           end = -1;
-        } else if (end < 0 || isJoined(segment)) {
+        } else if (end < 0 || isJoined(segments.get(i - 1), segment)) {
           readEnd(segment);
         } else {
           break;
@@ -133,13 +134,16 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
     }
 
     /** Notes a gap before this segment; false if a power loss has torn the log there instead. */
-    private boolean isJoined(Segment next) {
+    private boolean isJoined(Segment before, Segment next) throws IOException {
       long base = next.baseOffset();
+      if (end > base) {
+        checkEnd(before);
+      }
       if (end != base && lastStop == LastStop.MACHINE_DIED && end >= recoveryPoint) {
         return false;
       }
       if (end > base) {
-        addGap(base, end, log(base) + " overlaps the segment before it");
+        addGap(base, end, log(base) + " overlaps " + before.log().path());
       } else {
         addGap(end, base, cause);
       }
@@ -186,9 +190,22 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
       }
     }
 
+    /** Reads the end again with CRCs, since a damaged header may claim too many offsets. */
+    private void checkEnd(Segment segment) throws IOException {
+      Path path = segment.log().path();
+      try (DiskFile file = disk.open(path, false)) {
+        String damage =
+            readAll(BatchScanner.checking(file, 0, segment.sizeBytes(), segment.baseOffset()));
+        cause = damage.isEmpty() ? cause : path + " is damaged (" + damage + ")";
+      }
+    }
+
     /** Reads up to the end of the file; returns what is wrong, or an empty text. */
     private String readHeaders(DiskFile file, BatchPosition from, int size) throws IOException {
-      BatchScanner scanner = BatchScanner.headersOnly(file, from.position(), size, from.offset());
+      return readAll(BatchScanner.headersOnly(file, from.position(), size, from.offset()));
+    }
+
+    private String readAll(BatchScanner scanner) throws IOException {
       while (scanner.next() == Step.BATCH) {
         lastEpoch = BatchHeader.leaderEpoch(scanner.header(), 0);
       }
