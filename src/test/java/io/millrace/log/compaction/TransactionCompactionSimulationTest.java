@@ -69,8 +69,8 @@ class TransactionCompactionSimulationTest {
         new Mutant(
             "the aborted index keeps a transaction whose marker goes",
             "log/compaction/BatchCleaner",
-            "return judgeMarker(buffer, at, isAborted);",
-            "return judgeMarker(buffer, at, false);"),
+            "judgeMarker(buffer, at, isAborted);",
+            "judgeMarker(buffer, at, false);"),
         new Mutant(
             "a transaction leaves the aborted index before its records are gone",
             "log/compaction/TransactionTracker",
