@@ -172,6 +172,12 @@ public interface PartitionLog {
    */
   LogTask<?> enforceRetention(long nowMs, long lastStableOffset);
 
+  /**
+   * The time, in ms since 1970, before which retention finds nothing more to do unless the log or
+   * its settings change; the largest long for never.
+   */
+  long retentionDueMs();
+
   /** A description of the log, including its idempotent producers. */
   LogDescription describe();
 

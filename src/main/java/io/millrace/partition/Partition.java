@@ -198,7 +198,8 @@ public final class Partition {
     changeListeners.add(listener);
   }
 
-  void changed() {
+  /** Tells the listeners of a change. */
+  public void changed() {
     changeListeners.forEach(Runnable::run);
   }
 

@@ -28,6 +28,7 @@ import java.util.TreeMap;
  * Appends can be made to fail.
  */
 public final class InMemoryLog implements PartitionLog {
+  private volatile long retentionDueMs = Long.MAX_VALUE;
   private final List<byte[]> batches = new ArrayList<>();
   private final InMemoryTransactions transactions = new InMemoryTransactions();
   private long startOffset;
@@ -438,6 +439,16 @@ public final class InMemoryLog implements PartitionLog {
   @Override
   public LogTask<?> enforceRetention(long nowMs, long highWatermark) {
     return () -> startOffset;
+  }
+
+  /** Sets the time at which its oldest records expire. */
+  public void setRetentionDueMs(long dueMs) {
+    retentionDueMs = dueMs;
+  }
+
+  @Override
+  public long retentionDueMs() {
+    return retentionDueMs;
   }
 
   @Override

@@ -44,6 +44,7 @@ public final class Compactor {
   private final ToLongFunction<PartitionId> limits;
   private final ToLongFunction<PartitionId> replicatedEnds;
   private final Map<PartitionId, CompactableLog> logs = new HashMap<>();
+  private final Map<PartitionId, CompactableLog> unsettled = new HashMap<>();
   private final Map<PartitionId, String> reasons = new HashMap<>();
   private final Set<PartitionId> damaged = new HashSet<>();
   private @Nullable Running running;
@@ -85,6 +86,20 @@ public final class Compactor {
   /** Adds a log; whether its topic is compacted is checked each time. */
   public void add(PartitionId id, CompactableLog log) {
     logs.put(id, log);
+    unsettled.put(id, log);
+  }
+
+  /**
+   * Called when a log or its settings have changed. One that has nothing to compact, now or later,
+   * is not looked at before the next call.
+   */
+  public void onChanged(PartitionId id) {
+    CompactableLog log = logs.get(id);
+    if (log == null || (log.isSettled() && !damaged.contains(id))) {
+      unsettled.remove(id);
+    } else {
+      unsettled.put(id, log);
+    }
   }
 
   /**
@@ -94,6 +109,7 @@ public final class Compactor {
    */
   public Optional<LogTask<?>> remove(PartitionId id) {
     logs.remove(id);
+    unsettled.remove(id);
     forgetReason(id);
     Running current = running;
     return current != null && current.id.equals(id) && !out
@@ -156,7 +172,7 @@ public final class Compactor {
   private @Nullable Running begin(long nowNanos) {
     PartitionId dirtiest = null;
     CompactionCandidate most = null;
-    for (Map.Entry<PartitionId, CompactableLog> entry : logs.entrySet()) {
+    for (Map.Entry<PartitionId, CompactableLog> entry : unsettled.entrySet()) {
       CompactionCandidate candidate = candidate(entry.getKey(), entry.getValue());
       if (candidate != null && (most == null || candidate.dirtyRatio() > most.dirtyRatio())) {
         most = candidate;

@@ -64,6 +64,15 @@ public final class CompactableLog {
     return state.truncations();
   }
 
+  /** Whether compaction has nothing to do, however much time passes, until the log changes. */
+  public boolean isSettled() {
+    long closedEnd = state.segments().active().baseOffset();
+    return !settings().compacts()
+        || state.segments().size() == 1
+        || (progress().firstDirtyOffset() >= closedEnd
+            && progress().nextHorizonMs() == CompactionCheckpoint.NEVER);
+  }
+
   /** The progress of compaction. */
   public CompactionCheckpoint progress() {
     return state.compacted();

@@ -64,6 +64,31 @@ final class SegmentRetention {
     }
   }
 
+  /** The time at which the oldest segment expires, or the active one is closed for compaction. */
+  long dueMs() {
+    LogConfig config = state.config();
+    Segment first = state.segments().first();
+    boolean expires =
+        config.compaction().deletes()
+            && config.retentionMs() >= 0
+            && state.endOffset() > first.baseOffset();
+    try {
+      long firstMs =
+          config.compaction().compacts()
+              ? state.segments().active().firstTimestampMs()
+              : Segment.NO_TIMESTAMP;
+      return Math.min(
+          expires ? after(newestMs(state.disk(), first), config.retentionMs()) : Long.MAX_VALUE,
+          firstMs == Segment.NO_TIMESTAMP ? Long.MAX_VALUE : after(firstMs, config.segmentMs()));
+    } catch (IOException e) {
+      return 0; // The next pass reads the same, and reports the failure.
+    }
+  }
+
+  private static long after(long timeMs, long delayMs) {
+    return timeMs > Long.MAX_VALUE - delayMs ? Long.MAX_VALUE : timeMs + delayMs;
+  }
+
   private LogTask<?> removeOldest(int count) {
     List<Segment> removed = state.segments().removeOldest(count);
     long first = state.segments().first().baseOffset();

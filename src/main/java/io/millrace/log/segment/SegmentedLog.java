@@ -334,6 +334,11 @@ public final class SegmentedLog implements PartitionLog {
     return retention.enforce(lastStableOffset);
   }
 
+  @Override
+  public long retentionDueMs() {
+    return closed || truncation.isRunning() ? 0 : retention.dueMs();
+  }
+
   /**
    * Makes the next truncation keep the records that it removes, or with null delete them; any
    * thread.

@@ -65,30 +65,29 @@ final class CompactionScheduler {
     ReplicatedEnd end = replicated.get(id);
     return partition.partition().replication().isOnlyReplica()
         ? partition.partition().highWatermark()
-        : end == null ? 0 : end.offset();
+        : end == null || !partition.partition().replication().isInSyncEverywhere()
+            ? 0
+            : end.offset();
   }
 
-  /** Called when a partition's settings or replicas may have changed. */
-  void onChanged(HostedPartition changed) {
+  /**
+   * Called when a partition's log, settings or replicas may have changed.
+   *
+   * @return whether to call again in a second, since its replicated end has yet to rise
+   */
+  boolean onChanged(HostedPartition changed) {
     Partition partition = changed.partition();
-    if (partition.isCompacted() && !partition.replication().isOnlyReplica()) {
-      replicated.computeIfAbsent(partition.id(), first -> new ReplicatedEnd());
-    } else {
+    compactor.onChanged(partition.id());
+    if (!partition.isCompacted() || partition.replication().isOnlyReplica()) {
       replicated.remove(partition.id());
+      return false;
     }
-  }
-
-  /** Updates the replicated end of each compacted partition; called about every second. */
-  void updateReplicatedEnds() {
-    long now = time.monotonicNanos();
-    replicated.forEach(
-        (id, end) -> {
-          HostedPartition each = hosted.get(id);
-          if (each != null) {
-            Partition partition = each.partition();
-            end.look(partition.replication().isInSyncEverywhere(), partition.highWatermark(), now);
-          }
-        });
+    ReplicatedEnd end = replicated.computeIfAbsent(partition.id(), first -> new ReplicatedEnd());
+    end.look(
+        partition.replication().isInSyncEverywhere(),
+        partition.highWatermark(),
+        time.monotonicNanos());
+    return end.offset() < partition.highWatermark();
   }
 
   void onOpened(HostedPartition opened) {
@@ -132,6 +131,7 @@ final class CompactionScheduler {
         result -> {
           clearAway(compactor.done(result, time.monotonicNanos()));
           partition.reportSize();
+          partition.partition().changed();
           run();
         },
         failure -> failed(id, failure));

@@ -1,5 +1,7 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.log.LogTask;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.scrub.Scrubber;
@@ -31,7 +33,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  // Searching all logs for something to check is not free, so it pauses after finding nothing.
+  // The scrubber pauses for so long if all records are still hot.
   private static final long SCRUB_IDLE_NANOS = 10_000_000_000L;
 
   private final Tasks tasks;
@@ -47,6 +49,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private final Map<PartitionId, PartitionLogs.Progress> checkpointed = new HashMap<>();
   private final PartitionRound upkeepRound = new PartitionRound(PartitionRound.A_MINUTE);
   private final PartitionRound checkpointRound = new PartitionRound(PartitionRound.A_MINUTE);
+  private final RetentionSchedule retention = new RetentionSchedule();
   private final ArrayDeque<Runnable> afterCheckpoint = new ArrayDeque<>();
   private final Set<HostedPartition> retentionAfterFlush = new LinkedHashSet<>();
   private boolean checkpointing;
@@ -112,16 +115,23 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     hosted.put(opened.partition().id(), opened);
     upkeepRound.add(opened);
     checkpointRound.add(opened);
-    scrubber.add(opened.partition().id(), opened.partition().log());
+    retention.add(opened);
   }
 
-  /** Adds a log that was damaged and is repaired to the scrubber again. */
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
     repairs.onFollowed(followed, image);
     flushes.touched(followed); // Its settings may have changed.
-    if (followed.partition().log().damage().isEmpty()) {
-      scrubber.add(followed.partition().id(), followed.partition().log());
+    updateScrubber(followed.partition());
+  }
+
+  /** The scrubber goes only through logs that have records, and no damage that is known. */
+  private void updateScrubber(Partition partition) {
+    PartitionLog log = partition.log();
+    if (log.endOffset() > log.startOffset() && log.damage().isEmpty()) {
+      scrubber.add(partition.id(), log);
+    } else {
+      scrubber.remove(partition.id());
     }
   }
 
@@ -132,6 +142,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     hosted.remove(closing.partition().id());
     checkpointed.remove(closing.partition().id());
     scrubber.remove(closing.partition().id());
+    retention.remove(closing);
     retentionAfterFlush.remove(closing);
     flushes.forget(closing);
   }
@@ -140,7 +151,6 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   void run() {
     long now = time.monotonicNanos();
     upkeepRound.tick(this::keepUp);
-    compaction.updateReplicatedEnds();
     repairs.run();
     if (now - lastCheckpointNanos >= checkpointNanos) {
       lastCheckpointNanos = now;
@@ -149,7 +159,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     if (now - lastRetentionNanos
         >= nanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS))) {
       lastRetentionNanos = now;
-      hosted.values().forEach(this::retain);
+      retention.due(time.wallClockMs()).forEach(this::retain);
     } else {
       applyDeferredRetention();
     }
@@ -158,8 +168,8 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private boolean keepUp(HostedPartition partition) {
     partition.reportSize();
     partition.partition().log().expireProducers();
-    compaction.onChanged(partition);
-    return false;
+    updateScrubber(partition.partition());
+    return compaction.onChanged(partition);
   }
 
   private void retain(HostedPartition partition) {
@@ -167,7 +177,11 @@ final class ShardMaintenance implements ShardPartitions.Listener {
       return; // The next interval covers it.
     }
     partition.maintain(
-        () -> partition.deleting(logs, partition.partition().enforceRetention()),
+        () -> {
+          LogTask<?> deletion = partition.partition().enforceRetention();
+          retention.onChecked(partition);
+          return partition.deleting(logs, deletion);
+        },
         done -> {
           partition.reportSize();
           if (!partition.isClosing() && partition.partition().log().retentionAwaitsFlush()) {
@@ -175,7 +189,10 @@ final class ShardMaintenance implements ShardPartitions.Listener {
           }
           flushes.onDeleted(partition);
         },
-        failure -> warn(partition, "cannot delete old segments", failure));
+        failure -> {
+          warn(partition, "cannot delete old segments", failure);
+          partition.partition().changed(); // So that the next interval tries again.
+        });
   }
 
   /**

@@ -63,6 +63,7 @@ public final class CompactionDriver {
 
   /** Does one step; false if there is nothing to do. */
   public boolean step() {
+    compactor.onChanged(ID);
     if (compactor.due(nowNanos).isEmpty()) {
       return false;
     }

@@ -12,6 +12,7 @@ import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.FileLogInputStream.FileChannelRecordBatch;
 import org.apache.kafka.common.record.internal.FileRecords;
@@ -255,6 +257,28 @@ class SegmentedLogTest {
     assertThat(log.sizeBytes()).isZero();
     assertThat(log.append(Batches.of(time.wallClockMs(), "x"), 1))
         .isEqualTo(new Appended(80, 80, -1));
+  }
+
+  @Test
+  void shouldTellWhenRetentionHasWorkByTimeAlone() {
+    // given
+    SegmentedLog log = logs.with("retention.ms", "1000").open();
+    long whileEmpty = log.retentionDueMs();
+    long writtenMs = time.wallClockMs();
+
+    // when
+    appendSome(log, 3);
+
+    // then
+    assertThat(whileEmpty).isEqualTo(Long.MAX_VALUE);
+    assertThat(log.retentionDueMs()).isEqualTo(writtenMs + 1000);
+    log.configure(TopicSettings.of(Map.of("retention.ms", "-1")));
+    assertThat(log.retentionDueMs()).isEqualTo(Long.MAX_VALUE);
+    log.configure(TopicSettings.of(Map.of("retention.ms", Long.toString(Long.MAX_VALUE))));
+    assertThat(log.retentionDueMs()).isEqualTo(Long.MAX_VALUE);
+    log.configure(
+        TopicSettings.of(Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "70")));
+    assertThat(log.retentionDueMs()).isEqualTo(writtenMs + 70);
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,11 +182,50 @@ class ShardMaintenanceTest {
   }
 
   @Test
+  void shouldCheckRetentionOfAQuietPartitionOnlyOnceItsRecordsAreOldEnough() {
+    // given
+    log.setRetentionDueMs(time.wallClockMs() + 350_000);
+
+    // when
+    List<Boolean> checks = Stream.generate(this::isRetentionChecked).limit(5).toList();
+
+    // then
+    assertThat(checks).containsExactly(true, false, false, true, true);
+  }
+
+  @Test
+  void shouldCheckRetentionAgainAfterAChangeOrAFailure() {
+    // given
+    isRetentionChecked();
+    assertThat(isRetentionChecked()).isFalse();
+
+    // when
+    append();
+    time.advanceMs(100_000);
+    upkeep.run();
+    tasks.runNext(); // The checkpoint.
+    tasks.failNext(new IOException("EIO"));
+
+    // then
+    assertThat(isRetentionChecked()).isTrue();
+    assertThat(isRetentionChecked()).isFalse();
+  }
+
+  private boolean isRetentionChecked() {
+    time.advanceMs(100_000);
+    upkeep.run();
+    boolean isChecked = hosted.isMaintaining();
+    tasks.runAll();
+    return isChecked;
+  }
+
+  @Test
   void shouldScrubWhatIsColdAndRestWhenNothingIs() throws IOException {
     // given
     append();
     LogTask<Long> flush = hosted.partition().beginFlush();
     hosted.partition().onFlushed(flush.run());
+    upkeep.run();
     upkeep.runPieces();
     assertThat(tasks.waiting()).as("it is hot").isZero();
     log.setCold(true);
