@@ -1,5 +1,6 @@
 package io.millrace.endpoint;
 
+import io.netty.channel.epoll.EpollChannelOption;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -45,6 +46,7 @@ public final class FrameSocket {
   private final OutboundLimit outbound;
   private @Nullable FrameDecoder decoder;
   private boolean flushScheduled;
+  private boolean hasFileRegion;
   private int copiedBytes;
   private boolean reading = true;
   private boolean memoryGranted = true;
@@ -111,6 +113,7 @@ public final class FrameSocket {
       appendCopy(slice, position, sizeBytes);
     } else if (file != null) {
       outbound.fileBytesWritten(sizeBytes);
+      hasFileRegion = true;
       send(new FileSliceRegion(slice, file, position, sizeBytes, outbound));
     } else {
       send(new SliceRegion(slice, position, sizeBytes));
@@ -165,7 +168,19 @@ public final class FrameSocket {
   private void flush() {
     flushScheduled = false;
     copiedBytes = 0;
+    // The fields before and after a file region would each be a packet, and wake the reader.
+    boolean isCorked = hasFileRegion && setCork(true);
+    hasFileRegion = false;
     channel.flush();
+    if (isCorked) {
+      setCork(false);
+    }
+  }
+
+  /** Holds back partial packets, or sends them; false if the transport or the socket cannot. */
+  private boolean setCork(boolean isOn) {
+    return channel.channel().isActive()
+        && channel.channel().config().setOption(EpollChannelOption.TCP_CORK, isOn);
   }
 
   /** The largest message of records that may be written now. */

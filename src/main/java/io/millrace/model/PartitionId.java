@@ -12,6 +12,17 @@ public record PartitionId(TopicId topicId, int partition) {
     return (int) Math.floorMod(mixed >>> 17, (long) shards);
   }
 
+  // Written out: the generated methods are slow until the JVM has optimised their callers.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof PartitionId that && partition == that.partition && topicId.equals(that.topicId);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * topicId.hashCode() + partition;
+  }
+
   @Override
   public String toString() {
     return topicId + "-" + partition;

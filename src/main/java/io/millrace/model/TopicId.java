@@ -10,6 +10,17 @@ import java.util.Base64;
 public record TopicId(long mostSignificantBits, long leastSignificantBits) {
   private static final int SIZE_BYTES = 16;
 
+  // Written out: the generated methods are slow until the JVM has optimised their callers.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TopicId that && mostSignificantBits == that.mostSignificantBits && leastSignificantBits == that.leastSignificantBits;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(mostSignificantBits) + Long.hashCode(leastSignificantBits);
+  }
+
   /** 22 characters of URL-safe base64, as Kafka's tools print it. */
   @Override
   public String toString() {

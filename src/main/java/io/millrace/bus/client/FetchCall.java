@@ -125,16 +125,19 @@ final class FetchCall implements PartitionClient.Waiting {
       answer();
       return;
     }
-    if (parts.stream().anyMatch(FetchPart::hasNews)) {
+    boolean hasNews = false;
+    boolean areWatching = true;
+    for (FetchPart part : parts) {
+      hasNews |= part.hasNews();
+      areWatching &= part.isWatching();
+    }
+    if (hasNews) {
       nextRound();
-      return;
+    } else if (areWatching) {
+      parts.forEach(part -> part.waitUntil(request.deadlineNanos()));
+    } else {
+      answer(); // A shard that cannot watch would never wake this fetch.
     }
-    if (!parts.stream().allMatch(FetchPart::isWatching)) {
-      // A shard that cannot watch would never wake this fetch.
-      answer();
-      return;
-    }
-    parts.forEach(part -> part.waitUntil(request.deadlineNanos()));
   }
 
   /** Called for new records, or at the deadline of the wait. */

@@ -60,7 +60,12 @@ final class FetchPart extends ShardCall {
   }
 
   boolean isFailed() {
-    return results.stream().anyMatch(result -> result.error() != ErrorCode.NONE);
+    for (ReadResult result : results) {
+      if (result.error() != ErrorCode.NONE) {
+        return true;
+      }
+    }
+    return false;
   }
 
   long sizeBytes() {

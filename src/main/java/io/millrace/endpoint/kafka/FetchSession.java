@@ -200,7 +200,7 @@ public final class FetchSession {
 
   /** Moves a partition that returned records to the end of the reading order. */
   public void toEnd(FetchedPartition partition) {
-    if (partitions.remove(partition.key(), partition)) {
+    if (size() > 1 && partitions.remove(partition.key(), partition)) {
       partitions.put(partition.key(), partition);
       if (isWatched) {
         active.remove(partition);

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 final class HotWindow {
   private static final int SPARSE_BYTES = 32 * 1024;
   private static final int RECENT = 64;
+  private static final int NEWEST = 4;
   private static final int INITIAL_CAPACITY = 4 * RECENT;
   private static final long HOT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -143,6 +144,12 @@ final class HotWindow {
   }
 
   private static int floor(long[] values, long value, int count) {
+    // Readers at the end find their place in memory that was just written.
+    for (int i = count - 1; i >= Math.max(0, count - NEWEST); i--) {
+      if (values[i] <= value) {
+        return i;
+      }
+    }
     int found = Arrays.binarySearch(values, 0, count, value);
     return found >= 0 ? found : -found - 2;
   }

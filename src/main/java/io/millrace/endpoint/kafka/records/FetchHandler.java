@@ -111,8 +111,11 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
       FetchResponseBuilder answer) {
     ClusterImage image = loop.image();
     Isolation isolation = isolation(request.isolationLevel());
-    partitions.forEach(
-        partition -> partition.lookUp(image, topics, request.rackId(), isolation, selector));
+    boolean isTold = false;
+    for (FetchedPartition partition : partitions) {
+      partition.lookUp(image, topics, request.rackId(), isolation, selector);
+      isTold |= partition.hasPreferredReplica();
+    }
     List<FetchRequest.Entry> entries = answer.entries();
     if (entries.isEmpty() && !answer.hasQuiet()) {
       answer.send(new FetchReply(List.of()));
@@ -127,7 +130,6 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     int most = toConvert.isEmpty() ? wanted : Math.min(wanted, ConvertedRecords.MAX_FETCH_BYTES);
     // A preferred replica is told at once. A partition that does not exist has to wait for the
     // others, as in Kafka: some clients go on asking for it, and would do so without a pause.
-    boolean isTold = partitions.stream().anyMatch(FetchedPartition::hasPreferredReplica);
     int minBytes = isTold ? 0 : Math.max(0, Math.min(request.minBytes(), Math.max(1, most)));
     long deadlineNanos = loop.inMs(Math.max(0, request.maxWaitMs()));
     Optional<FetchRequest.Session> watch = answer.watch();
