@@ -39,9 +39,12 @@ enum Lane {
     if (message instanceof RaftEnvelope) {
       return METADATA_LOG;
     } else if (message instanceof ReplyBatch mail) {
-      return !mail.replies().isEmpty() && mail.replies().stream().allMatch(Lane::isControl)
-          ? CONTROL
-          : RECORDS;
+      for (BusMessage reply : mail.replies()) {
+        if (!isControl(reply)) {
+          return RECORDS;
+        }
+      }
+      return mail.replies().isEmpty() ? RECORDS : CONTROL;
     }
     return isControl(message) ? CONTROL : RECORDS;
   }

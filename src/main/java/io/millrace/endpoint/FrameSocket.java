@@ -1,12 +1,12 @@
 package io.millrace.endpoint;
 
-import io.netty.channel.epoll.EpollChannelOption;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -15,7 +15,9 @@ public record PartitionId(TopicId topicId, int partition) {
   // Written out: the generated methods are slow until the JVM has optimised their callers.
   @Override
   public boolean equals(Object other) {
-    return other instanceof PartitionId that && partition == that.partition && topicId.equals(that.topicId);
+    return other instanceof PartitionId that
+        && partition == that.partition
+        && topicId.equals(that.topicId);
   }
 
   @Override

@@ -13,7 +13,9 @@ public record TopicId(long mostSignificantBits, long leastSignificantBits) {
   // Written out: the generated methods are slow until the JVM has optimised their callers.
   @Override
   public boolean equals(Object other) {
-    return other instanceof TopicId that && mostSignificantBits == that.mostSignificantBits && leastSignificantBits == that.leastSignificantBits;
+    return other instanceof TopicId that
+        && mostSignificantBits == that.mostSignificantBits
+        && leastSignificantBits == that.leastSignificantBits;
   }
 
   @Override

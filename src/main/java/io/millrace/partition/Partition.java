@@ -59,6 +59,7 @@ public final class Partition {
   private final ReplicaRole role;
   private final PartitionMirror mirror;
   private SettingValues settings;
+  private boolean isWrittenByServer;
   private @Nullable PartitionImage followed;
   private @Nullable PartitionImage afterTruncation;
   private Optional<String> offline = Optional.empty();
@@ -81,7 +82,7 @@ public final class Partition {
     this.name = name;
     this.environment = environment;
     this.log = opened.log();
-    this.settings = settings;
+    configure(settings);
     this.time = environment.time();
     this.acknowledgements = new Acknowledgements(environment.lease());
     this.replication = new PartitionReplication(this);
@@ -206,7 +207,7 @@ public final class Partition {
   /** Applies a metadata image and the topic's settings: leader, in-sync replicas and role. */
   public void follow(PartitionImage image, SettingValues topicSettings) {
     changed();
-    settings = topicSettings;
+    configure(topicSettings);
     log.configure(topicSettings);
     flush.configure(topicSettings);
     if (replication.isTruncating()) {
@@ -293,7 +294,12 @@ public final class Partition {
 
   /** Whether clients may not write to it. */
   public boolean isWrittenByServer() {
-    return name.topic().isInternal() || settings.get(TopicSettings.SCHEMA_REGISTRY);
+    return isWrittenByServer;
+  }
+
+  private void configure(SettingValues topicSettings) {
+    settings = topicSettings;
+    isWrittenByServer = name.topic().isInternal() || settings.get(TopicSettings.SCHEMA_REGISTRY);
   }
 
   /** Whether a write is acknowledged only once it is on stable storage (flush.mode=ack). */
@@ -330,7 +336,9 @@ public final class Partition {
   void onAppended(long lastOffset, long sizeBytes) {
     changed();
     committedBytes.appended(lastOffset, sizeBytes);
-    flush.written(time.monotonicNanos());
+    if (!flush.isDirty()) {
+      flush.written(time.monotonicNanos());
+    }
   }
 
   void onLocalEnd(LeaderReplica current) {

@@ -82,7 +82,9 @@ public final class FollowerReplica {
           ? new FollowerStep.StartOverAt(answer.logStartOffset())
           : new FollowerStep.Retry(answer.reason());
     }
-    return answer.diverging().map(this::truncateToDivergence).orElseGet(FollowerStep.Append::new);
+    return answer.diverging().isEmpty()
+        ? new FollowerStep.Append()
+        : truncateToDivergence(answer.diverging().get());
   }
 
   private FollowerStep truncateToDivergence(EpochEnd leaders) {

@@ -38,6 +38,12 @@ interface RecordShape {
       List<RecordShape> shapes,
       List<Integer> indexes)
       implements RecordShape {
+    public ProductShape {
+      // Spares each call the check of its caller.
+      constructor.setAccessible(true);
+      accessors.forEach(accessor -> accessor.setAccessible(true));
+    }
+
     @Override
     public void write(Object value, WireOutput out) {
       try {

@@ -27,16 +27,19 @@ public final class FetchedPartition {
 
   /** Identifies a partition in a session: by name or by id, as the session does. */
   public record Key(Uuid topicId, String topic, int partition) {
-  // Written out: the generated methods are slow until the JVM has optimised their callers.
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof Key that && partition == that.partition && topicId.equals(that.topicId) && topic.equals(that.topic);
-  }
+    // Written out: the generated methods are slow until the JVM has optimised their callers.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Key that
+          && partition == that.partition
+          && topicId.equals(that.topicId)
+          && topic.equals(that.topic);
+    }
 
-  @Override
-  public int hashCode() {
-    return 31 * (31 * topicId.hashCode() + topic.hashCode()) + partition;
-  }
+    @Override
+    public int hashCode() {
+      return 31 * (31 * topicId.hashCode() + topic.hashCode()) + partition;
+    }
 
     static Key of(FetchTopic topic, int partition, boolean byId) {
       return byId

@@ -56,7 +56,7 @@ final class HotWindow {
   }
 
   /** Adds an appended batch that begins at {@code position}. */
-  void appended(long baseOffset, long position, int sizeBytes) {
+  void appended(long baseOffset, long position, int sizeBytes, long nowNanos) {
     if (position < end || (count > 0 && offsets[count - 1] >= baseOffset)) {
       throw new IllegalStateException(
           "offset " + baseOffset + " at byte " + position + ", the log ends at byte " + end);
@@ -65,7 +65,6 @@ final class HotWindow {
     if (memory.isDisabled()) {
       return;
     }
-    long nowNanos = time.monotonicNanos();
     if (nowNanos - young.sinceNanos() >= HOT_NANOS / 2) {
       old = young;
       young = new Generation(position, nowNanos);

@@ -46,14 +46,17 @@ final class IndexFile {
   }
 
   /** The number of complete entries in the file, 0 if it is missing. */
-  private synchronized int written() throws IOException {
+  private int written() throws IOException {
     if (writtenEntries == NOT_LOADED) {
       load();
     }
     return writtenEntries;
   }
 
-  private void load() throws IOException {
+  private synchronized void load() throws IOException {
+    if (writtenEntries != NOT_LOADED) {
+      return;
+    }
     try (DiskFile file = disk.open(path, false)) {
       writtenEntries = (int) Math.min(file.size() / entryBytes, Integer.MAX_VALUE / entryBytes);
     } catch (NoSuchFileException e) {

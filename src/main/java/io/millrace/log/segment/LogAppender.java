@@ -137,10 +137,11 @@ final class LogAppender {
       state.aborted().add(active.baseOffset(), aborted);
     }
     long base = BatchHeader.baseOffset(batch, at);
-    state.window().appended(base, active.windowBase() + position, size);
+    long nowNanos = state.time().monotonicNanos();
+    state.window().appended(base, active.windowBase() + position, size, nowNanos);
     state.window().tail().appended(active, position, batch);
     state.setEpochs(state.epochs().with(BatchHeader.leaderEpoch(batch, at), base));
-    state.producers().appended(batch, at, state.time().monotonicNanos());
+    state.producers().appended(batch, at, nowNanos);
     if (BatchHeader.isControl(batch, at)) {
       state.markerAppended(base);
     }

@@ -51,7 +51,7 @@ final class PartitionRound {
       next.onChanged();
     }
     List<Member> now = due;
-    due = new ArrayList<>();
+    due = new ArrayList<>(now.size());
     now.forEach(member -> member.isDue = false);
     for (Member member : now) {
       if (member.hosted != null && visit.test(member.hosted)) {

@@ -17,7 +17,7 @@ class HotWindowTest {
     for (int second = 0; second < 200; second++) {
       // when
       if (second < 120) {
-        window.appended(second, second * 100L, 100);
+        window.appended(second, second * 100L, 100, time.monotonicNanos());
       }
 
       // then
@@ -38,7 +38,7 @@ class HotWindowTest {
 
     // when
     for (int i = 0; i < 1_000; i++) {
-      window.appended(i * 10L, i * 1_000L, 1_000);
+      window.appended(i * 10L, i * 1_000L, 1_000, time.monotonicNanos());
     }
 
     // then
@@ -58,7 +58,7 @@ class HotWindowTest {
 
     // when
     for (int i = 0; i < 100_000; i++) {
-      window.appended(i, i * 5_000L, 5_000);
+      window.appended(i, i * 5_000L, 5_000, time.monotonicNanos());
     }
 
     // then
@@ -75,12 +75,12 @@ class HotWindowTest {
     HotMemory memory = new HotMemory(10_000);
     HotWindow window = new HotWindow(memory, time, 0);
     HotWindow other = new HotWindow(memory, time, 0);
-    window.appended(0, 0, 1_000);
+    window.appended(0, 0, 1_000, time.monotonicNanos());
 
     // when
-    other.appended(0, 0, 9_000);
+    other.appended(0, 0, 9_000, time.monotonicNanos());
     boolean hotWhileItFits = window.isHot(0);
-    other.appended(10, 9_000, 1_001);
+    other.appended(10, 9_000, 1_001, time.monotonicNanos());
 
     // then
     assertThat(hotWhileItFits).isTrue();
@@ -94,7 +94,7 @@ class HotWindowTest {
     // given
     HotWindow window = new HotWindow(new HotMemory(1 << 20), time, 0);
     for (int i = 0; i < 20; i++) {
-      window.appended(i * 10L, i * 100L, 100);
+      window.appended(i * 10L, i * 100L, 100, time.monotonicNanos());
     }
 
     // when // then
@@ -108,7 +108,7 @@ class HotWindowTest {
     // given
     HotWindow window = new HotWindow(new HotMemory(1 << 20), time, 0);
     for (int i = 0; i < 20; i++) {
-      window.appended(i * 10L, i * 100L, 100);
+      window.appended(i * 10L, i * 100L, 100, time.monotonicNanos());
     }
 
     // when
@@ -116,9 +116,9 @@ class HotWindowTest {
 
     // then
     assertThat(window.offsetAt(window.floor(1_000))).isEqualTo(40);
-    window.appended(50, 500, 10);
+    window.appended(50, 500, 10, time.monotonicNanos());
     assertThat(window.offsetAt(window.floor(1_000))).isEqualTo(50);
-    assertThatThrownBy(() -> window.appended(55, 505, 10))
+    assertThatThrownBy(() -> window.appended(55, 505, 10, time.monotonicNanos()))
         .isInstanceOf(IllegalStateException.class);
   }
 }

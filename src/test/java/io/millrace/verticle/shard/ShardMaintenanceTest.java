@@ -196,19 +196,18 @@ class ShardMaintenanceTest {
   @Test
   void shouldCheckRetentionAgainAfterAChangeOrAFailure() {
     // given
-    isRetentionChecked();
-    assertThat(isRetentionChecked()).isFalse();
-
-    // when
-    append();
     time.advanceMs(100_000);
     upkeep.run();
     tasks.runNext(); // The checkpoint.
+
+    // when
     tasks.failNext(new IOException("EIO"));
 
     // then
     assertThat(isRetentionChecked()).isTrue();
     assertThat(isRetentionChecked()).isFalse();
+    append();
+    assertThat(isRetentionChecked()).isTrue();
   }
 
   private boolean isRetentionChecked() {

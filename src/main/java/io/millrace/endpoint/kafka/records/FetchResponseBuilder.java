@@ -105,7 +105,9 @@ final class FetchResponseBuilder {
   void send(FetchReply reply) {
     // First, so that news without records come before the partitions that had their turn.
     List<Optional<FetchedPartition>> news =
-        session == null || reply.news().isEmpty() ? List.of() : reply.news().stream().map(session::onNews).toList();
+        session == null || reply.news().isEmpty()
+            ? List.of()
+            : reply.news().stream().map(session::onNews).toList();
     List<ReadResult> results = reply.results();
     int next = 0;
     for (FetchedPartition partition : partitions) {
