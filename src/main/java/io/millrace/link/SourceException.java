@@ -1,10 +1,13 @@
 package io.millrace.link;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.millrace.model.link.LagCause;
 import java.util.concurrent.CompletionException;
 
 /** The failure of a request to a link's source, as a sentence for operators. */
 public final class SourceException extends RuntimeException {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceException.class);
   private static final int MAX_LENGTH = 500;
 
   private final LagCause lagCause;
@@ -27,9 +30,17 @@ public final class SourceException extends RuntimeException {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    return cause instanceof SourceException known
-        ? known
-        : new SourceException(LagCause.INVALID_REPLY, "the source sent an invalid reply: " + cause);
+    if (cause instanceof SourceException known) {
+      return known;
+    }
+    LOG.debug("a reply of a link's source cannot be read", cause);
+    // The messages of the JDK's exceptions are about this program, not about the reply.
+    boolean isAboutReply =
+        cause.getMessage() != null && !cause.getClass().getName().startsWith("java.");
+    return new SourceException(
+        LagCause.INVALID_REPLY,
+        "the source sent an invalid reply: "
+            + (isAboutReply ? cause.getMessage() : "it is incomplete, or not in Kafka's protocol"));
   }
 
   public SourceReply.Failed toReply() {

@@ -84,13 +84,17 @@ final class SourceCluster implements Source, Runnable {
 
   /** Queues a task; false if the link is closed, which has released all that tasks would. */
   private boolean offer(Runnable task) {
+    boolean isFirst;
     synchronized (inbox) {
       if (isClosed) {
         return false;
       }
+      isFirst = inbox.isEmpty();
       inbox.add(task);
     }
-    network.wakeup();
+    if (isFirst) {
+      network.wakeup();
+    }
     return true;
   }
 

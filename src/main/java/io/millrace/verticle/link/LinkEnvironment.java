@@ -1,5 +1,6 @@
 package io.millrace.verticle.link;
 
+import java.util.stream.Stream;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
@@ -83,6 +84,11 @@ public record LinkEnvironment(
     Promise<Void> done = Promise.promise();
     next(items, step, done);
     return done.future();
+  }
+
+  /** Runs a step for each item, so many at a time; ends when all have ended. */
+  <T> Future<Void> sideBySide(Iterator<T> items, int count, Function<T, Future<?>> step) {
+    return Future.join(Stream.generate(() -> inTurn(items, step)).limit(count).toList()).mapEmpty();
   }
 
   private <T> void next(Iterator<T> items, Function<T, Future<?>> step, Promise<Void> done) {

@@ -52,6 +52,8 @@ final class OffsetCopier {
    */
   private static final int QUIET_TIMES_OF_READERS = 6;
 
+  private static final int GROUPS_AT_A_TIME = 32;
+
   private final LinkEnvironment node;
   private final SourceReaders readers;
 
@@ -164,8 +166,9 @@ final class OffsetCopier {
                 due.put(group, wanted);
               }
             });
-    return node.inTurn(
+    return node.sideBySide(
             due.keySet().iterator(),
+            GROUPS_AT_A_TIME,
             group ->
                 commit(group, due.getOrDefault(group, List.of()))
                     .onFailure(

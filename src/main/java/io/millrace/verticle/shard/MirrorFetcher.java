@@ -1,5 +1,7 @@
 package io.millrace.verticle.shard;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.millrace.link.MirrorPartition;
 import io.millrace.link.Mirrors;
 import io.millrace.link.SourceReply;
@@ -37,6 +39,10 @@ final class MirrorFetcher {
   private final Consumer<Runnable> handBack;
   private final Map<PartitionId, Copy> copies = new HashMap<>();
   private final Set<Copy> waiting = new LinkedHashSet<>();
+  private final List<Arrived> arrived = new ArrayList<>(); // Guarded by itself.
+
+  /** A reply of the source that the shard has not taken yet. */
+  private record Arrived(Copy copy, SourceReply reply, Runnable release) {}
 
   /** One partition for as long as it is a mirror and led here. */
   private static final class Copy {
@@ -139,7 +145,7 @@ final class MirrorFetcher {
       copy.isAsking = true;
       mirrors
           .source(copy.mirror.link())
-          .fetch(request, (reply, release) -> handBack.accept(() -> onReply(copy, reply, release)));
+          .fetch(request, (reply, release) -> onArrived(new Arrived(copy, reply, release)));
     } else if (!copy.isAsking) {
       await(copy, copy.mirror.isCopying() ? 0 : IDLE_NANOS);
     }
@@ -158,17 +164,43 @@ final class MirrorFetcher {
     return isLed;
   }
 
-  private void onReply(Copy copy, SourceReply reply, Runnable release) {
-    copy.isAsking = false;
+  /** Called on the link's thread. */
+  private void onArrived(Arrived reply) {
+    boolean isFirst;
+    synchronized (arrived) {
+      isFirst = arrived.isEmpty();
+      arrived.add(reply);
+    }
+    if (isFirst) {
+      handBack.accept(this::takeArrived);
+    }
+  }
+
+  /**
+   * Applies all replies in one event, and only then asks again, so that readers and the link's
+   * thread are each woken once for all partitions of a fetch.
+   */
+  private void takeArrived() {
+    List<Arrived> replies;
+    synchronized (arrived) {
+      replies = List.copyOf(arrived);
+      arrived.clear();
+    }
+    List<Copy> goingOn = new ArrayList<>(replies.size());
     try {
-      if (isLed(copy) && apply(copy, reply)) {
-        proceed(copy);
-      } else if (isLed(copy)) {
-        await(copy, RETRY_NANOS);
-        report(copy);
+      for (Arrived each : replies) {
+        Copy copy = each.copy();
+        copy.isAsking = false;
+        if (isLed(copy) && apply(copy, each.reply())) {
+          goingOn.add(copy);
+        } else if (isLed(copy)) {
+          await(copy, RETRY_NANOS);
+          report(copy);
+        }
       }
+      goingOn.forEach(this::proceed);
     } finally {
-      release.run();
+      replies.forEach(each -> each.release().run());
     }
   }
 
