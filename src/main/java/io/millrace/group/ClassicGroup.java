@@ -5,7 +5,6 @@ import static io.millrace.model.StateMemory.bytesOf;
 import io.millrace.group.GroupRecord.ClassicGroupStored;
 import io.millrace.group.GroupRecord.ClassicGroupValue;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply.Described;
@@ -20,7 +19,6 @@ import io.millrace.model.image.ImageChanges;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: the members of a stable group have assignments of its generation and of no other.
  */
-final class ClassicGroup implements Group {
+final class ClassicGroup implements Group, ClassicProtocol {
   static final String CONSUMER_PROTOCOL = "consumer";
 
   private final String groupId;
@@ -154,8 +152,8 @@ final class ClassicGroup implements Group {
   }
 
   @Override
-  public OptionalLong unusedSinceMs(OffsetCommitValue position) {
-    return positions.unusedSinceMs(position);
+  public OffsetRules offsetRules() {
+    return positions;
   }
 
   /** Checks the member id and instance id of a request. */
@@ -182,26 +180,6 @@ final class ClassicGroup implements Group {
       return !type.isEmpty() && !protocols.isEmpty();
     }
     return type.equals(protocolType) && members.supportAnyOf(protocols);
-  }
-
-  @Override
-  public GroupError checkCommit(GroupBatch batch, GroupRequest.CommitOffsets request) {
-    return positions.checkCommit(batch, request);
-  }
-
-  @Override
-  public GroupError checkCommitted(GroupRequest.CommitOffsets request, PartitionId partition) {
-    return GroupError.NONE;
-  }
-
-  @Override
-  public GroupError checkFetch(GroupRequest.FetchOffsets request) {
-    return GroupError.NONE;
-  }
-
-  @Override
-  public GroupError checkOffsetDelete() {
-    return positions.checkDelete();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
+import io.millrace.model.group.GroupRequest.FetchOffsets;
 import io.millrace.model.group.GroupState;
 import java.util.OptionalLong;
 
@@ -10,7 +12,7 @@ import java.util.OptionalLong;
  * The rules for committed offsets of a classic group: who may commit, and how long a committed
  * offset is in use.
  */
-final class ClassicOffsetRules {
+final class ClassicOffsetRules implements OffsetRules {
   private final ClassicGroup group;
   private final ClassicTopics topics;
 
@@ -20,7 +22,8 @@ final class ClassicOffsetRules {
   }
 
   /** Any client may commit while the group is empty, otherwise only members of this generation. */
-  GroupError checkCommit(GroupBatch batch, CommitOffsets request) {
+  @Override
+  public GroupError checkCommit(GroupBatch batch, CommitOffsets request) {
     if (group.state() == GroupState.EMPTY && request.generation() < 0) {
       return GroupError.NONE;
     }
@@ -48,15 +51,26 @@ final class ClassicOffsetRules {
   /**
    * Offsets can be deleted only if the subscriptions are known, which is so for consumers alone.
    */
-  GroupError checkDelete() {
+  @Override
+  public GroupError checkOffsetDelete() {
     return group.state() == GroupState.EMPTY
             || group.protocolType().equals(ClassicGroup.CONSUMER_PROTOCOL)
         ? GroupError.NONE
         : GroupError.of(ErrorCode.NON_EMPTY_GROUP);
   }
 
-  /** See {@link Group#unusedSinceMs}. */
-  OptionalLong unusedSinceMs(OffsetCommitValue position) {
+  @Override
+  public GroupError checkCommitted(CommitOffsets request, PartitionId partition) {
+    return GroupError.NONE;
+  }
+
+  @Override
+  public GroupError checkFetch(FetchOffsets request) {
+    return GroupError.NONE;
+  }
+
+  @Override
+  public OptionalLong unusedSinceMs(OffsetCommitValue position) {
     if (group.protocolType().isEmpty()) {
       return OptionalLong.of(position.commitTimestampMs());
     }

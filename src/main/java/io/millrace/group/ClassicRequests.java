@@ -16,6 +16,11 @@ import java.util.List;
  * on.
  */
 final class ClassicRequests {
+  private static final GroupError OTHER_PROTOCOL =
+      new GroupError(
+          ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
+          "the group has members of the protocol of Kafka Streams; stop them first");
+
   private final Groups groups;
   private final GroupContext context;
 
@@ -35,7 +40,11 @@ final class ClassicRequests {
       group = new ClassicGroup(request.groupId(), context);
       groups.put(group);
     }
-    group.join(batch, requestId, request);
+    if (group instanceof ClassicProtocol classic) {
+      classic.join(batch, requestId, request);
+    } else {
+      batch.reply(requestId, Joined.refused(OTHER_PROTOCOL, request.member().memberId()));
+    }
   }
 
   private GroupError check(Join request, boolean exists) {
@@ -65,38 +74,34 @@ final class ClassicRequests {
   }
 
   void sync(GroupBatch batch, long requestId, GroupRequest.Sync request) {
-    Group group = groups.find(request.groupId());
-    if (group == null) {
-      batch.reply(requestId, Synced.refused(unknown(request.groupId())));
-    } else {
+    if (groups.find(request.groupId()) instanceof ClassicProtocol group) {
       group.sync(batch, requestId, request);
+    } else {
+      batch.reply(requestId, Synced.refused(unknown(request.groupId())));
     }
   }
 
   void heartbeat(GroupBatch batch, long requestId, GroupRequest.Heartbeat request) {
-    Group group = groups.find(request.groupId());
-    if (group == null) {
-      batch.reply(requestId, new Done(unknown(request.groupId())));
-    } else {
+    if (groups.find(request.groupId()) instanceof ClassicProtocol group) {
       group.heartbeat(batch, requestId, request);
+    } else {
+      batch.reply(requestId, new Done(unknown(request.groupId())));
     }
   }
 
   void leave(GroupBatch batch, long requestId, GroupRequest.Leave request) {
     Group group = groups.find(request.groupId());
-    if (group == null) {
-      GroupError error = unknown(request.groupId());
-      batch.reply(
-          requestId,
-          error.code() == ErrorCode.INVALID_GROUP_ID
-              ? new Left(error, List.of())
-              : new Left(
-                  GroupError.NONE,
-                  request.members().stream()
-                      .map(leaver -> new LeaverResult(leaver.member(), error))
-                      .toList()));
+    GroupError error = unknown(request.groupId());
+    if (group instanceof ClassicProtocol classic) {
+      classic.leave(batch, requestId, request);
+    } else if (group != null || error.code() == ErrorCode.INVALID_GROUP_ID) {
+      batch.reply(requestId, new Left(error, List.of()));
     } else {
-      group.leave(batch, requestId, request);
+      List<LeaverResult> results =
+          request.members().stream()
+              .map(leaver -> new LeaverResult(leaver.member(), error))
+              .toList();
+      batch.reply(requestId, new Left(GroupError.NONE, results));
     }
   }
 

@@ -16,16 +16,14 @@ import io.millrace.model.image.ImageChanges;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group whose assignment the server computes (KIP-848). It may have members of the
  * classic protocol as well.
  *
- * <p>Its durable state changes only when records are {@link ConsumerGroupState replayed}, after the
- * batch. So a batch makes at most one change: a second one would be decided from outdated state.
+ * <p>Its durable state changes only when records are {@link ConsumerGroupState replayed}.
  */
-final class ConsumerGroup implements Group {
+final class ConsumerGroup implements Group, ClassicProtocol, OffsetRules {
   private final String groupId;
   private final GroupContext context;
   private final ConsumerGroupState state = new ConsumerGroupState();
@@ -36,14 +34,13 @@ final class ConsumerGroup implements Group {
   private final ConsumerHeartbeats heartbeats;
   private final ClassicMembership classic;
   private final AssignmentWaiters news;
-  private @Nullable GroupBatch changedIn;
 
   ConsumerGroup(String groupId, GroupContext context, GroupDowngrade downgrade) {
     this.groupId = groupId;
     this.context = context;
     this.subscriptions = new TopicSubscriptions(context.rights());
     this.assignors = context.assignors();
-    this.timers = new MemberTimers(context.timers(), this::onTimeout);
+    this.timers = new MemberTimers(groupId, context.timers(), this::onTimeout);
     this.removal = new MemberRemoval(this, downgrade);
     MemberUpdate update =
         new MemberUpdate(
@@ -95,16 +92,17 @@ final class ConsumerGroup implements Group {
 
   /** Call this before appending records. */
   void beginChange(GroupBatch batch) {
-    if (changedIn == batch) {
-      throw new IllegalStateException(
-          "group " + groupId + " must not be changed twice in one batch");
-    }
-    changedIn = batch;
+    timers.beginChange(batch);
   }
 
   @Override
   public boolean isSubscribedTo(TopicName topic) {
     return state.memberValues().stream().anyMatch(member -> subscriptions.wants(member, topic));
+  }
+
+  @Override
+  public OffsetRules offsetRules() {
+    return this;
   }
 
   @Override
@@ -281,10 +279,7 @@ final class ConsumerGroup implements Group {
         && member.progress().state() == ReconciliationState.UNREVOKED_PARTITIONS;
   }
 
-  private boolean onTimeout(GroupBatch batch, String memberId, Wait wait, long timeoutMs) {
-    if (changedIn == batch) {
-      return false;
-    }
+  private void onTimeout(GroupBatch batch, String memberId, Wait wait, long timeoutMs) {
     ConsumerMember member = state.find(memberId);
     if (member != null) {
       removal.remove(
@@ -292,7 +287,6 @@ final class ConsumerGroup implements Group {
           List.of(member),
           RebalanceReasons.timedOut(memberId, member.value().origin(), wait, timeoutMs));
     }
-    return true;
   }
 
   @Override

@@ -1,18 +1,13 @@
 package io.millrace.group;
 
-import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
-import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
-import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.image.ImageChanges;
-import java.util.OptionalLong;
 
 /**
- * A consumer group of either protocol. Committed offsets are kept elsewhere ({@link Offsets}); the
- * group decides who may write them.
+ * A group of any protocol.
  *
  * <p>Every request is handled in a {@link GroupBatch}: transient state (waiting requests, timers)
  * may change at once; durable changes are appended as records.
@@ -33,34 +28,7 @@ interface Group {
   /** Whether a member subscribes to the topic; also true if that is not known. */
   boolean isSubscribedTo(TopicName topic);
 
-  /**
-   * Since when this committed offset is unused, in milliseconds of wall-clock time; empty while it
-   * is in use. It expires {@code offsets.retention.minutes} later.
-   */
-  OptionalLong unusedSinceMs(OffsetCommitValue position);
-
-  /** Whether this client may commit; a member's commit also shows that it is alive. */
-  GroupError checkCommit(GroupBatch batch, GroupRequest.CommitOffsets request);
-
-  /**
-   * Whether a client that passed {@link #checkCommit} may commit this partition: a member that does
-   * not know its new epoch yet may commit the partitions that it keeps.
-   */
-  GroupError checkCommitted(GroupRequest.CommitOffsets request, PartitionId partition);
-
-  /** Whether this client may read committed offsets. */
-  GroupError checkFetch(GroupRequest.FetchOffsets request);
-
-  /** Whether committed offsets may be deleted at all, whatever the topic. */
-  GroupError checkOffsetDelete();
-
-  void join(GroupBatch batch, long requestId, GroupRequest.Join request);
-
-  void sync(GroupBatch batch, long requestId, GroupRequest.Sync request);
-
-  void heartbeat(GroupBatch batch, long requestId, GroupRequest.Heartbeat request);
-
-  void leave(GroupBatch batch, long requestId, GroupRequest.Leave request);
+  OffsetRules offsetRules();
 
   GroupReply.Described describe();
 

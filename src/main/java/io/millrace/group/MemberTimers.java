@@ -6,7 +6,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The timeouts of one group's members. */
+/**
+ * The timeouts of the members of a group whose durable state changes only when its records are
+ * replayed, after the batch. A second change in one batch would be decided from outdated state, so
+ * a timeout waits for the next batch then.
+ */
 final class MemberTimers {
   /** An action that a member must take in time, or be removed. */
   enum Wait {
@@ -23,20 +27,30 @@ final class MemberTimers {
   /** Handler of timeouts. */
   interface TimedOut {
     /**
-     * Handles it in this batch, or returns false to be called again in one of the next.
-     *
-     * @param timeoutMs how long it had
+     * @param timeoutMs how long the member had
      */
-    boolean handle(GroupBatch batch, String memberId, Wait wait, long timeoutMs);
+    void handle(GroupBatch batch, String memberId, Wait wait, long timeoutMs);
   }
 
+  private final String groupId;
   private final Timers timers;
   private final TimedOut timedOut;
   private final Map<String, Map<Wait, Running>> byMember = new HashMap<>();
+  private @Nullable GroupBatch changedIn;
 
-  MemberTimers(Timers timers, TimedOut timedOut) {
+  MemberTimers(String groupId, Timers timers, TimedOut timedOut) {
+    this.groupId = groupId;
     this.timers = timers;
     this.timedOut = timedOut;
+  }
+
+  /** Notes the one change that this batch may make to the group. */
+  void beginChange(GroupBatch batch) {
+    if (changedIn == batch) {
+      throw new IllegalStateException(
+          "group " + groupId + " must not be changed twice in one batch");
+    }
+    changedIn = batch;
   }
 
   /** Starts or restarts a timeout. */
@@ -99,8 +113,10 @@ final class MemberTimers {
     }
 
     private void fire(GroupBatch batch) {
-      if (!timedOut.handle(batch, memberId, wait, timeoutMs)) {
+      if (changedIn == batch) {
         timer.startAt(batch.nowNanos() + 1);
+      } else {
+        timedOut.handle(batch, memberId, wait, timeoutMs);
       }
     }
   }

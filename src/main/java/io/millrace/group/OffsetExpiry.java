@@ -108,7 +108,7 @@ final class OffsetExpiry {
     OptionalLong unusedSinceMs =
         group == null
             ? OptionalLong.of(position.commitTimestampMs())
-            : group.unusedSinceMs(position);
+            : group.offsetRules().unusedSinceMs(position);
     return unusedSinceMs.isPresent() && nowMs - unusedSinceMs.getAsLong() >= retentionMs;
   }
 

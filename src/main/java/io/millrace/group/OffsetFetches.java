@@ -32,7 +32,7 @@ final class OffsetFetches {
 
   void fetch(GroupBatch batch, long requestId, FetchOffsets request) {
     Group group = groups.find(request.groupId());
-    GroupError refusal = group == null ? GroupError.NONE : group.checkFetch(request);
+    GroupError refusal = group == null ? GroupError.NONE : group.offsetRules().checkFetch(request);
     List<CommittedOffset> found = refusal.isError() ? List.of() : found(batch.image(), request);
     batch.reply(requestId, new GroupReply.OffsetsFetched(refusal, found));
   }

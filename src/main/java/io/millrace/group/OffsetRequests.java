@@ -90,7 +90,7 @@ final class OffsetRequests {
   private GroupError checkCommit(GroupBatch batch, GroupRequest.CommitOffsets request) {
     Group group = groups.find(request.groupId());
     if (group != null) {
-      return group.checkCommit(batch, request);
+      return group.offsetRules().checkCommit(batch, request);
     }
     if (request.generation() < 0) {
       return GroupError.NONE;
@@ -112,7 +112,8 @@ final class OffsetRequests {
       return GroupError.of(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     }
     Group group = groups.find(request.groupId());
-    GroupError refusal = group == null ? GroupError.NONE : group.checkCommitted(request, partition);
+    GroupError refusal =
+        group == null ? GroupError.NONE : group.offsetRules().checkCommitted(request, partition);
     if (refusal.isError()) {
       return refusal;
     }
@@ -155,7 +156,7 @@ final class OffsetRequests {
 
   private GroupError checkDelete(@Nullable Group group, String groupId) {
     if (group != null) {
-      return group.checkOffsetDelete();
+      return group.offsetRules().checkOffsetDelete();
     }
     if (groupId.isEmpty()) {
       return GroupError.of(ErrorCode.INVALID_GROUP_ID);

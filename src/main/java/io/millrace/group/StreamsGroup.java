@@ -7,7 +7,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.group.GroupError;
-import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.StreamsDescribed;
 import io.millrace.model.group.GroupRequest;
@@ -19,7 +18,6 @@ import io.millrace.model.group.StreamsTopology;
 import io.millrace.model.group.StreamsTopology.Subtopology;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,22 +25,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group of Kafka Streams clients, to which the server assigns tasks (KIP-1071).
  *
- * <p>Its durable state changes only when records are {@link StreamsGroupState replayed}, after the
- * batch. So a batch makes at most one change: a second one would be decided from outdated state.
+ * <p>Its durable state changes only when records are {@link StreamsGroupState replayed}.
  */
-final class StreamsGroup implements Group {
+final class StreamsGroup implements Group, OffsetRules {
   private final String groupId;
   private final GroupContext context;
   private final StreamsGroupState state = new StreamsGroupState();
   private final MemberTimers timers;
   private final StreamsHeartbeats heartbeats;
   private @Nullable ConfiguredTopology configured;
-  private @Nullable GroupBatch changedIn;
 
   StreamsGroup(String groupId, GroupContext context) {
     this.groupId = groupId;
     this.context = context;
-    this.timers = new MemberTimers(context.timers(), this::onTimeout);
+    this.timers = new MemberTimers(groupId, context.timers(), this::onTimeout);
     this.heartbeats = new StreamsHeartbeats(this, context);
   }
 
@@ -89,11 +85,7 @@ final class StreamsGroup implements Group {
 
   /** Call this before appending records. */
   void beginChange(GroupBatch batch) {
-    if (changedIn == batch) {
-      throw new IllegalStateException(
-          "group " + groupId + " must not be changed twice in one batch");
-    }
-    changedIn = batch;
+    timers.beginChange(batch);
   }
 
   void heartbeat(GroupBatch batch, long requestId, StreamsHeartbeat request) {
@@ -139,10 +131,7 @@ final class StreamsGroup implements Group {
         context.setting(groupId, OwnGroupSettings.STREAMS_SESSION_TIMEOUT_MS));
   }
 
-  private boolean onTimeout(GroupBatch batch, String memberId, Wait wait, long timeoutMs) {
-    if (changedIn == batch) {
-      return false;
-    }
+  private void onTimeout(GroupBatch batch, String memberId, Wait wait, long timeoutMs) {
     StreamsMember member = state.find(memberId);
     if (member != null) {
       remove(
@@ -150,7 +139,6 @@ final class StreamsGroup implements Group {
           memberId,
           RebalanceReasons.timedOut(memberId, member.client().origin(), wait, timeoutMs));
     }
-    return true;
   }
 
   @Override
@@ -165,6 +153,11 @@ final class StreamsGroup implements Group {
         ? Stream.empty()
         : topology.subtopologies().stream()
             .filter(each -> each.inputTopics().anyMatch(topic::equals));
+  }
+
+  @Override
+  public OffsetRules offsetRules() {
+    return this;
   }
 
   @Override
@@ -228,34 +221,6 @@ final class StreamsGroup implements Group {
   @Override
   public GroupError checkOffsetDelete() {
     return GroupError.NONE;
-  }
-
-  @Override
-  public void join(GroupBatch batch, long requestId, GroupRequest.Join request) {
-    GroupError error =
-        new GroupError(
-            ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-            "the group has members of the protocol of Kafka Streams; stop them first");
-    batch.reply(requestId, GroupReply.Joined.refused(error, request.member().memberId()));
-  }
-
-  @Override
-  public void sync(GroupBatch batch, long requestId, GroupRequest.Sync request) {
-    batch.reply(requestId, GroupReply.Synced.refused(noClassicMember()));
-  }
-
-  @Override
-  public void heartbeat(GroupBatch batch, long requestId, GroupRequest.Heartbeat request) {
-    batch.reply(requestId, new GroupReply.Done(noClassicMember()));
-  }
-
-  @Override
-  public void leave(GroupBatch batch, long requestId, GroupRequest.Leave request) {
-    batch.reply(requestId, new GroupReply.Left(noClassicMember(), List.of()));
-  }
-
-  private static GroupError noClassicMember() {
-    return GroupError.of(ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Override

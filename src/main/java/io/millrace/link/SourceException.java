@@ -1,9 +1,9 @@
 package io.millrace.link;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.millrace.model.link.LagCause;
 import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The failure of a request to a link's source, as a sentence for operators. */
 public final class SourceException extends RuntimeException {

@@ -1,6 +1,5 @@
 package io.millrace.verticle.link;
 
-import java.util.stream.Stream;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The parts of the node that links use. The clients are of the verticle's context, and reach all

@@ -1,7 +1,5 @@
 package io.millrace.verticle.shard;
 
-import java.util.List;
-import java.util.ArrayList;
 import io.millrace.link.MirrorPartition;
 import io.millrace.link.Mirrors;
 import io.millrace.link.SourceReply;
@@ -11,8 +9,10 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.partition.Partition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
