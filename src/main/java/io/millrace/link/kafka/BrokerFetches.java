@@ -74,13 +74,15 @@ final class BrokerFetches {
    *
    * @param memory that of all links
    * @param onThread runs a task on the link's thread
+   * @param heldReplies the number of replies that mirrors are using
    */
   record Limits(
       MemoryBudget memory,
       ByteRateLimit rate,
       long bytesPerSecond,
       TimeSource time,
-      Executor onThread) {}
+      Executor onThread,
+      AtomicInteger heldReplies) {}
 
   private record Range(long logStartOffset, long highWatermark) {}
 
@@ -268,9 +270,14 @@ final class BrokerFetches {
   /** The users of one reply; the fetch itself is the first. */
   private final class Replies {
     private final AtomicInteger users = new AtomicInteger(1);
+    private boolean isHeld;
 
     void give(Ask ask, ByteBuffer batches, Range range) {
       users.incrementAndGet();
+      if (!isHeld) {
+        isHeld = true;
+        limits.heldReplies().incrementAndGet();
+      }
       LagCause cause = now() - slowedUntilNanos < 0 ? slowedBy : LagCause.NONE;
       ask.listener()
           .onReply(
@@ -281,6 +288,9 @@ final class BrokerFetches {
 
     void release() {
       if (users.decrementAndGet() == 0) {
+        if (isHeld) {
+          limits.heldReplies().decrementAndGet();
+        }
         limits
             .onThread()
             .execute(

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -42,6 +43,7 @@ final class SourceCluster implements Source, Runnable {
   private final SourceFetcher fetcher;
   private final SourceCatalog catalog;
   private final List<Runnable> inbox = new ArrayList<>();
+  private final AtomicInteger heldReplies = new AtomicInteger();
   private boolean isClosed; // Guarded by the inbox.
 
   /**
@@ -74,7 +76,12 @@ final class SourceCluster implements Source, Runnable {
             network,
             metadata,
             new BrokerFetches.Limits(
-                memory, new ByteRateLimit(rate, time.monotonicNanos()), rate, time, this::offer));
+                memory,
+                new ByteRateLimit(rate, time.monotonicNanos()),
+                rate,
+                time,
+                this::offer,
+                heldReplies));
     this.catalog = new SourceCatalog(network, metadata);
   }
 
@@ -83,19 +90,17 @@ final class SourceCluster implements Source, Runnable {
   }
 
   /** Queues a task; false if the link is closed, which has released all that tasks would. */
-  private boolean offer(Runnable task) {
-    boolean isFirst;
+  private boolean queue(Runnable task) {
     synchronized (inbox) {
-      if (isClosed) {
-        return false;
-      }
-      isFirst = inbox.isEmpty();
-      inbox.add(task);
+      return !isClosed && inbox.add(task);
     }
-    if (isFirst) {
-      network.wakeup();
-    }
-    return true;
+  }
+
+  /** Queues a task, and wakes the thread for it. */
+  private boolean offer(Runnable task) {
+    boolean isQueued = queue(task);
+    network.wakeup();
+    return isQueued;
   }
 
   /** Ends the thread, which fails all that was asked for. */
@@ -138,8 +143,10 @@ final class SourceCluster implements Source, Runnable {
 
   @Override
   public void fetch(SourceRequest request, Listener listener) {
-    if (!offer(() -> fetcher.add(request, listener))) {
+    if (!queue(() -> fetcher.add(request, listener))) {
       listener.onReply(closed().toReply(), () -> {});
+    } else if (heldReplies.get() == 0) {
+      network.wakeup(); // Otherwise their release does, once for all partitions.
     }
   }
 

@@ -22,6 +22,7 @@ final class SourceGuard implements HostResolver, MemoryPool {
   private final int maxReplyBytes;
   private final Map<String, String> refusedHosts = new HashMap<>();
   private int refusedBytes;
+  private boolean hasBegunReply;
 
   SourceGuard(int maxReplyBytes) {
     this.maxReplyBytes = maxReplyBytes;
@@ -62,6 +63,12 @@ final class SourceGuard implements HostResolver, MemoryPool {
   /** Called when the connections that ended in one poll are dealt with. */
   void forgetReplies() {
     refusedBytes = 0;
+    hasBegunReply = false;
+  }
+
+  /** Whether the first bytes of a reply have arrived since {@link #forgetReplies}. */
+  boolean hasBegunReply() {
+    return hasBegunReply;
   }
 
   @Override
@@ -70,6 +77,7 @@ final class SourceGuard implements HostResolver, MemoryPool {
       refusedBytes = sizeBytes;
       throw new InvalidReceiveException("a reply of " + sizeBytes + " bytes is too large");
     }
+    hasBegunReply = true;
     return ByteBuffer.allocate(sizeBytes);
   }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
@@ -44,6 +45,9 @@ final class SourceNetwork {
   private static final long IDLE_MS = 540_000;
   private static final int MAX_IN_FLIGHT = 5;
   private static final int MAX_CONNECTIONS = 1_000;
+
+  /** Kafka writes a reply in two pieces for each partition, each of which would cost a poll. */
+  private static final long GATHER_NANOS = 500_000;
 
   private final String clientId;
   private final Supplier<ChannelBuilder> login;
@@ -124,7 +128,11 @@ final class SourceNetwork {
         waitMs = Math.min(waitMs, sendUnsent(open, connection));
       }
       open.guard().forgetReplies();
-      open.network().poll(wakeups.drainPermits() > 0 ? 0 : waitMs, Time.SYSTEM.milliseconds());
+      List<ClientResponse> replies =
+          open.network().poll(wakeups.drainPermits() > 0 ? 0 : waitMs, Time.SYSTEM.milliseconds());
+      if (replies.isEmpty() && open.guard().hasBegunReply()) {
+        LockSupport.parkNanos(GATHER_NANOS);
+      }
       if (failure != null || connections.size() > MAX_CONNECTIONS) {
         close(
             failure != null
