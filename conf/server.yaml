@@ -621,6 +621,68 @@
 # Interval at which expired offsets are removed. [int, ms, 1 to 2147483647]
 #offsets.retention.check.interval.ms: 600000
 
+# ---- Queues ----
+
+# A worker without a heartbeat for this long is removed from its share group. [int, ms, 1 to 2147483647]
+#group.share.session.timeout.ms: 45000
+
+# Heartbeat interval of the workers in share groups. [int, ms, 1 to 2147483647]
+#group.share.heartbeat.interval.ms: 5000
+
+# How long a worker has to acknowledge a record, or to renew its lock. [int, ms, 100 to 43200000]
+#group.share.record.lock.duration.ms: 30000
+
+# Number of deliveries after which a record that is not accepted is a dead letter. [int, 1 to 1000]
+#group.share.delivery.count.limit: 5
+
+# Maximum number of records of a partition that the workers of a group hold. [int, 1 to 10000]
+#group.share.partition.max.record.locks: 2000
+
+# Whether workers may renew their locks. [boolean, true or false]
+#group.share.renew.acknowledge.enable: true
+
+# Where a queue begins in a topic that it has not read before. [string, latest, earliest, or a duration such as by_duration:PT1H]
+#group.share.auto.offset.reset: "latest"
+
+# Whether workers get the records of open and aborted transactions. [choice, one of read_uncommitted, read_committed]
+#group.share.isolation.level: read_uncommitted
+
+# With key, the records of a key go to one worker at a time, in the order of their partition. [choice, one of none, key]
+#group.share.order: none
+
+# Number of unfinished records of a partition among which key order looks for free keys. [int, 1 to 10000000]
+#group.share.key.window: 100000
+
+# Delay before a released record is delivered again; it doubles with each delivery. [long, ms, 0 to 31536000000]
+#group.share.retry.backoff.ms: 0
+
+# Delay at which the doubling of share.retry.backoff.ms stops. [long, ms, 0 to 31536000000]
+#group.share.retry.backoff.max.ms: 3600000
+
+# Whether a record with the header deliver-at waits until that time. [boolean, true or false]
+#group.share.schedule.enable: false
+
+# Maximum number of members of a share group. [int, 1 to 100000]
+#group.share.max.size: 1000
+
+# Maximum number of Kafka share consumers that fetch from this node. [int, 1 to 1000000]
+#group.share.max.share.sessions: 2000
+
+# Heap for the state of queues, within state.memory.bytes; beyond it, those with much state look at no new records. [long, bytes, 1024 or more]
+#share.state.max.bytes: 67108864
+
+# Number of partitions of __share_group_state when it is created; each has one coordinator. [int, 1 to 10000]
+#share.coordinator.state.topic.num.partitions: 50
+
+# Segment size of __share_group_state when it is created. [int, bytes, 1024 to 2147483647]
+#share.coordinator.state.topic.segment.bytes: 8388608
+
+# Whether a group's dead-letter topic is created with its first dead letter. [boolean, true or false]
+#errors.deadletterqueue.auto.create.topics.enable: false
+
+# Beginning of the names of the dead-letter topics that may be created that way. [string, any text]
+#errors.deadletterqueue.topic.name.prefix: "dlq."
+
 # ---- Group coordinators ----
 
 # Number of partitions of __consumer_offsets when it is created; each has one coordinator. [int, 1 to 10000]

@@ -19,7 +19,7 @@ final class ClassicRequests {
   private static final GroupError OTHER_PROTOCOL =
       new GroupError(
           ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
-          "the group has members of the protocol of Kafka Streams; stop them first");
+          "the group is a share group, or has members of Kafka Streams; choose another group.id");
 
   private final Groups groups;
   private final GroupContext context;

@@ -60,7 +60,8 @@ final class ConsumerRequests {
     if (request.memberEpoch() != MemberProgress.JOINING) {
       return GroupError.of(ErrorCode.UNKNOWN_MEMBER_ID);
     }
-    if (group instanceof StreamsGroup && group.hasMembers()) {
+    if ((group instanceof StreamsGroup && group.hasMembers())
+        || (group != null && group.isKeptEmpty())) {
       return new GroupError(
           ErrorCode.GROUP_ID_NOT_FOUND, "Group " + group.groupId() + " is not a consumer group.");
     }
@@ -92,7 +93,10 @@ final class ConsumerRequests {
    */
   void deleteEmptyGroup(GroupBatch batch, String groupId) {
     Group group = groups.find(groupId);
-    if (group != null && !(group instanceof ClassicGroup) && !group.hasMembers()) {
+    if (group != null
+        && !(group instanceof ClassicGroup)
+        && !group.hasMembers()
+        && !group.isKeptEmpty()) {
       group.delete(batch);
       groups.remove(groupId);
     }

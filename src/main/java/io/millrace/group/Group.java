@@ -25,6 +25,14 @@ interface Group {
   /** Whether the group has members. */
   boolean hasMembers();
 
+  /**
+   * Whether it keeps its id without members: it neither expires nor gives way to a group of another
+   * type.
+   */
+  default boolean isKeptEmpty() {
+    return false;
+  }
+
   /** Whether a member subscribes to the topic; also true if that is not known. */
   boolean isSubscribedTo(TopicName topic);
 

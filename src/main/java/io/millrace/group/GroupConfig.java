@@ -3,6 +3,7 @@ package io.millrace.group;
 import io.millrace.model.config.GroupSettings;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.ShareSettings;
 
 /** The settings that apply to all groups. */
 record GroupConfig(
@@ -12,6 +13,7 @@ record GroupConfig(
     int newMemberJoinTimeoutMs,
     int maxSize,
     int maxStreamsSize,
+    int maxShareSize,
     int offsetMetadataMaxBytes,
     long offsetsRetentionMs,
     int offsetsCheckIntervalMs,
@@ -26,6 +28,7 @@ record GroupConfig(
         settings.get(GroupSettings.GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS),
         settings.get(GroupSettings.GROUP_MAX_SIZE),
         settings.get(GroupSettings.GROUP_STREAMS_MAX_SIZE),
+        settings.get(ShareSettings.GROUP_SHARE_MAX_SIZE),
         settings.get(GroupSettings.OFFSET_METADATA_MAX_BYTES),
         settings.get(GroupSettings.OFFSETS_RETENTION_MINUTES) * MS_PER_MINUTE,
         settings.get(GroupSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS),

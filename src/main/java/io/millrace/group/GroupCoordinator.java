@@ -13,6 +13,7 @@ import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
+import io.millrace.model.share.ShareStateReply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
   private final ClassicRequests classicRequests;
   private final ConsumerRequests consumerRequests;
   private final StreamsRequests streamsRequests;
+  private final ShareRequests shareRequests;
   private final OffsetProducers producers;
   private final OffsetRequests offsetRequests;
   private final OffsetFetches offsetFetches;
@@ -55,6 +57,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     this.producers = new OffsetProducers(context.config().maxProducers());
     this.growth = new GroupGrowth(groups, offsets, parts.memory());
     this.offsetRequests = new OffsetRequests(groups, offsets, context.config(), growth);
+    this.shareRequests = new ShareRequests(groups, offsets, context, growth);
     this.offsetFetches = new OffsetFetches(groups, offsets);
     this.transactionalCommits = new TransactionalCommits(offsetRequests, producers);
     this.expiry = new OffsetExpiry(groups, offsets, context);
@@ -73,7 +76,9 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       long requestId, GroupRequest<?> request, long nowNanos, long nowMs) {
     GroupBatch batch = begin(nowNanos, nowMs);
     waiting.put(requestId, request.groupId());
-    if (request instanceof GroupRequest.CommitOffsets commit) {
+    if (shareRequests.handle(batch, requestId, request)) {
+      return end(batch);
+    } else if (request instanceof GroupRequest.CommitOffsets commit) {
       offsetRequests.commit(batch, requestId, commit);
     } else if (request instanceof GroupRequest.FetchOffsets fetch) {
       offsetFetches.fetch(batch, requestId, fetch);
@@ -104,6 +109,14 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
       VerifyTransaction question, GroupError answer, long nowNanos, long nowMs) {
     GroupBatch batch = begin(nowNanos, nowMs);
     transactionalCommits.onVerified(batch, question, answer);
+    return end(batch);
+  }
+
+  /** Handles the answer of the coordinator of a share group's state. */
+  public CoordinatorResult<GroupRecord, GroupReply> onShareState(
+      AskShareState question, ShareStateReply.Offsets answer, long nowNanos, long nowMs) {
+    GroupBatch batch = begin(nowNanos, nowMs);
+    shareRequests.onAnswer(batch, question, answer);
     return end(batch);
   }
 
@@ -195,7 +208,7 @@ public final class GroupCoordinator implements Coordinator<GroupRecord, GroupRep
     groups.onChanged(record.groupId());
     if (record instanceof GroupRecord.ClassicGroupStored stored) {
       replayClassic(stored);
-    } else if (!streamsRequests.replay(record)) {
+    } else if (!streamsRequests.replay(record) && !shareRequests.replay(record)) {
       consumerRequests.replay(record);
     }
   }

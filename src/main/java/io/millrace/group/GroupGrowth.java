@@ -64,7 +64,8 @@ final class GroupGrowth {
     return error.isError() ? ConsumerHeartbeatDone.refused(error) : null;
   }
 
-  private GroupError check(String groupId, long bytes) {
+  /** Whether there is memory for so many more bytes of a group, which may be new. */
+  GroupError check(String groupId, long bytes) {
     if (bytes <= 0) {
       return GroupError.NONE;
     }

@@ -194,6 +194,22 @@ public sealed interface GroupRecord {
   record StreamsMemberStored(String groupId, String memberId, @Nullable StreamsMember value)
       implements GroupRecord {}
 
+  /** A share group (KIP-932); it exists as long as this record does. */
+  record ShareGroupStored(String groupId, @Nullable ShareGroupValue value) implements GroupRecord {}
+
+  /**
+   * A share group.
+   *
+   * @param epoch grows whenever its members, their subscriptions or their topics change
+   * @param topicsHash of the ids and partition counts of the topics that were assigned
+   * @param rebalanceCause why the epoch grew last, in one sentence
+   */
+  record ShareGroupValue(int epoch, long topicsHash, String rebalanceCause) {}
+
+  /** A member of a share group. */
+  record ShareMemberStored(String groupId, String memberId, @Nullable ShareMember value)
+      implements GroupRecord {}
+
   /** The reconciliation state of a member of a KIP-848 group. */
   enum ReconciliationState {
     /** Its assignment is the target of its epoch. */

@@ -103,6 +103,17 @@ final class GroupSizes {
     return of(memberId, member.client()) + 3 * ENTRY_BYTES * tasks / 2;
   }
 
+  static long of(String memberId, @Nullable ShareMember member) {
+    if (member == null) {
+      return 0;
+    }
+    return ofMember(memberId, member.rackId(), member.origin())
+        + ofNames(member.topics())
+        + member.assigned().stream()
+            .mapToLong(topic -> ENTRY_BYTES + 20L * topic.partitions().size())
+            .sum();
+  }
+
   static long of(String memberId, StreamsClient client) {
     return ofMember(memberId, client.rackId(), client.origin())
         + MEMBER_BYTES

@@ -93,6 +93,7 @@ final class OffsetExpiry {
     expired.forEach(partition -> Offsets.delete(batch, groupId, partition));
     if (group != null
         && !group.hasMembers()
+        && !group.isKeptEmpty()
         && expired.size() == positions.size()
         && unstable.isEmpty()) {
       group.delete(batch);

@@ -30,7 +30,7 @@ final class StreamsRequests {
     GroupError error = GroupError.NONE;
     if (request.joining() == null) {
       error = GroupError.of(ErrorCode.UNKNOWN_MEMBER_ID);
-    } else if (group != null && group.hasMembers()) {
+    } else if (group != null && (group.hasMembers() || group.isKeptEmpty())) {
       error =
           new GroupError(
               ErrorCode.GROUP_ID_NOT_FOUND,

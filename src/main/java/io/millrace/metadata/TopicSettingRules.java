@@ -91,6 +91,10 @@ final class TopicSettingRules {
             }
           });
     }
+    String takesDeadLetters = changes.get(TopicSettings.DEAD_LETTERS.name());
+    if (Boolean.parseBoolean(takesDeadLetters) && !state.cluster().supports(Feature.QUEUES)) {
+      throw unreadable(TopicSettings.DEAD_LETTERS.name(), "true");
+    }
     if (!state.cluster().supports(Feature.SCHEMA_REGISTRY)) {
       changes.forEach(
           (changed, value) -> {

@@ -21,7 +21,9 @@ public enum AppendOrigin {
    * As {@link #VERIFIED_CLIENT}, by the protocol before {@code transaction.version} 2, whose
    * sequences go on from one transaction to the next.
    */
-  VERIFIED_OLD_CLIENT;
+  VERIFIED_OLD_CLIENT,
+  /** A queue: its dead letters, which need not have the schema that the topic demands. */
+  DEAD_LETTERS;
 
   /** Whether the batch is the marker of a transaction's end. */
   public boolean isMarker() {

@@ -152,7 +152,13 @@ public enum ErrorCode {
   CLUSTER_AUTHORIZATION_FAILED(99, false, "No ACL allows the user to do this with the cluster."),
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED(
       100, false, "No ACL allows the user to do this with the transactional id."),
-  QUOTA_EXCEEDED(101, true, "The client has used up a quota; try again later.");
+  QUOTA_EXCEEDED(101, true, "The client has used up a quota; try again later."),
+  INVALID_RECORD_STATE(
+      102,
+      false,
+      "The worker does not hold the record: its lock has ended, or it was acknowledged before."),
+  FENCED_STATE_EPOCH(
+      103, true, "The state of the queue was reset, deleted, or taken over by another leader.");
 
   private final int id;
   private final boolean retriable;

@@ -36,7 +36,9 @@ public enum Feature {
   /** ACLs, tickets and group members have the groups that tokens name. */
   GROUP_PRINCIPALS(7),
   /** Links copy the topics of other clusters. */
-  LINKS(7);
+  LINKS(7),
+  /** Share groups (KIP-932) read topics as queues. */
+  QUEUES(7);
 
   private final int version;
 

@@ -19,7 +19,10 @@ public final class InternalTopics {
    */
   public static final TopicName SCHEMAS = new TopicName("_schemas");
 
-  private static final Set<TopicName> ALL = Set.of(OFFSETS, TRANSACTIONS);
+  /** The state of queues: which records are given, delayed or finished. */
+  public static final TopicName SHARE_STATE = new TopicName("__share_group_state");
+
+  private static final Set<TopicName> ALL = Set.of(OFFSETS, TRANSACTIONS, SHARE_STATE);
 
   private InternalTopics() {}
 

@@ -44,7 +44,9 @@ public final class StateMemory {
     /** The groups of this node's coordinators, with their members and offsets. */
     GROUPS,
     /** The transactional ids of this node's coordinators. */
-    TRANSACTIONS;
+    TRANSACTIONS,
+    /** The state of queues in this node's coordinators and in the partitions that it leads. */
+    QUEUES;
 
     @Override
     public String toString() {
@@ -101,6 +103,15 @@ public final class StateMemory {
     return usedBytes() + sizeBytes - tenthBytes > limitBytes ? full(kind, sizeBytes) : null;
   }
 
+  /**
+   * Whether a kind that has a limit of its own has reached that one, or may not grow within the
+   * budget.
+   */
+  public boolean isFull(Kind kind, long ownLimitBytesOfKind) {
+    return bytes(kind) >= ownLimitBytesOfKind
+        || (bytes(kind) > limitBytes / 10 && usedBytes() >= limitBytes);
+  }
+
   /** Whether this is so little that each coordinator may have it for open transactions. */
   public boolean isSlight(long sizeBytes) {
     return sizeBytes <= limitBytes / 1_000;
@@ -108,7 +119,7 @@ public final class StateMemory {
 
   /** The total is not known while coordinators load, so theirs grows by a hundredth at most. */
   private @Nullable Refusal refuseWhileLoading(Kind kind, long sizeBytes) {
-    boolean isCoordinated = kind == Kind.GROUPS || kind == Kind.TRANSACTIONS;
+    boolean isCoordinated = kind == Kind.GROUPS || kind == Kind.TRANSACTIONS || kind == Kind.QUEUES;
     if (sizeBytes <= 0
         || !isCoordinated
         || loading.get() == 0
@@ -204,7 +215,7 @@ public final class StateMemory {
 
   /** The state of this node's coordinators, which other nodes do not have. */
   public long coordinatedBytes() {
-    return bytes(Kind.GROUPS) + bytes(Kind.TRANSACTIONS);
+    return bytes(Kind.GROUPS) + bytes(Kind.TRANSACTIONS) + bytes(Kind.QUEUES);
   }
 
   /** The state of the coordinators of all other nodes. */

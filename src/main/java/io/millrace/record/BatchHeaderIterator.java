@@ -73,15 +73,15 @@ public final class BatchHeaderIterator {
     return BatchHeader.recordCount(window, headerAt);
   }
 
-  boolean isControl() {
+  public boolean isControl() {
     return BatchHeader.isControl(window, headerAt);
   }
 
-  boolean isTransactional() {
+  public boolean isTransactional() {
     return BatchHeader.isTransactional(window, headerAt);
   }
 
-  long producerId() {
+  public long producerId() {
     return BatchHeader.producerId(window, headerAt);
   }
 }

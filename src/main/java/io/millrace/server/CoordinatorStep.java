@@ -16,6 +16,7 @@ import io.millrace.schema.LatestSchemas;
 import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.millrace.verticle.group.GroupVerticle;
 import io.millrace.verticle.schema.SchemaVerticle;
+import io.millrace.verticle.share.ShareStateVerticle;
 import io.millrace.verticle.transaction.TransactionVerticle;
 import io.vertx.core.Deployable;
 import java.util.List;
@@ -54,6 +55,12 @@ final class CoordinatorStep implements StartStep {
       VertxStep loops, Supplier<NodeEnvironment> node, StateMemory memory) {
     return new CoordinatorStep(
         "transaction coordinators", loops, () -> new TransactionVerticle(node.get(), memory));
+  }
+
+  static CoordinatorStep ofShares(
+      VertxStep loops, Supplier<NodeEnvironment> node, StateMemory memory) {
+    return new CoordinatorStep(
+        "queue coordinators", loops, () -> new ShareStateVerticle(node.get(), memory));
   }
 
   static CoordinatorStep ofSchemas(

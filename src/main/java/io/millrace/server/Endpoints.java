@@ -26,6 +26,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.ShareSettings;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
@@ -34,6 +35,7 @@ import io.millrace.schema.SchemaParser;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
@@ -58,6 +60,7 @@ final class Endpoints {
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
   private final FetchSessionSlots fetchSessions;
+  private final Semaphore shareSessions;
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
   private final SchemaParser schemaParser;
@@ -94,6 +97,7 @@ final class Endpoints {
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
     this.memory = ConnectionMemory.of(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
+    this.shareSessions = new Semaphore(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
     this.recordSchemas = new RecordSchemas(schemas, schemaParser, this::onWorker);
   }
@@ -139,10 +143,13 @@ final class Endpoints {
         new KafkaServices(
             listenerServices(),
             () -> clients.current().localPartitions(),
+            () -> clients.current().partitions(),
+            () -> clients.current().localShares(),
             () -> clients.current().metadata(),
             () -> clients.current().localGroups(),
             () -> clients.current().localTransactions(),
             fetchSessions,
+            shareSessions,
             readers,
             KafkaGroupRecords::new,
             logLevels::all,

@@ -14,6 +14,8 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.SchemaClient;
+import io.millrace.bus.client.ShareClient;
+import io.millrace.bus.client.ShareStateClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.transaction.AbandonedTransactions;
 import io.millrace.endpoint.transaction.ProducerPool;
@@ -21,6 +23,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TransactionSettings;
+import io.millrace.verticle.shard.ShareEnvironment;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.Map;
@@ -41,6 +44,7 @@ final class EventLoopClients {
   private final Admission groupAdmission;
   private final Admission transactionAdmission;
   private final Admission schemaAdmission;
+  private final Admission shareAdmission;
   private final BusLimits limits;
   private final Map<Context, Clients> byContext = new ConcurrentHashMap<>();
   private final AtomicInteger producerPools = new AtomicInteger();
@@ -58,6 +62,7 @@ final class EventLoopClients {
     this.groupAdmission = BusGroupClient.newAdmission(settings);
     this.transactionAdmission = BusGroupClient.newAdmission(settings);
     this.schemaAdmission = BusGroupClient.newAdmission(settings);
+    this.shareAdmission = BusGroupClient.newAdmission(settings);
     this.limits = limits;
   }
 
@@ -78,7 +83,9 @@ final class EventLoopClients {
             metadata.latest(),
             settings.get(ServerSettings.REQUEST_TIMEOUT_MS),
             shards.unserved());
-    PartitionClient partitions =
+    BusPartitionClient local =
+        BusPartitionClient.ofLeader(loop, shards.admissions(), identity.self(), metadata.latest());
+    BusPartitionClient partitions =
         BusPartitionClient.ofCluster(loop, shards.admissions(), identity.self(), metadata.latest());
     GroupClient groups = new BusGroupClient(loop, changes, groupAdmission, settings);
     TransactionClient transactions =
@@ -96,7 +103,10 @@ final class EventLoopClients {
                 settings.get(TransactionSettings.TRANSACTION_MAX_TIMEOUT_MS)));
     return new Clients(
         partitions,
-        BusPartitionClient.ofLeader(loop, shards.admissions(), identity.self(), metadata.latest()),
+        local,
+        partitions.shares(changes::image),
+        local.shares(changes::image),
+        new ShareStateClient(loop, changes, shareAdmission, settings),
         changes,
         groups,
         new BusGroupClient(loop, changes, groupAdmission, settings, true),
@@ -131,6 +141,9 @@ final class EventLoopClients {
   record Clients(
       PartitionClient partitions,
       PartitionClient localPartitions,
+      ShareClient shares,
+      ShareClient localShares,
+      ShareStateClient shareStates,
       MetadataClient metadata,
       GroupClient groups,
       GroupClient localGroups,
@@ -140,6 +153,11 @@ final class EventLoopClients {
       ProducerPool transactionWriter,
       AbandonedTransactions abandoned,
       NodeReportClient reports) {
+    /** The clients that the leaders of queues need. */
+    ShareEnvironment.Clients ofShareLeaders() {
+      return new ShareEnvironment.Clients(shareStates, groups, partitions, metadata);
+    }
+
     /** Finds the transactions that hold readers back. */
     BlockingTransactionFinder blockingTransactions() {
       return new BlockingTransactionFinder(partitions, transactions, metadata, TimeSource.SYSTEM);

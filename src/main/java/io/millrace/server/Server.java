@@ -37,6 +37,7 @@ import io.millrace.verticle.diagnosis.DiagnosisEnvironment;
 import io.millrace.verticle.diagnosis.NodeDiagnosis;
 import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
+import io.millrace.verticle.shard.ShareEnvironment;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,7 +112,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             this::replication,
             this::transactions,
             new SchemaValidation(schemas)::refuse,
-            links.mirrors());
+            links.mirrors(),
+            new ShareEnvironment(memory, () -> clients().ofShareLeaders()));
     this.metadata =
         new MetadataStep(
             settings,
@@ -165,6 +167,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         new GatewayStep(loops, metadataLog, shards, metadata, limits),
         CoordinatorStep.ofGroups(loops, node, this::onRebalance, memory),
         CoordinatorStep.ofTransactions(loops, node, memory),
+        CoordinatorStep.ofShares(loops, node, memory),
         CoordinatorStep.ofSchemas(loops, node, schemas, memory),
         access,
         new NodeReportStep(loops, metadataLog, () -> reports(shards)),

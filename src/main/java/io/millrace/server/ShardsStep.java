@@ -18,6 +18,7 @@ import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShardEnvironment;
+import io.millrace.verticle.shard.ShareEnvironment;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
@@ -47,6 +48,7 @@ final class ShardsStep implements StartStep {
   private final Supplier<TransactionClient> transactions;
   private final BatchCheck check;
   private final Mirrors mirrors;
+  private final ShareEnvironment shares;
   private final List<String> deployments = new ArrayList<>();
   private final List<Admission> admissions;
   private final UnservedPartitions unserved = new UnservedPartitions();
@@ -69,7 +71,9 @@ final class ShardsStep implements StartStep {
       Supplier<ReplicationEnvironment> replication,
       Supplier<TransactionClient> transactions,
       BatchCheck check,
-      Mirrors mirrors) {
+      Mirrors mirrors,
+      ShareEnvironment shares) {
+    this.shares = shares;
     this.settings = settings;
     this.data = data;
     this.loops = loops;
@@ -144,7 +148,8 @@ final class ShardsStep implements StartStep {
               transactions,
               check,
               unserved,
-              mirrors);
+              mirrors,
+              shares);
       deployments.add(loops.deploy(new LogVerticle(environment), "starting a shard"));
     }
   }

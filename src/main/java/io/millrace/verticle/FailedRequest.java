@@ -4,9 +4,11 @@ import io.millrace.bus.request.LogsReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.bus.request.ShareResult;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.share.ShareStatus;
 import io.millrace.record.ReadResult;
 import java.util.Optional;
 
@@ -42,6 +44,19 @@ public final class FailedRequest {
       return Optional.of(
           new ShardReply.LogsDescribed(
               id, describe.partitions().stream().map(e -> failed).toList()));
+    }
+    if (request instanceof ShardRequest.Share share) {
+      return Optional.of(
+          new ShardReply.Shared(
+              id,
+              share.request().entries().stream()
+                  .map(e -> ShareResult.failed(e, ERROR, ERROR.sentence()))
+                  .toList()));
+    }
+    if (request instanceof ShardRequest.InspectShares inspect) {
+      ShareStatus failed = ShareStatus.failed(ERROR, ERROR.sentence());
+      return Optional.of(
+          new ShardReply.SharesInspected(id, inspect.entries().stream().map(e -> failed).toList()));
     }
     if (request instanceof ShardRequest.DeleteRecords) {
       return Optional.of(new ShardReply.RecordsDeleted(id, ERROR, ERROR.sentence(), -1));

@@ -31,10 +31,13 @@ public final class NodeGateway extends VerticleBase {
     PeerOutbox toPeers =
         new PeerOutbox(bus, (delayMs, task) -> vertx.setTimer(delayMs, id -> task.run()));
     peerOutbox = toPeers;
+    BusPartitionClient partitions =
+        new BusPartitionClient(
+            opened, environment.admissions(), () -> environment.latest().get().version());
     PeerRequests taken =
         new PeerRequests(
-            new BusPartitionClient(
-                opened, environment.admissions(), () -> environment.latest().get().version()),
+            partitions,
+            partitions.shares(environment.latest()::get),
             new Outbox(toPeers),
             environment.time());
     requests = taken;

@@ -1,6 +1,7 @@
 package io.millrace.verticle;
 
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.request.Caller;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
@@ -8,6 +9,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.bus.request.ShareRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
@@ -26,11 +28,13 @@ final class PeerRequests {
   private static final int MAX_READ_BYTES = 512 * 1024;
 
   private final PartitionClient partitions;
+  private final ShareClient shares;
   private final Outbox outbox;
   private final TimeSource time;
   private final Map<Caller, PartitionClient.Waiting> waiting = new HashMap<>();
 
-  PeerRequests(PartitionClient partitions, Outbox outbox, TimeSource time) {
+  PeerRequests(PartitionClient partitions, ShareClient shares, Outbox outbox, TimeSource time) {
+    this.shares = shares;
     this.partitions = partitions;
     this.outbox = outbox;
     this.time = time;
@@ -52,7 +56,39 @@ final class PeerRequests {
       delete(delete);
     } else if (request instanceof ShardRequest.DescribeLogs describe) {
       describe(describe);
+    } else if (request instanceof ShardRequest.Share share) {
+      share(share);
+    } else if (request instanceof ShardRequest.InspectShares inspect) {
+      shares
+          .inspect(inspect.groupId(), inspect.entries(), inspect.deadlineNanos())
+          .onSuccess(
+              found ->
+                  reply(inspect, new ShardReply.SharesInspected(inspect.correlationId(), found)));
     }
+  }
+
+  /**
+   * A fetch from a queue is answered also when it is forgotten, since records may be locked for it.
+   */
+  private void share(ShardRequest.Share share) {
+    ShareRequest asked = share.request();
+    Caller sent = Caller.of(share);
+    Watch watch = new Watch();
+    waiting.put(sent, watch);
+    ShareClient.Pending pending =
+        shares.exchange(
+            new ShareRequest(
+                asked.worker(),
+                asked.entries(),
+                asked.limits().withAtMost(Integer.MAX_VALUE, MAX_READ_BYTES),
+                asked.maxWaitMs(),
+                asked.imageVersion(),
+                asked.deadlineNanos()),
+            results -> {
+              waiting.remove(sent, watch);
+              reply(share, new ShardReply.Shared(share.correlationId(), results));
+            });
+    watch.fetch = pending::finish;
   }
 
   private void reply(ShardRequest request, ShardReply reply) {

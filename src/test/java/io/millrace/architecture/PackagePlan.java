@@ -50,6 +50,8 @@ final class PackagePlan {
           row("model.group", "what group coordinators are asked and answer")
               .importing("model", "model.transaction")
               .using(RE2J),
+          row("model.share", "the records of queues: acknowledgements, states, what is stored")
+              .importing("model", "model.group"),
           row("model.quota", "quotas of clients, and which of them applies").importing("model"),
           row("model.schema", "schemas, and what the schema coordinator is asked and answers")
               .importing("model"),
@@ -111,6 +113,12 @@ final class PackagePlan {
           row("transaction.codec", "the state of transactional ids as keys and values of records")
               .importing("coordinator.*", "transaction", "transaction.record", "model.*")
               .using(AVRO),
+          row("share", "queues at a partition's leader: locks, retries, key order, dead letters")
+              .importing("log", "record", "model.*"),
+          generated("share.record", "records of the state of queues"),
+          row("share.state", "the coordinator of the state of queues, and its records")
+              .importing("coordinator.*", "share.record", "model.*")
+              .using(AVRO),
           row("schema", "the schema registry")
               .importing("coordinator", "schema.format", "record", "model.*")
               .using(JSON_BINDING),
@@ -170,6 +178,7 @@ final class PackagePlan {
                   "verticle",
                   "partition",
                   "link",
+                  "share",
                   "replication",
                   "log.*",
                   "record",
@@ -211,6 +220,9 @@ final class PackagePlan {
                   "transaction.codec",
                   "record",
                   "model.*")
+              .using(VERTX_CORE),
+          row("verticle.share", "runs the coordinators of the state of queues")
+              .importing("bus.*", "verticle.coordinator", "share.state", "record", "model.*")
               .using(VERTX_CORE),
           row("verticle.schema", "runs the schema coordinator, and follows it on every node")
               .importing(
@@ -355,6 +367,7 @@ final class PackagePlan {
           kafkaApis(
               "endpoint.kafka.records", "Kafka's APIs for produce, fetch, offsets and metadata"),
           kafkaApis("endpoint.kafka.group", "Kafka's APIs for groups"),
+          kafkaApis("endpoint.kafka.share", "Kafka's APIs for share groups"),
           kafkaApis("endpoint.kafka.transaction", "Kafka's APIs for transactions"),
           kafkaApis("endpoint.kafka.admin", "Kafka's APIs for topics, settings, ACLs and quotas"),
           row("endpoint.kafka.listener", "the Kafka listener and the list of its APIs")

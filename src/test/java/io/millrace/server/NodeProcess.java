@@ -67,6 +67,7 @@ import io.millrace.verticle.link.LinkStatuses;
 import io.millrace.verticle.link.LinkVerticle;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.LogVerticle;
+import io.millrace.verticle.shard.NoQueues;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ReplicationVerticle;
 import io.millrace.verticle.shard.ShardEnvironment;
@@ -398,7 +399,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       () -> null,
                       BatchCheck.NONE,
                       unserved,
-                      mirrors)))
+                      mirrors,
+                      NoQueues.environment())))
           .onFailure(this::giveUp);
     }
   }

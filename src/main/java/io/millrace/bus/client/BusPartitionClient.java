@@ -17,6 +17,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The implementation of {@link PartitionClient} on the event bus, for the partitions of this node
@@ -103,6 +105,11 @@ public final class BusPartitionClient implements PartitionClient {
     BusPartitionClient client = new BusPartitionClient(loop, leading, version, !localOnly);
     loop.onImage(changed -> client.onImage());
     return client;
+  }
+
+  /** A client for the queues in the same partitions. */
+  public ShareClient shares(Supplier<ClusterImage> image) {
+    return new BusShareClient(loop, ports, image);
   }
 
   private void onImage() {

@@ -6,6 +6,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.ShareSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.control.ControllerCommand;
@@ -44,10 +45,7 @@ record CoordinatorTopic(
     Map<String, String> ofTopic =
         settings(settings.get(TransactionSettings.TRANSACTION_STATE_LOG_SEGMENT_BYTES));
     ofTopic.put(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE.name(), "false");
-    int minInSync = settings.get(TransactionSettings.TRANSACTION_STATE_LOG_MIN_ISR);
-    if (minInSync > 0) {
-      ofTopic.put(TopicSettings.MIN_INSYNC_REPLICAS.name(), Integer.toString(minInSync));
-    }
+    putMinInSync(ofTopic, settings.get(TransactionSettings.TRANSACTION_STATE_LOG_MIN_ISR));
     return new CoordinatorTopic(
         CoordinatorKind.TRANSACTION,
         "transactional id",
@@ -56,6 +54,29 @@ record CoordinatorTopic(
             settings.get(TransactionSettings.TRANSACTION_STATE_LOG_NUM_PARTITIONS),
             settings.get(TransactionSettings.TRANSACTION_STATE_LOG_REPLICATION_FACTOR),
             ofTopic));
+  }
+
+  static CoordinatorTopic ofShares(SettingValues settings) {
+    Map<String, String> ofTopic =
+        settings(settings.get(ShareSettings.SHARE_COORDINATOR_STATE_TOPIC_SEGMENT_BYTES));
+    putMinInSync(ofTopic, settings.get(ShareSettings.SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR));
+    return new CoordinatorTopic(
+        CoordinatorKind.SHARE,
+        "queue",
+        creation(
+            InternalTopics.SHARE_STATE,
+            settings.get(ShareSettings.SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS),
+            settings.get(ShareSettings.SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR),
+            ofTopic));
+  }
+
+  /**
+   * @param minInSync 0 for the default
+   */
+  private static void putMinInSync(Map<String, String> ofTopic, int minInSync) {
+    if (minInSync > 0) {
+      ofTopic.put(TopicSettings.MIN_INSYNC_REPLICAS.name(), Integer.toString(minInSync));
+    }
   }
 
   static CoordinatorTopic ofSchemas(SettingValues settings) {

@@ -4,6 +4,8 @@ import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.schema.SchemaReply;
 import io.millrace.model.schema.SchemaRequest;
+import io.millrace.model.share.ShareStateReply;
+import io.millrace.model.share.ShareStateRequest;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
 import java.util.Locale;
@@ -15,7 +17,8 @@ import java.util.Locale;
 public enum CoordinatorKind {
   GROUP("coordinators", GroupRequest.class, GroupReply.class),
   TRANSACTION("transactions", TransactionRequest.class, TransactionReply.class),
-  SCHEMA("schemas", SchemaRequest.class, SchemaReply.class);
+  SCHEMA("schemas", SchemaRequest.class, SchemaReply.class),
+  SHARE("shares", ShareStateRequest.class, ShareStateReply.class);
 
   private final String service;
   private final Class<?> requestType;

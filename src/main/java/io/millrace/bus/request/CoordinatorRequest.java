@@ -3,6 +3,7 @@ package io.millrace.bus.request;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.share.ShareStateRequest;
 import java.util.Set;
 
 /**
@@ -41,6 +42,9 @@ public sealed interface CoordinatorRequest extends BusMessage {
 
     @Override
     public long sizeBytes() {
+      if (request instanceof ShareStateRequest<?> ofQueue) {
+        return ofQueue.sizeBytes();
+      }
       return request instanceof GroupRequest<?> ofGroup ? GroupRequestSize.bytes(ofGroup) : 0;
     }
   }

@@ -31,6 +31,10 @@ public final class GroupRequestSize {
       size += OBJECT_BYTES + heartbeatBytes(heartbeat.heartbeat());
     } else if (request instanceof GroupRequest.StreamsHeartbeat heartbeat) {
       size += streamsBytes(heartbeat);
+    } else if (request instanceof GroupRequest.ShareHeartbeat heartbeat) {
+      size += OBJECT_BYTES * sizeOf(heartbeat.subscribedTopicNames());
+    } else if (request instanceof GroupRequest.ResetShareOffsets reset) {
+      size += OBJECT_BYTES * reset.startOffsets().size();
     } else if (request instanceof GroupRequest.CommitOffsets commit) {
       for (GroupRequest.OffsetCommit offset : commit.offsets()) {
         size += OBJECT_BYTES + offset.metadata().length();

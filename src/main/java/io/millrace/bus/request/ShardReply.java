@@ -3,6 +3,7 @@ package io.millrace.bus.request;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.share.ShareStatus;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.List;
@@ -81,6 +82,26 @@ public sealed interface ShardReply extends BusReply {
    */
   record RecordsDeleted(long correlationId, ErrorCode error, String reason, long logStartOffset)
       implements ShardReply {}
+
+  /** One result per entry of the request, in its order; the receiver releases the slices. */
+  record Shared(long correlationId, List<ShareResult> results) implements ShardReply {
+    @Override
+    public long sizeBytes() {
+      long sum = 0;
+      for (ShareResult result : results) {
+        sum += result.fetched().slice().map(RecordSlice::sizeBytes).orElse(0);
+      }
+      return sum;
+    }
+
+    @Override
+    public void discard() {
+      results.forEach(ShareResult::release);
+    }
+  }
+
+  /** One result per entry of the request, in its order. */
+  record SharesInspected(long correlationId, List<ShareStatus> results) implements ShardReply {}
 
   /** One result per partition of the request, in its order. */
   record LogsDescribed(long correlationId, List<LogsReply.Result> results) implements ShardReply {

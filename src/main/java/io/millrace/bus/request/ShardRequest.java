@@ -4,6 +4,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.model.share.ShareInspection;
 import java.util.List;
 
 /**
@@ -153,6 +154,45 @@ public sealed interface ShardRequest extends BusMessage {
       Address<ReplyBatch> replyTo,
       PartitionId partition,
       long beforeOffset,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {}
+
+  /**
+   * Acknowledges and fetches records of a queue; answered by {@link ShardReply.Shared}, at once
+   * after a {@link Forget}.
+   */
+  record Share(long correlationId, Address<ReplyBatch> replyTo, ShareRequest request)
+      implements ShardRequest {
+    @Override
+    public long imageVersion() {
+      return request.imageVersion();
+    }
+
+    @Override
+    public long deadlineNanos() {
+      return request.deadlineNanos();
+    }
+
+    @Override
+    public long sizeBytes() {
+      long count = 0;
+      for (ShareRequest.Entry entry : request.entries()) {
+        count += 1 + entry.acknowledgements().size();
+      }
+      return 48 * count;
+    }
+  }
+
+  /**
+   * Reports on partitions of a queue, or purges them; answered by {@link
+   * ShardReply.SharesInspected}.
+   */
+  record InspectShares(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      String groupId,
+      List<ShareInspection> entries,
       long imageVersion,
       long deadlineNanos)
       implements ShardRequest {}

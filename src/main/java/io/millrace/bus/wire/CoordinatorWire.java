@@ -47,7 +47,8 @@ final class CoordinatorWire {
               4,
               TransactionShapes.REQUESTS,
               TransactionShapes.REPLIES),
-          new Row(CoordinatorKind.SCHEMA, 5, SchemaShapes.REQUESTS, SchemaShapes.REPLY));
+          new Row(CoordinatorKind.SCHEMA, 5, SchemaShapes.REQUESTS, SchemaShapes.REPLY),
+          new Row(CoordinatorKind.SHARE, 6, ShareShapes.REQUESTS, ShareShapes.REPLIES));
 
   private static final Map<CoordinatorKind, Row> BY_KIND =
       ROWS.stream().collect(toUnmodifiableMap(Row::kind, identity()));

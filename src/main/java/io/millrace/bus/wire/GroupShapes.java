@@ -29,7 +29,12 @@ final class GroupShapes {
               GroupRequest.ReaderHeartbeat.class,
               GroupRequest.StreamsHeartbeat.class,
               GroupRequest.DescribeStreams.class,
-              GroupRequest.ReaderGroupsHeartbeat.class));
+              GroupRequest.ReaderGroupsHeartbeat.class,
+              GroupRequest.ShareHeartbeat.class,
+              GroupRequest.OpenShareGroup.class,
+              GroupRequest.DescribeShareOffsets.class,
+              GroupRequest.ResetShareOffsets.class,
+              GroupRequest.DeleteShareOffsets.class));
   static final RecordShape REPLIES =
       ShapeFactory.body(
           GroupReply.class,
@@ -44,7 +49,8 @@ final class GroupShapes {
               GroupReply.OffsetsFetched.class,
               GroupReply.Synced.class,
               GroupReply.StreamsHeartbeatDone.class,
-              GroupReply.StreamsDescribed.class));
+              GroupReply.StreamsDescribed.class,
+              GroupReply.ShareOffsets.class));
 
   private GroupShapes() {}
 }

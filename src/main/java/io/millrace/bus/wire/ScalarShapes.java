@@ -44,6 +44,7 @@ final class ScalarShapes {
           of(int.class, WireOutput::writeInt, WireInput::readInt, INT),
           of(Integer.class, WireOutput::writeInt, WireInput::readInt, INT),
           of(long.class, WireOutput::writeLong, WireInput::readLong, LONG),
+          of(Long.class, WireOutput::writeLong, WireInput::readLong, LONG),
           of(long.class, WireOutput::writeDeadline, WireInput::readDeadline, INT),
           of(short.class, (out, number) -> out.writeInt(number), in -> (short) in.readInt(), INT),
           of(double.class, WireOutput::writeDouble, WireInput::readDouble, DOUBLE),

@@ -12,6 +12,7 @@ final class SchemaFields {
       Map.ofEntries(
           Map.entry("timeoutMs", Set.of("deadlineNanos")),
           Map.entry("waitMs", Set.of("untilNanos", "waitUntilNanos")),
+          Map.entry("acknowledgeErrorCode", Set.of("acknowledgeError")),
           Map.entry("errorCode", Set.of("error")),
           Map.entry("topicMostSignificantBits", Set.of("partition", "id")),
           Map.entry("expectedLeaderEpoch", Set.of("condition")),

@@ -21,6 +21,8 @@ import io.millrace.bus.message.FindOffsetsRequest;
 import io.millrace.bus.message.FollowerHeartbeat;
 import io.millrace.bus.message.ForgetRequest;
 import io.millrace.bus.message.HelloAnswer;
+import io.millrace.bus.message.InspectSharesAnswer;
+import io.millrace.bus.message.InspectSharesQuestion;
 import io.millrace.bus.message.MetadataFetchAnswer;
 import io.millrace.bus.message.MetadataFetchQuestion;
 import io.millrace.bus.message.RaftLetter;
@@ -29,6 +31,8 @@ import io.millrace.bus.message.ReadRequest;
 import io.millrace.bus.message.ReadWoken;
 import io.millrace.bus.message.ReplicaFetch;
 import io.millrace.bus.message.ReplicaFetched;
+import io.millrace.bus.message.ShareAnswer;
+import io.millrace.bus.message.ShareQuestion;
 import io.millrace.bus.message.TransactionalAppendRequest;
 import io.millrace.bus.message.TransactionalLogsReply;
 import io.millrace.bus.request.ControllerReply;
@@ -110,6 +114,12 @@ enum WireKind {
   // Reports of nodes on themselves; earlier releases do not know them.
   NODE_REPORT_REQUEST(90, io.millrace.bus.message.NodeReportRequest.class, NodeReportRequest.class),
   NODE_REPORT_REPLY(91, io.millrace.bus.message.NodeReportReply.class, NodeReportReply.class),
+
+  // Queues; earlier releases do not know them.
+  SHARE(92, ShareQuestion.class, ShardRequest.Share.class),
+  SHARED(93, ShareAnswer.class, ShardReply.Shared.class),
+  INSPECT_SHARES(94, InspectSharesQuestion.class, ShardRequest.InspectShares.class),
+  SHARES_INSPECTED(95, InspectSharesAnswer.class, ShardReply.SharesInspected.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

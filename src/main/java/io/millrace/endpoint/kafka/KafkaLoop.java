@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.diagnosis.Readers.Reading;
@@ -52,6 +53,9 @@ public final class KafkaLoop {
   private final TransactionClient transactions;
   private final AccessControl access;
   private final FetchSessions fetchSessions;
+  private final PartitionClient clusterPartitions;
+  private final ShareClient shares;
+  private final ShareSessions shareSessions;
   private final RequestMeters meters;
   private final SupportedApis apis;
   private final Set<KafkaConnection> connections = new LinkedHashSet<>();
@@ -89,6 +93,9 @@ public final class KafkaLoop {
             this::nowNanos,
             () -> image().version(),
             partitions::endSession);
+    this.clusterPartitions = services.clusterPartitions().get();
+    this.shares = services.shares().get();
+    this.shareSessions = new ShareSessions(this, services.shareSessions());
     this.meters = new RequestMeters(services.listener().metrics(), Listener.KAFKA);
     this.apis = handlers.apply(this);
   }
@@ -104,6 +111,7 @@ public final class KafkaLoop {
   void remove(KafkaConnection connection) {
     connections.remove(connection);
     fetchSessions.closeOf(connection);
+    shareSessions.closeOf(connection);
   }
 
   /** Closes connections whose deadlines have passed. */
@@ -145,6 +153,19 @@ public final class KafkaLoop {
 
   public FetchSessions fetchSessions() {
     return fetchSessions;
+  }
+
+  public ShareSessions shareSessions() {
+    return shareSessions;
+  }
+
+  /** The client for the partitions of all nodes. */
+  public PartitionClient clusterPartitions() {
+    return clusterPartitions;
+  }
+
+  public ShareClient shares() {
+    return shares;
   }
 
   public SupportedApis apis() {

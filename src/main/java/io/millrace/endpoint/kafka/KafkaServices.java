@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.ListenerServices;
@@ -10,6 +11,7 @@ import io.millrace.model.RecordConverter;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.image.ClusterImage;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -18,7 +20,9 @@ import java.util.function.Supplier;
  * The dependencies of a Kafka endpoint. Each endpoint calls the suppliers of clients once, on its
  * event loop; the rest is shared by all endpoints.
  *
+ * @param clusterPartitions reaches the partitions that other nodes lead, too
  * @param fetchSessions limits the fetch sessions of the node
+ * @param shareSessions limits its share sessions
  * @param readers is told where to ask who reads
  * @param offsetsFormat converts the records of {@code __consumer_offsets} to Kafka's format
  * @param loggers returns the loggers of this node with their levels
@@ -27,10 +31,13 @@ import java.util.function.Supplier;
 public record KafkaServices(
     ListenerServices listener,
     Supplier<PartitionClient> partitions,
+    Supplier<PartitionClient> clusterPartitions,
+    Supplier<ShareClient> shares,
     Supplier<MetadataClient> metadata,
     Supplier<GroupClient> groups,
     Supplier<TransactionClient> transactions,
     FetchSessionSlots fetchSessions,
+    Semaphore shareSessions,
     Readers readers,
     Function<ClusterImage, RecordConverter> offsetsFormat,
     Supplier<Map<String, LoggerSettings.LogLevel>> loggers,

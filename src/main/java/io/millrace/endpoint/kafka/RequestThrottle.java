@@ -4,13 +4,14 @@ import static io.millrace.model.quota.QuotaKey.CONSUMER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.PRODUCER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 
+import io.millrace.protocol.kafka.ResponseEncoder;
 import io.millrace.quota.ClientQuotas;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.BaseRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,8 @@ final class RequestThrottle {
     if (call.head().api() == ApiMessageType.PRODUCE) {
       quotas.use(PRODUCER_BYTE_RATE, call.sizeBytes());
       pauseMs = quotas.pauseMs(REQUEST_PERCENTAGE, PRODUCER_BYTE_RATE);
-    } else if (answer instanceof FetchResponseData fetched) {
-      quotas.use(CONSUMER_BYTE_RATE, (double) recordBytes(fetched));
+    } else if (answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData) {
+      quotas.use(CONSUMER_BYTE_RATE, (double) recordBytes(answer));
       pauseMs = quotas.pauseMs(REQUEST_PERCENTAGE, CONSUMER_BYTE_RATE);
     } else {
       pauseMs = Math.max(pauseMs, quotas.pauseMs(REQUEST_PERCENTAGE));
@@ -74,14 +75,8 @@ final class RequestThrottle {
     }
   }
 
-  private static long recordBytes(FetchResponseData fetched) {
-    long bytes = 0;
-    for (FetchableTopicResponse topic : fetched.responses()) {
-      for (PartitionData partition : topic.partitions()) {
-        bytes += partition.records() == null ? 0 : partition.records().sizeInBytes();
-      }
-    }
-    return bytes;
+  private static long recordBytes(ApiMessage answer) {
+    return ResponseEncoder.recordsOf(answer).mapToLong(BaseRecords::sizeInBytes).sum();
   }
 
   /** Nearly all responses have this field, but no type in common that has it. */

@@ -22,6 +22,8 @@ import io.millrace.group.record.StoredConsumerGroup;
 import io.millrace.group.record.StoredConsumerMember;
 import io.millrace.group.record.StoredCurrentAssignment;
 import io.millrace.group.record.StoredOffset;
+import io.millrace.group.record.StoredShareGroup;
+import io.millrace.group.record.StoredShareMember;
 import io.millrace.group.record.StoredStreamsGroup;
 import io.millrace.group.record.StoredStreamsMember;
 import io.millrace.group.record.StoredStreamsTopology;
@@ -143,7 +145,28 @@ public final class GroupRecordCodec extends AvroRecordCodec<GroupRecord> {
               StreamsMemberStored::value,
               StreamsValues::encoded,
               StreamsValues::decoded,
-              (key, value) -> new StreamsMemberStored(key.getGroupId(), key.getMemberId(), value)));
+              (key, value) -> new StreamsMemberStored(key.getGroupId(), key.getMemberId(), value)),
+          new RecordKind<>(
+              (short) 11,
+              GroupRecord.ShareGroupStored.class,
+              GroupKey::new,
+              StoredShareGroup::new,
+              record -> new GroupKey(record.groupId()),
+              GroupRecord.ShareGroupStored::value,
+              ShareValues::encoded,
+              ShareValues::decoded,
+              (key, value) -> new GroupRecord.ShareGroupStored(key.getGroupId(), value)),
+          new RecordKind<>(
+              (short) 12,
+              GroupRecord.ShareMemberStored.class,
+              MemberKey::new,
+              StoredShareMember::new,
+              record -> new MemberKey(record.groupId(), record.memberId()),
+              GroupRecord.ShareMemberStored::value,
+              ShareValues::encoded,
+              ShareValues::decoded,
+              (key, value) ->
+                  new GroupRecord.ShareMemberStored(key.getGroupId(), key.getMemberId(), value)));
 
   public GroupRecordCodec() {
     super(KINDS, RELEASED);

@@ -71,6 +71,7 @@ public final class BrokerSettings {
     areas.put("Replication", ReplicationSettings.ALL);
     areas.put("Streams", StreamSettings.ALL);
     areas.put("Consumer groups", GroupSettings.ALL);
+    areas.put("Queues", ShareSettings.ALL);
     areas.put("Group coordinators", CoordinatorSettings.ALL);
     areas.put("Transactions", TransactionSettings.ALL);
     areas.put("The schema registry", SchemaSettings.ALL);

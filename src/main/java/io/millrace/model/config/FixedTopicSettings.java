@@ -23,12 +23,6 @@ final class FixedTopicSettings {
                   Setting.list("follower.replication.throttled.replicas", List.of())
                       .doc("Replicas that are throttled on the follower during a reassignment.")),
               onlyDefault(
-                  "share groups are not supported",
-                  Setting.bool("errors.deadletterqueue.group.enable", false)
-                      .doc(
-                          "Whether share groups can write records to this topic that they failed to"
-                              + " process.")),
-              onlyDefault(
                   "tiered storage is not supported",
                   Setting.bool("remote.storage.enable", false)
                       .doc("Whether closed segments are also kept in tiered storage.")))

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The settings that a single group can override, under Kafka's names; without a value of its own
@@ -38,34 +39,36 @@ public final class OwnGroupSettings {
    * Those without a public constant are of Kafka and have no effect here, but applications and
    * tools set them. Their limits are those that Kafka has by default.
    */
+  private static final List<Setting<?>> OF_READERS =
+      List.of(
+          CONSUMER_SESSION_TIMEOUT_MS,
+          CONSUMER_HEARTBEAT_INTERVAL_MS,
+          CONSUMER_ASSIGNMENT_INTERVAL_MS,
+          CONSUMER_ASSIGNOR_OFFLOAD_ENABLE,
+          Setting.longInteger("streams.acceptable.recovery.lag", 10_000, 0, Long.MAX_VALUE)
+              .doc("Records that a client may lack in the state of a task that it takes over."),
+          Setting.integer("streams.assignment.interval.ms", 1_000, 0, 15_000)
+              .doc("Minimum time between two assignments."),
+          Setting.text("streams.assignor.name", "sticky")
+              .restricted("sticky", "sticky"::equals)
+              .doc("Assigns tasks to members."),
+          Setting.bool("streams.assignor.offload.enable", true)
+              .doc("Whether tasks are assigned in the background."),
+          STREAMS_HEARTBEAT_INTERVAL_MS,
+          STREAMS_INITIAL_REBALANCE_DELAY_MS,
+          STREAMS_NUM_STANDBY_REPLICAS,
+          Setting.integer("streams.num.warmup.replicas", 2, 0, 20)
+              .doc("Maximum number of replicas that restore the state of tasks before a move."),
+          Setting.list("streams.rack.aware.assignment.tags", List.of())
+              .restricted("comma-separated, each once", OwnGroupSettings::areDistinct)
+              .doc("Tags of clients over whose values standby replicas are spread."),
+          STREAMS_SESSION_TIMEOUT_MS,
+          Setting.integer("streams.task.offset.interval.ms", 60_000, 15_000, Integer.MAX_VALUE)
+              .doc("Interval at which members tell how far they have restored state."));
+
   private static final SettingValues NONE =
       SettingValues.of(
-          List.of(
-              CONSUMER_SESSION_TIMEOUT_MS,
-              CONSUMER_HEARTBEAT_INTERVAL_MS,
-              CONSUMER_ASSIGNMENT_INTERVAL_MS,
-              CONSUMER_ASSIGNOR_OFFLOAD_ENABLE,
-              Setting.longInteger("streams.acceptable.recovery.lag", 10_000, 0, Long.MAX_VALUE)
-                  .doc("Records that a client may lack in the state of a task that it takes over."),
-              Setting.integer("streams.assignment.interval.ms", 1_000, 0, 15_000)
-                  .doc("Minimum time between two assignments."),
-              Setting.text("streams.assignor.name", "sticky")
-                  .restricted("sticky", "sticky"::equals)
-                  .doc("Assigns tasks to members."),
-              Setting.bool("streams.assignor.offload.enable", true)
-                  .doc("Whether tasks are assigned in the background."),
-              STREAMS_HEARTBEAT_INTERVAL_MS,
-              STREAMS_INITIAL_REBALANCE_DELAY_MS,
-              STREAMS_NUM_STANDBY_REPLICAS,
-              Setting.integer("streams.num.warmup.replicas", 2, 0, 20)
-                  .doc("Maximum number of replicas that restore the state of tasks before a move."),
-              Setting.list("streams.rack.aware.assignment.tags", List.of())
-                  .restricted("comma-separated, each once", OwnGroupSettings::areDistinct)
-                  .doc("Tags of clients over whose values standby replicas are spread."),
-              STREAMS_SESSION_TIMEOUT_MS,
-              Setting.integer("streams.task.offset.interval.ms", 60_000, 15_000, Integer.MAX_VALUE)
-                  .doc("Interval at which members tell how far they have restored state.")),
-          Map.of());
+          Stream.concat(OF_READERS.stream(), OwnShareSettings.ALL.stream()).toList(), Map.of());
 
   private OwnGroupSettings() {}
 
@@ -105,7 +108,9 @@ public final class OwnGroupSettings {
     boolean hasLaterHint =
         names.contains(CONSUMER_ASSIGNMENT_INTERVAL_MS.name())
             || names.contains(CONSUMER_ASSIGNOR_OFFLOAD_ENABLE.name());
-    if (!(hasLaterHint ? Feature.SETTING_HINTS : Feature.GROUP_SETTINGS).isIn(metadataVersion)) {
+    boolean isOfQueue = OwnShareSettings.ALL.stream().map(Setting::name).anyMatch(names::contains);
+    if (!(hasLaterHint ? Feature.SETTING_HINTS : Feature.GROUP_SETTINGS).isIn(metadataVersion)
+        || (isOfQueue && !Feature.QUEUES.isIn(metadataVersion))) {
       throw new StreamException(
           ErrorCode.INVALID_CONFIG,
           "cannot store group settings yet: some nodes of this cluster run an older release that"
@@ -122,6 +127,8 @@ public final class OwnGroupSettings {
   public static void check(SettingValues effective) {
     checkLonger(effective, CONSUMER_SESSION_TIMEOUT_MS, CONSUMER_HEARTBEAT_INTERVAL_MS);
     checkLonger(effective, STREAMS_SESSION_TIMEOUT_MS, STREAMS_HEARTBEAT_INTERVAL_MS);
+    checkLonger(
+        effective, OwnShareSettings.SESSION_TIMEOUT_MS, OwnShareSettings.HEARTBEAT_INTERVAL_MS);
   }
 
   private static void checkLonger(

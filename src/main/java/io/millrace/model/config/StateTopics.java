@@ -25,7 +25,9 @@ public final class StateTopics {
             ? "the schemas by which records are read"
             : name.equals(InternalTopics.OFFSETS)
                 ? "the groups and their offsets"
-                : "the state of transactions";
+                : name.equals(InternalTopics.SHARE_STATE)
+                    ? "the state of queues"
+                    : "the state of transactions";
     return "topic '" + name + "' holds " + state;
   }
 }

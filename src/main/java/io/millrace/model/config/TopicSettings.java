@@ -140,6 +140,11 @@ public final class TopicSettings {
               "Whether only this server's schema registry may write to the topic; for _schemas, set"
                   + " by schema adopt.");
 
+  public static final Setting<Boolean> DEAD_LETTERS =
+      Setting.bool("errors.deadletterqueue.group.enable", false)
+          .in(RECORDS)
+          .doc("Whether queues may write their dead letters to the topic.");
+
   public static final Setting<Boolean> KEY_SCHEMA_VALIDATION =
       Setting.bool("confluent.key.schema.validation", false)
           .in(RECORDS)
@@ -167,7 +172,7 @@ public final class TopicSettings {
           VALUE_SUBJECT_NAME_STRATEGY);
 
   private static final List<Setting<?>> WITHOUT_DEFAULTS =
-      Stream.concat(Stream.of(INTERNAL_SEGMENT_BYTES), OF_SCHEMAS.stream()).toList();
+      Stream.concat(Stream.of(INTERNAL_SEGMENT_BYTES, DEAD_LETTERS), OF_SCHEMAS.stream()).toList();
 
   /** The settings for which a broker may have other defaults. */
   static final List<Setting<?>> CHANGEABLE =

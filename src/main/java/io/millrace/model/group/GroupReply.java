@@ -101,6 +101,9 @@ public sealed interface GroupReply {
     }
   }
 
+  /** The progress of a share group in some partitions. */
+  record ShareOffsets(GroupError error, List<ShareOffset> offsets) implements GroupReply {}
+
   /** The input partitions of the tasks of one process. */
   record EndpointPartitions(
       StreamsClient.Endpoint endpoint,

@@ -1,11 +1,14 @@
 package io.millrace.model.group;
 
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,6 +239,43 @@ public sealed interface GroupRequest<R extends GroupReply> {
 
   /** Deletes a group without members, and its committed offsets. */
   record DeleteGroup(String groupId) implements GroupRequest<GroupReply.Done> {}
+
+  /**
+   * The only request of a member of a share group (KIP-932): joins, changes its subscription, keeps
+   * it alive, leaves.
+   *
+   * @param memberId chosen by the member
+   * @param memberEpoch 0 to join, -1 to leave
+   * @param rackId null if unchanged
+   * @param subscribedTopicNames null if unchanged
+   */
+  record ShareHeartbeat(
+      String groupId,
+      String memberId,
+      ClientOrigin origin,
+      int memberEpoch,
+      @Nullable String rackId,
+      @Nullable List<String> subscribedTopicNames)
+      implements GroupRequest<GroupReply.ConsumerHeartbeatDone> {}
+
+  /**
+   * Creates a share group without members, unless it exists; GROUP_ID_NOT_FOUND if the id belongs
+   * to a group of another type.
+   */
+  record OpenShareGroup(String groupId) implements GroupRequest<GroupReply.Done> {}
+
+  /** Returns the stored progress of a share group in all partitions that it has read. */
+  record DescribeShareOffsets(String groupId) implements GroupRequest<GroupReply.ShareOffsets> {}
+
+  /**
+   * Makes a share group without members begin anew at these offsets; creates it if there is none.
+   */
+  record ResetShareOffsets(String groupId, Map<PartitionId, Long> startOffsets)
+      implements GroupRequest<GroupReply.ShareOffsets> {}
+
+  /** Deletes the progress of a share group without members in these topics, and returns it. */
+  record DeleteShareOffsets(String groupId, Set<TopicId> topics)
+      implements GroupRequest<GroupReply.ShareOffsets> {}
 
   /** Describes a group of any type, including the reason for its last rebalance. */
   record Describe(String groupId) implements GroupRequest<GroupReply.Described> {}

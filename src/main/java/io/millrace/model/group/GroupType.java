@@ -7,7 +7,9 @@ public enum GroupType {
   /** The consumer protocol: the server computes the assignment (KIP-848). */
   CONSUMER("consumer"),
   /** The protocol of Kafka Streams: the server assigns tasks (KIP-1071). */
-  STREAMS("streams");
+  STREAMS("streams"),
+  /** The workers of a queue, of which several may have one partition (KIP-932). */
+  SHARE("share");
 
   private final String spelling;
 

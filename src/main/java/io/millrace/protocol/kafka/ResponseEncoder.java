@@ -1,12 +1,16 @@
 package io.millrace.protocol.kafka;
 
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ResponseHeaderData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.record.internal.BaseRecords;
 
 /**
  * An encoder of Kafka responses: one buffer of the exact size, and the records as slices beside it.
@@ -53,14 +57,26 @@ public final class ResponseEncoder {
     }
   }
 
-  /** Fetch is the only API whose responses have records. */
-  private static void releaseRecords(ApiMessage body) {
+  /** The records in a response; only those of Fetch and ShareFetch have any. */
+  public static Stream<BaseRecords> recordsOf(ApiMessage body) {
+    Stream<BaseRecords> records = Stream.empty();
     if (body instanceof FetchResponseData fetched) {
-      fetched.responses().stream()
-          .flatMap(topic -> topic.partitions().stream())
-          .map(FetchResponseData.PartitionData::records)
-          .filter(SliceRecords.class::isInstance)
-          .forEach(records -> ((SliceRecords) records).slice().release());
+      records =
+          fetched.responses().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .map(FetchResponseData.PartitionData::records);
+    } else if (body instanceof ShareFetchResponseData fetched) {
+      records =
+          fetched.responses().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .map(ShareFetchResponseData.PartitionData::records);
     }
+    return records.filter(Objects::nonNull);
+  }
+
+  private static void releaseRecords(ApiMessage body) {
+    recordsOf(body)
+        .filter(SliceRecords.class::isInstance)
+        .forEach(records -> ((SliceRecords) records).slice().release());
   }
 }

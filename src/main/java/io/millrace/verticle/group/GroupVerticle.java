@@ -4,7 +4,10 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusGroupClient;
 import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusTransactionClient;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.ShareStateClient;
 import io.millrace.bus.request.CoordinatorKind;
+import io.millrace.group.AskShareState;
 import io.millrace.group.GroupCoordinator;
 import io.millrace.group.GroupRecord;
 import io.millrace.group.codec.GroupRecordCodec;
@@ -21,6 +24,7 @@ import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -78,18 +82,29 @@ public final class GroupVerticle extends VerticleBase {
     return Future.succeededFuture();
   }
 
-  private TransactionQuestions questions(LoopBus loop) {
+  private CoordinatorType.Effects<GroupCoordinator, GroupRecord, GroupReply> questions(
+      LoopBus loop) {
     SettingValues settings = node.settings();
     int timeoutMs = settings.get(ServerSettings.REQUEST_TIMEOUT_MS);
-    return new TransactionQuestions(
-        new BusTransactionClient(
+    MetadataClient metadata = new BusMetadataClient(loop, node.latest(), timeoutMs);
+    LongSupplier deadlineNanos = () -> loop.nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    TransactionQuestions transactions =
+        new TransactionQuestions(
+            new BusTransactionClient(
+                loop, metadata, BusGroupClient.newAdmission(settings), settings, false),
+            () -> node.latest().get().version(),
+            deadlineNanos);
+    ShareStateQuestions shares =
+        new ShareStateQuestions(
             loop,
-            new BusMetadataClient(loop, node.latest(), timeoutMs),
-            BusGroupClient.newAdmission(settings),
-            settings,
-            false),
-        () -> node.latest().get().version(),
-        () -> loop.nowNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+            new ShareStateClient(loop, metadata, BusGroupClient.newAdmission(settings), settings));
+    return (effect, origin) -> {
+      if (effect instanceof AskShareState question) {
+        shares.carryOut(question, origin, deadlineNanos.getAsLong());
+      } else {
+        transactions.carryOut(effect, origin);
+      }
+    };
   }
 
   @Override

@@ -88,7 +88,7 @@ final class AppendHandler {
         gather.failed(index, error.error(), error.reason());
       } else if (refused != null) {
         gather.done(index, hosted.partition(), refused);
-      } else if (!append(hosted, entry, entry.origin(), request.acks(), gather, index)) {
+      } else if (!append(hosted, entry, originInLog(entry), request.acks(), gather, index)) {
         gather.failed(
             index,
             hosted.partition(),
@@ -98,6 +98,11 @@ final class AppendHandler {
     } finally {
       batch.release();
     }
+  }
+
+  /** To the log, dead letters are the records of a client. */
+  private static AppendOrigin originInLog(ProduceRequest.Entry entry) {
+    return entry.origin() == AppendOrigin.DEAD_LETTERS ? AppendOrigin.CLIENT : entry.origin();
   }
 
   /** Why a batch does not go to its partition; null if it does. */
@@ -118,7 +123,7 @@ final class AppendHandler {
       return BatchResult.failed(
           ErrorCode.INVALID_REQUIRED_ACKS, ErrorCode.INVALID_REQUIRED_ACKS.sentence());
     }
-    return isOfServer
+    return isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
         ? null
         : check.refuse(topic, hosted.partition().settings(), entry.batch().bytes());
   }

@@ -93,6 +93,8 @@ public final class LogVerticle extends VerticleBase {
             nanos -> thread.onWrite(nanos, time.monotonicNanos()),
             environment.isAlone() ? (leader, question, nobody) -> nobody.onEnd() : openPeers(),
             this::askCoordinator,
+            new BusSharePeers(
+                environment, task -> context.runOnContext(v -> task.run()), this::run),
             event -> context.runOnContext(v -> run(event)));
     int number = environment.shard();
     if (!environment.isAlone()) {

@@ -11,6 +11,7 @@ import io.millrace.partition.Partition;
 import io.millrace.verticle.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The handler of offset lookups, one entry after the other; searches by timestamp run on the read
@@ -42,7 +43,15 @@ final class OffsetsHandler {
       }
       OffsetLookup lookup = lookUp(hosted.partition(), entry);
       if (lookup instanceof OffsetLookup.Search search) {
-        search(request, results, hosted, search);
+        search(
+            tasks,
+            hosted.partition(),
+            search,
+            entry.isolation(),
+            found -> {
+              results.add(found);
+              proceed(request, results);
+            });
         return;
       }
       results.add(((OffsetLookup.Found) lookup).result());
@@ -64,29 +73,25 @@ final class OffsetsHandler {
     return partition.reader().byTimestamp(timestampMs);
   }
 
-  private void search(
-      ShardRequest.FindOffsets request,
-      List<OffsetResult> results,
-      HostedPartition hosted,
-      OffsetLookup.Search search) {
+  /** Runs a search on the read pool. */
+  static void search(
+      Tasks tasks,
+      Partition partition,
+      OffsetLookup.Search search,
+      Isolation isolation,
+      Consumer<OffsetResult> whenFound) {
     if (!tasks.hasRoom(Tasks.Pool.READ)) {
       String reason = "too many disk reads are waiting (log.read.queue.max); retry later";
-      results.add(OffsetResult.failed(ErrorCode.THROTTLED, reason));
-      proceed(request, results);
+      whenFound.accept(OffsetResult.failed(ErrorCode.THROTTLED, reason));
       return;
     }
-    Isolation isolation = request.entries().get(results.size()).isolation();
     tasks.run(
         Tasks.Pool.READ,
         search.task(),
-        found -> {
-          results.add(hosted.partition().reader().finishLookup(found, isolation));
-          proceed(request, results);
-        },
+        found -> whenFound.accept(partition.reader().finishLookup(found, isolation)),
         failure -> {
           String reason = "cannot read the offset from disk; see the server's log";
-          results.add(OffsetResult.failed(ErrorCode.STORAGE_ERROR, reason));
-          proceed(request, results);
+          whenFound.accept(OffsetResult.failed(ErrorCode.STORAGE_ERROR, reason));
         });
   }
 }

@@ -1,10 +1,16 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.PartitionImage;
+import java.util.function.Consumer;
 
-/** A listener that forwards partition events of a shard to its maintenance and its fetchers. */
-record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher, MirrorFetcher mirrors)
+/** A listener that forwards partition events of a shard to its maintenance, fetchers and queues. */
+record PartitionListeners(
+    ShardMaintenance upkeep,
+    ReplicaFetcher fetcher,
+    MirrorFetcher mirrors,
+    Consumer<PartitionId> closeQueues)
     implements ShardPartitions.Listener {
   @Override
   public void onOpened(HostedPartition opened) {
@@ -20,6 +26,7 @@ record PartitionListeners(ShardMaintenance upkeep, ReplicaFetcher fetcher, Mirro
 
   @Override
   public void onClosing(HostedPartition closing) {
+    closeQueues.accept(closing.partition().id());
     fetcher.onClosing(closing);
     mirrors.onClosing(closing);
     upkeep.onClosing(closing);

@@ -5,6 +5,7 @@ import io.millrace.bus.request.MetadataReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.OpenFiles;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ReplicationSettings;
@@ -14,6 +15,7 @@ import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.TransactionVerifier;
+import io.millrace.share.SharePeers;
 import io.millrace.verticle.FailedRequest;
 import io.millrace.verticle.Outbox;
 import java.util.ArrayDeque;
@@ -45,6 +47,7 @@ final class Shard {
   private final AppendHandler appends;
   private final ReadHandler reads;
   private final WatchedSessions sessions;
+  private final ShareHandler shares;
   private final OffsetsHandler offsets;
   private final DeletionHandler deletions;
   private final DescriptionHandler descriptions;
@@ -63,6 +66,7 @@ final class Shard {
    * @param onWrite receives the duration of each write in nanoseconds
    * @param peers the connection to the leaders that the partitions follow
    * @param transactions the connection to the coordinators of transactions
+   * @param sharePeers the connection of queues to the rest of the cluster
    * @param handBack runs a task on the shard's thread, through {@link #run}
    */
   Shard(
@@ -72,6 +76,7 @@ final class Shard {
       LongConsumer onWrite,
       ReplicaPeers peers,
       TransactionCoordinators transactions,
+      SharePeers sharePeers,
       Consumer<Runnable> handBack) {
     int background = environment.settings().get(ServerSettings.BACKGROUND_THREADS);
     this.tasks = tasks;
@@ -92,7 +97,7 @@ final class Shard {
         new ShardPartitions(
             environment,
             tasks,
-            new PartitionListeners(upkeep, fetcher, mirrors),
+            new PartitionListeners(upkeep, fetcher, mirrors, this::closeQueues),
             verifier(transactions));
     this.appends =
         new AppendHandler(partitions, flushes, outbox, time, environment.check(), onWrite);
@@ -107,6 +112,8 @@ final class Shard {
         new WatchedSessions(
             id -> partitions.get(id).map(HostedPartition::partition),
             environment.replication().lease());
+    this.shares =
+        new ShareHandler(environment, partitions, tasks, sharePeers, outbox, afterwards::add);
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
     PendingDeletions pendingDeletions = new PendingDeletions(partitions, outbox, time);
     this.replicaFetches =
@@ -160,6 +167,10 @@ final class Shard {
           nowNanos + (batch.deadlineNanos() - nowNanos) / 2, // Its sender is to hear of a failure.
           whenAnswered);
     };
+  }
+
+  private void closeQueues(PartitionId partition) {
+    shares.close(partition);
   }
 
   private long imageVersion() {
@@ -233,6 +244,11 @@ final class Shard {
       sessions.end(end);
     } else if (request instanceof ShardRequest.Forget forget) {
       reads.forget(forget);
+      shares.forget(forget);
+    } else if (request instanceof ShardRequest.Share share) {
+      shares.handle(share);
+    } else if (request instanceof ShardRequest.InspectShares inspect) {
+      shares.handle(inspect);
     } else if (request instanceof ShardRequest.FindOffsets find) {
       offsets.handle(find);
     } else if (request instanceof ShardRequest.DeleteRecords delete) {
@@ -247,6 +263,7 @@ final class Shard {
         update.image(),
         () -> {
           outbox.reply(update.replyTo(), new MetadataReply.ImageApplied(update.correlationId()));
+          shares.onImage();
           unpark();
         });
   }
@@ -269,6 +286,7 @@ final class Shard {
       upkeep.runPieces();
       replicaFetches.expire();
       mirrors.onTick();
+      shares.onTick();
       if (inSync != null) {
         inSync.onTick();
       }
@@ -283,6 +301,7 @@ final class Shard {
     reads.expire(time.monotonicNanos());
     sessions.expire(time.monotonicNanos());
     unpark();
+    shares.dropUnused();
     partitions.countOffline();
     partitions.retryOffline();
     upkeep.run();

@@ -41,7 +41,8 @@ public record ShardEnvironment(
     Supplier<TransactionClient> transactions,
     BatchCheck check,
     UnservedPartitions unserved,
-    Mirrors mirrors) {
+    Mirrors mirrors,
+    ShareEnvironment shares) {
   boolean isAlone() {
     return replication.equals(ReplicationEnvironment.ALONE);
   }

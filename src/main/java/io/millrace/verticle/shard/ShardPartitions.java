@@ -95,7 +95,7 @@ final class ShardPartitions {
   }
 
   /** The image that is being applied, or was applied last. */
-  private ClusterImage latestImage() {
+  ClusterImage latestImage() {
     Following following = current;
     return following == null ? image : following.next;
   }

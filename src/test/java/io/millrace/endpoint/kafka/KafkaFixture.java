@@ -12,6 +12,7 @@ import io.millrace.testing.SettingPairs;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -33,10 +34,13 @@ final class KafkaFixture extends EndpointFixture {
         new KafkaServices(
             listener,
             () -> partitions,
+            () -> partitions,
+            () -> new NoShares(),
             () -> metadata,
             () -> groups,
             () -> transactions,
             fetchSessions,
+            new Semaphore(1),
             new Readers(),
             KafkaGroupRecords::new,
             Map::of,

@@ -2,10 +2,12 @@ package io.millrace.group.codec;
 
 import io.millrace.group.GroupRecord;
 import io.millrace.group.OffsetCommitValue;
+import io.millrace.group.ShareMember;
 import io.millrace.group.StreamsMember;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.ClientOrigin;
 import io.millrace.model.group.GroupRequest.Protocol;
 import io.millrace.model.group.OpaqueBytes;
@@ -93,7 +95,18 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsGroupStored(
             "g", new GroupRecord.StreamsGroupValue(4, 3, 1, 5, "why")),
         new GroupRecord.StreamsTopologyStored("g", topology()),
-        new GroupRecord.StreamsMemberStored("g", "m", streamsMember()));
+        new GroupRecord.StreamsMemberStored("g", "m", streamsMember()),
+        new GroupRecord.ShareGroupStored("g", new GroupRecord.ShareGroupValue(4, -7, "why")),
+        new GroupRecord.ShareMemberStored(
+            "g",
+            "m",
+            new ShareMember(
+                new GroupRequest.ClientOrigin("c", "/h"),
+                Optional.of("r"),
+                List.of("a", "b"),
+                4,
+                3,
+                List.of(new TopicPartitions(new TopicId(1, 2), List.of(0, 2))))));
   }
 
   private static StreamsTopology topology() {
@@ -145,6 +158,8 @@ final class GroupRecordSamples {
         new GroupRecord.CurrentAssignmentStored("g", "m", null),
         new GroupRecord.StreamsGroupStored("g", null),
         new GroupRecord.StreamsTopologyStored("g", null),
-        new GroupRecord.StreamsMemberStored("g", "m", null));
+        new GroupRecord.StreamsMemberStored("g", "m", null),
+        new GroupRecord.ShareGroupStored("g", null),
+        new GroupRecord.ShareMemberStored("g", "m", null));
   }
 }

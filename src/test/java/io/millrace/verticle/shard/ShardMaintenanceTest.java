@@ -74,7 +74,8 @@ class ShardMaintenanceTest {
             SlowTransactions::new,
             BatchCheck.NONE,
             unserved,
-            new Mirrors(null));
+            new Mirrors(null),
+            NoQueues.environment());
     upkeep =
         new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, 100));
     hosted = hosted(environment);

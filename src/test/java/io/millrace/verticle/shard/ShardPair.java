@@ -107,7 +107,8 @@ final class ShardPair implements AutoCloseable {
             SlowTransactions::new,
             BatchCheck.NONE,
             new UnservedPartitions(),
-            new Mirrors(null));
+            new Mirrors(null),
+            NoQueues.environment());
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),
@@ -115,6 +116,7 @@ final class ShardPair implements AutoCloseable {
         nanos -> {},
         (node, question, listener) -> sendFetch(question, listener),
         (request, deadlineNanos, whenAnswered) -> {},
+        new BusSharePeers(environment, messages::add, messages::add),
         messages::add);
   }
 

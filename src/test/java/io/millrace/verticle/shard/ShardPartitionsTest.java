@@ -59,7 +59,8 @@ class ShardPartitionsTest {
         SlowTransactions::new,
         BatchCheck.NONE,
         unserved,
-        new Mirrors(null));
+        new Mirrors(null),
+        NoQueues.environment());
   }
 
   @AfterEach

@@ -108,7 +108,8 @@ final class ShardStorageTest {
             SlowTransactions::new,
             BatchCheck.NONE,
             new UnservedPartitions(),
-            new Mirrors(null));
+            new Mirrors(null),
+            NoQueues.environment());
     flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
@@ -120,7 +121,7 @@ final class ShardStorageTest {
             environment,
             tasks,
             new PartitionListeners(
-                upkeep, idle, new MirrorFetcher(environment, null, null, null, null)),
+                upkeep, idle, new MirrorFetcher(environment, null, null, null, null), closed -> {}),
             TransactionVerifier.NOBODY);
   }
 

@@ -160,7 +160,8 @@ public final class TestNode implements AutoCloseable {
                     () -> transactions,
                     BatchCheck.NONE,
                     new UnservedPartitions(),
-                    new Mirrors(null)))
+                    new Mirrors(null),
+                    NoQueues.environment()))
         .toList();
   }
 

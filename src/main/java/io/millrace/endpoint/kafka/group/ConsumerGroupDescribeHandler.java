@@ -9,21 +9,17 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.AuthorizedOperations;
 import io.millrace.endpoint.kafka.CoordinatorCalls;
+import io.millrace.endpoint.kafka.GroupDescriptions;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicIds;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
-import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.TopicPartitions;
-import io.millrace.model.image.TopicImage;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -67,24 +63,9 @@ final class ConsumerGroupDescribeHandler extends ApiHandler<ConsumerGroupDescrib
 
   private static DescribedGroup described(
       String id, GroupReply.Described group, ClientAccess access) {
-    if (id.isEmpty()) {
-      return failed(id, GroupError.of(ErrorCode.INVALID_GROUP_ID));
-    }
-    boolean consumer = group.type() == GroupType.CONSUMER;
-    if (group.state() == GroupState.DEAD || !consumer) {
-      String what = group.state() == GroupState.DEAD ? "not found" : "is not a consumer group";
-      return failed(
-          id, new GroupError(ErrorCode.GROUP_ID_NOT_FOUND, "Group " + id + " " + what + "."));
-    }
-    if (group.error().isError()) {
-      return failed(id, group.error());
-    }
-    if (!group.members().stream().allMatch(member -> isVisible(member, access))) {
-      return failed(
-          id,
-          new GroupError(
-              ErrorCode.TOPIC_AUTHORIZATION_FAILED,
-              "Group " + id + " reads topics that the client may not describe."));
+    GroupError error = GroupDescriptions.check(id, group, GroupType.CONSUMER, access);
+    if (error.isError()) {
+      return failed(id, error);
     }
     return new DescribedGroup()
         .setGroupId(id)
@@ -97,16 +78,6 @@ final class ConsumerGroupDescribeHandler extends ApiHandler<ConsumerGroupDescrib
                 .map(member -> member(member, access))
                 .sorted(LAST_ID_FIRST)
                 .toList());
-  }
-
-  /** Whether the client may describe all topics that the member has partitions of. */
-  private static boolean isVisible(GroupReply.DescribedMember member, ClientAccess access) {
-    return Stream.of(member.assignment(), member.targetAssignment())
-        .flatMap(List::stream)
-        .allMatch(
-            one ->
-                access.topic(DESCRIBE, one.topicId()) != null
-                    || access.whyMissing(one.topicId()) == ErrorCode.UNKNOWN_TOPIC_ID);
   }
 
   private static DescribedGroup failed(String id, GroupError error) {
@@ -131,19 +102,16 @@ final class ConsumerGroupDescribeHandler extends ApiHandler<ConsumerGroupDescrib
         .setMemberType(member.type() == GroupType.CLASSIC ? CLASSIC_MEMBER : CONSUMER_MEMBER);
   }
 
-  /** Partitions of deleted topics have no name and are left out. */
-  private static Assignment assignment(List<TopicPartitions> partitions, ClientAccess access) {
-    List<ConsumerGroupDescribeResponseData.TopicPartitions> named = new ArrayList<>();
-    for (TopicPartitions one : partitions) {
-      TopicImage topic = access.topic(DESCRIBE, one.topicId());
-      if (topic != null) {
-        named.add(
-            new ConsumerGroupDescribeResponseData.TopicPartitions()
-                .setTopicId(TopicIds.uuid(one.topicId()))
-                .setTopicName(topic.name().value())
-                .setPartitions(one.partitions()));
-      }
-    }
-    return new Assignment().setTopicPartitions(named);
+  private static Assignment assignment(List<TopicPartitions> assigned, ClientAccess access) {
+    return new Assignment()
+        .setTopicPartitions(
+            GroupDescriptions.named(
+                assigned,
+                access,
+                (topic, partitions) ->
+                    new ConsumerGroupDescribeResponseData.TopicPartitions()
+                        .setTopicId(TopicIds.uuid(topic.id()))
+                        .setTopicName(topic.name().value())
+                        .setPartitions(partitions)));
   }
 }

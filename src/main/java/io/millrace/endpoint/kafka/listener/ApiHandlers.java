@@ -6,6 +6,7 @@ import io.millrace.endpoint.kafka.SupportedApis;
 import io.millrace.endpoint.kafka.admin.AdminApis;
 import io.millrace.endpoint.kafka.group.GroupApis;
 import io.millrace.endpoint.kafka.records.RecordApis;
+import io.millrace.endpoint.kafka.share.ShareApis;
 import io.millrace.endpoint.kafka.transaction.TransactionApis;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ public final class ApiHandlers {
                 ofConnection,
                 RecordApis.of(loop),
                 GroupApis.of(loop),
+                ShareApis.of(loop),
                 TransactionApis.of(loop),
                 AdminApis.of(loop))
             .flatMap(List::stream)

@@ -27,6 +27,9 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
   /** The server can assign tasks to clients of Kafka Streams (KIP-1071). */
   private static final String STREAMS_FEATURE = "streams.version";
 
+  /** The server has share groups (KIP-932). */
+  private static final String SHARE_FEATURE = "share.version";
+
   /** Each transaction has an epoch of its own (KIP-890). */
   private static final String TRANSACTION_FEATURE = "transaction.version";
 
@@ -53,6 +56,9 @@ final class ApiVersionsHandler extends ApiHandler<ApiVersionsRequestData> {
     }
     if (loop.image().supports(Feature.STREAMS_GROUPS)) {
       addFeature(response, call.version(), STREAMS_FEATURE, 1);
+    }
+    if (loop.image().supports(Feature.QUEUES)) {
+      addFeature(response, call.version(), SHARE_FEATURE, 1);
     }
     call.answer(response);
   }

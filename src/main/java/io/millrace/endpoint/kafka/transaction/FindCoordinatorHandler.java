@@ -20,8 +20,8 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Returns the broker that coordinates a group or a transactional id. There are no coordinators for
- * share groups.
+ * Returns the broker that coordinates a group or a transactional id. Those of the state of share
+ * groups are not for clients.
  */
 final class FindCoordinatorHandler extends ApiHandler<FindCoordinatorRequestData> {
   private static final int MANY_KEYS_VERSION = 4;

@@ -1,0 +1,133 @@
+package io.millrace.model.config;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The settings of queues (share groups); groups can override those of {@link OwnShareSettings}. */
+public final class ShareSettings {
+  private static final int MAX_LOCK_MS = 43_200_000;
+  private static final long MAX_BACKOFF_MS = 31_536_000_000L;
+  private static final String BY_DURATION = "by_duration:";
+
+  public static final Setting<Integer> GROUP_SHARE_SESSION_TIMEOUT_MS =
+      Setting.integer("group.share.session.timeout.ms", 45_000, 1, Integer.MAX_VALUE)
+          .doc("A worker without a heartbeat for this long is removed from its share group.");
+  public static final Setting<Integer> GROUP_SHARE_HEARTBEAT_INTERVAL_MS =
+      Setting.integer("group.share.heartbeat.interval.ms", 5_000, 1, Integer.MAX_VALUE)
+          .doc("Heartbeat interval of the workers in share groups.");
+  public static final Setting<Integer> GROUP_SHARE_RECORD_LOCK_DURATION_MS =
+      Setting.integer("group.share.record.lock.duration.ms", 30_000, 100, MAX_LOCK_MS)
+          .doc("How long a worker has to acknowledge a record, or to renew its lock.");
+  public static final Setting<Integer> GROUP_SHARE_DELIVERY_COUNT_LIMIT =
+      Setting.integer("group.share.delivery.count.limit", 5, 1, 1_000)
+          .doc("Number of deliveries after which a record that is not accepted is a dead letter.");
+  public static final Setting<Integer> GROUP_SHARE_PARTITION_MAX_RECORD_LOCKS =
+      Setting.integer("group.share.partition.max.record.locks", 2_000, 1, 10_000)
+          .doc("Maximum number of records of a partition that the workers of a group hold.");
+  public static final Setting<Boolean> GROUP_SHARE_RENEW_ACKNOWLEDGE_ENABLE =
+      Setting.bool("group.share.renew.acknowledge.enable", true)
+          .doc("Whether workers may renew their locks.");
+  public static final Setting<String> GROUP_SHARE_AUTO_OFFSET_RESET =
+      Setting.text("group.share.auto.offset.reset", "latest")
+          .restricted(
+              "latest, earliest, or a duration such as by_duration:PT1H", ShareSettings::isStart)
+          .doc("Where a queue begins in a topic that it has not read before.");
+  public static final Setting<IsolationLevel> GROUP_SHARE_ISOLATION_LEVEL =
+      Setting.choice("group.share.isolation.level", IsolationLevel.READ_UNCOMMITTED)
+          .inAnyCase()
+          .doc("Whether workers get the records of open and aborted transactions.");
+  public static final Setting<Order> GROUP_SHARE_ORDER =
+      Setting.choice("group.share.order", Order.NONE)
+          .inAnyCase()
+          .doc(
+              "With key, the records of a key go to one worker at a time, in the order of their partition.");
+  public static final Setting<Integer> GROUP_SHARE_KEY_WINDOW =
+      Setting.integer("group.share.key.window", 100_000, 1, 10_000_000)
+          .doc(
+              "Number of unfinished records of a partition among which key order looks for free keys.");
+  public static final Setting<Long> GROUP_SHARE_RETRY_BACKOFF_MS =
+      Setting.longInteger("group.share.retry.backoff.ms", 0, 0, MAX_BACKOFF_MS)
+          .doc("Delay before a released record is delivered again; it doubles with each delivery.");
+  public static final Setting<Long> GROUP_SHARE_RETRY_BACKOFF_MAX_MS =
+      Setting.longInteger("group.share.retry.backoff.max.ms", 3_600_000, 0, MAX_BACKOFF_MS)
+          .doc("Delay at which the doubling of share.retry.backoff.ms stops.");
+  public static final Setting<Boolean> GROUP_SHARE_SCHEDULE_ENABLE =
+      Setting.bool("group.share.schedule.enable", false)
+          .doc("Whether a record with the header deliver-at waits until that time.");
+  public static final Setting<Integer> GROUP_SHARE_MAX_SIZE =
+      Setting.integer("group.share.max.size", 1_000, 1, 100_000)
+          .doc("Maximum number of members of a share group.");
+  public static final Setting<Integer> GROUP_SHARE_MAX_SHARE_SESSIONS =
+      Setting.integer("group.share.max.share.sessions", 2_000, 1, 1_000_000)
+          .doc("Maximum number of Kafka share consumers that fetch from this node.");
+  public static final Setting<Long> SHARE_STATE_MAX_BYTES =
+      Setting.longInteger("share.state.max.bytes", 67_108_864, 1_024, Long.MAX_VALUE)
+          .doc(
+              "Heap for the state of queues, within state.memory.bytes; beyond it, those with much state look at no new records.");
+  public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS =
+      Setting.integer("share.coordinator.state.topic.num.partitions", 50, 1, 10_000)
+          .doc(
+              "Number of partitions of __share_group_state when it is created; each has one coordinator.");
+  public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR =
+      Setting.integerOrAuto("share.coordinator.state.topic.replication.factor", Short.MAX_VALUE)
+          .doc(
+              "Replicas of __share_group_state when it is created; auto for as many as other topics get.");
+  public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR =
+      Setting.integerOrAuto("share.coordinator.state.topic.min.isr", Short.MAX_VALUE)
+          .doc(
+              "The min.insync.replicas of __share_group_state when it is created; auto for that of other topics.");
+  public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_SEGMENT_BYTES =
+      Setting.integer(
+              "share.coordinator.state.topic.segment.bytes", 8_388_608, 1_024, Integer.MAX_VALUE)
+          .doc("Segment size of __share_group_state when it is created.");
+  public static final Setting<Boolean> ERRORS_DEADLETTERQUEUE_AUTO_CREATE_TOPICS_ENABLE =
+      Setting.bool("errors.deadletterqueue.auto.create.topics.enable", false)
+          .doc("Whether a group's dead-letter topic is created with its first dead letter.");
+  public static final Setting<String> ERRORS_DEADLETTERQUEUE_TOPIC_NAME_PREFIX =
+      Setting.text("errors.deadletterqueue.topic.name.prefix", "dlq.")
+          .doc("Beginning of the names of the dead-letter topics that may be created that way.");
+
+  static final List<Setting<?>> ALL = Setting.constantsOf(ShareSettings.class);
+
+  private ShareSettings() {}
+
+  /** The records of transactions that a queue delivers. */
+  public enum IsolationLevel {
+    READ_UNCOMMITTED,
+    READ_COMMITTED;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** The order in which a queue delivers records. */
+  public enum Order {
+    NONE,
+    KEY
+  }
+
+  private static boolean isStart(String text) {
+    try {
+      return age(text)
+          .map(age -> !age.isNegative() && age.toDays() < Integer.MAX_VALUE)
+          .orElseGet(() -> text.equals("latest") || text.equals("earliest"));
+    } catch (DateTimeParseException e) {
+      return false;
+    }
+  }
+
+  /**
+   * The age of the first record by a value of {@code share.auto.offset.reset}; empty for latest and
+   * earliest.
+   */
+  public static Optional<Duration> age(String start) {
+    return start.startsWith(BY_DURATION)
+        ? Optional.of(Duration.parse(start.substring(BY_DURATION.length())))
+        : Optional.empty();
+  }
+}

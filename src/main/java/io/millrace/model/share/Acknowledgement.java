@@ -1,0 +1,50 @@
+package io.millrace.model.share;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+
+/**
+ * The outcome of a range of records in one partition.
+ *
+ * @param lastOffset inclusive
+ * @param deliveryCount of the delivery that this is about, whoever sends it; or {@link #BY_OWNER}
+ * @param delayMs the time before a released record is delivered again; or {@link #BACKOFF}
+ */
+public record Acknowledgement(
+    long firstOffset, long lastOffset, AcknowledgeType type, int deliveryCount, long delayMs) {
+  /** The delivery count for whatever the sender holds: Kafka's clients send none. */
+  public static final int BY_OWNER = 0;
+
+  /** The delay that the group's settings give. */
+  public static final long BACKOFF = -1;
+
+  /** The longest delay: ten years. */
+  public static final long MAX_DELAY_MS = 3_650L * 24 * 3_600_000;
+
+  /**
+   * @throws StreamException INVALID_REQUEST if a number is out of range
+   */
+  public Acknowledgement {
+    if (firstOffset < 0 || lastOffset < firstOffset || lastOffset == Long.MAX_VALUE) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "an acknowledgement is for offsets %s to %s, expected a range that begins at 0 or later"
+              .formatted(firstOffset, lastOffset));
+    } else if (deliveryCount < 0) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "an acknowledgement has delivery count %s, expected that of its records"
+              .formatted(deliveryCount));
+    } else if (delayMs < BACKOFF || delayMs > MAX_DELAY_MS) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "an acknowledgement has a delay of %s ms, expected 0 to %s"
+              .formatted(delayMs, MAX_DELAY_MS));
+    }
+  }
+
+  /** The same outcome for other offsets. */
+  public Acknowledgement of(long first, long last) {
+    return new Acknowledgement(first, last, type, deliveryCount, delayMs);
+  }
+}

@@ -1,0 +1,21 @@
+package io.millrace.model.share;
+
+/** Something that keeps a queue from giving out or finishing records of a partition. */
+public enum ShareObstacle {
+  /** Workers hold {@code share.partition.max.record.locks} records. */
+  LOCK_LIMIT,
+  /** Locks have ended without an acknowledgement in the last five minutes. */
+  EXPIRED_LOCKS,
+  /** The records that wait for their keys fill {@code share.key.window}. */
+  KEY_WINDOW,
+  /** The state is at {@code share.state.max.bytes} or {@code state.memory.bytes}. */
+  STATE_LIMIT,
+  /** Dead letters cannot be written to their topic. */
+  DEAD_LETTER_TOPIC,
+  /** The state cannot be written. */
+  STATE_WRITE,
+  /** Records cannot be read from the log. */
+  UNREADABLE,
+  /** A record had a {@code deliver-at} that is no time in the last five minutes. */
+  INVALID_DUE_TIME
+}

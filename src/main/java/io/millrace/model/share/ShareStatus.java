@@ -1,0 +1,38 @@
+package io.millrace.model.share;
+
+import io.millrace.model.ErrorCode;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A queue's partition as its leader sees it.
+ *
+ * @param error NOT_FOUND if the queue has no state for the partition; after an error the rest means
+ *     nothing
+ * @param startOffset the first unfinished offset
+ * @param endOffset the first offset that was not looked at
+ * @param logEndOffset the end of what the queue can read
+ * @param waitingOffset the first offset that waits for a worker; -1 if there is none
+ * @param nextDueMs the earliest due time of a delayed record; -1 if there is none
+ * @param obstacles each with a sentence about it
+ * @param runs the unfinished records that were asked for, in order; those that were not looked at
+ *     are UNREAD
+ * @param purged the number of offsets that this request has finished
+ */
+public record ShareStatus(
+    ErrorCode error,
+    String reason,
+    long startOffset,
+    long endOffset,
+    long logEndOffset,
+    long waitingOffset,
+    long nextDueMs,
+    ShareCounts counts,
+    Map<ShareObstacle, String> obstacles,
+    List<Run> runs,
+    long purged) {
+  public static ShareStatus failed(ErrorCode error, String reason) {
+    return new ShareStatus(
+        error, reason, -1, -1, -1, -1, -1, ShareCounts.NONE, Map.of(), List.of(), 0);
+  }
+}

@@ -1,0 +1,223 @@
+package io.millrace.share;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.ShareSettings;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.RecordState;
+import io.millrace.model.share.Run;
+import io.millrace.model.share.ShareObstacle;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordSlice;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mover of a partition's dead letters to their topic, one batch at a time. A record is
+ * committed as MOVING, then copied with acks=all, and only then finished: a failure in between can
+ * copy it twice, and never loses it.
+ */
+final class DeadLetterMover {
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterMover.class);
+  private static final int MAX_RECORDS = 2_000;
+  private static final int READ_BYTES = 1 << 20;
+  private static final long RETRY_MS = 1_000;
+
+  private final String groupId;
+  private final SharePartition partition;
+  private final StateWriter writer;
+  private final ShareLog log;
+  private final ShareContext context;
+  private final Runnable whenMoved;
+  private boolean isMoving;
+  private long retryNanos;
+
+  /**
+   * @param whenMoved called when records were finished, and with that have freed their keys
+   */
+  DeadLetterMover(
+      String groupId,
+      SharePartition partition,
+      StateWriter writer,
+      ShareLog log,
+      ShareContext context,
+      Runnable whenMoved) {
+    this.groupId = groupId;
+    this.partition = partition;
+    this.writer = writer;
+    this.log = log;
+    this.context = context;
+    this.whenMoved = whenMoved;
+    this.retryNanos = context.inMs(0);
+  }
+
+  /** Moves the next dead letters, if there are any and it is time. */
+  void run() {
+    Runs runs = partition.backlog().runs();
+    if (isMoving || runs.count(RecordState.MOVING) == 0 || !context.hasPassed(retryNanos)) {
+      return;
+    }
+    isMoving = true;
+    List<Run> moving = runs.find(RecordState.MOVING, 0, Runs.NONE, MAX_RECORDS);
+    writer.whenWritten(
+        failure -> {
+          if (failure == null) {
+            move(moving);
+          }
+        });
+  }
+
+  private void move(List<Run> moving) {
+    TopicName name = partition.config().deadLetterTopic().orElse(null);
+    if (name == null) {
+      moving.forEach(run -> finish(run.firstOffset(), run.lastOffset(), partition::onDead));
+      done();
+      return;
+    }
+    TopicImage topic = context.image().get().topic(name).orElse(null);
+    if (topic == null) {
+      create(name);
+    } else if (name.equals(log.name().topic())) {
+      failed(
+          "topic '%s' cannot take its own dead letters; change errors.deadletterqueue.topic.name"
+              .formatted(name));
+    } else if (!topic.settings().get(TopicSettings.DEAD_LETTERS)) {
+      failed(
+          "topic '%s' takes no dead letters; set its %s=true"
+              .formatted(name, TopicSettings.DEAD_LETTERS));
+    } else {
+      log.read(
+          moving.get(0).firstOffset(),
+          READ_BYTES,
+          Isolation.UNCOMMITTED,
+          result -> copy(result, moving, topic));
+    }
+  }
+
+  private void create(TopicName name) {
+    String missing =
+        "topic '%s' does not exist; create it with %s=true"
+            .formatted(name, TopicSettings.DEAD_LETTERS);
+    if (!context.settings().get(ShareSettings.ERRORS_DEADLETTERQUEUE_AUTO_CREATE_TOPICS_ENABLE)
+        || !name.value()
+            .startsWith(
+                context.settings().get(ShareSettings.ERRORS_DEADLETTERQUEUE_TOPIC_NAME_PREFIX))) {
+      failed(missing);
+      return;
+    }
+    context
+        .peers()
+        .createTopic(
+            name,
+            error -> {
+              if (error.isError() && error.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+                failed("cannot create topic '%s': %s".formatted(name, error.reason()));
+              } else {
+                isMoving = false;
+              }
+            });
+  }
+
+  private void copy(ReadResult result, List<Run> moving, TopicImage topic) {
+    RecordSlice slice = result.slice().orElse(null);
+    long first = moving.get(0).firstOffset();
+    if (slice == null && result.logStartOffset() > first) {
+      partition.onLogStart(result.logStartOffset());
+      done();
+      return;
+    } else if (slice == null) {
+      failed(
+          "cannot read offset %s: %s"
+              .formatted(
+                  first,
+                  result.error() == ErrorCode.NONE
+                      ? "the log returns no record yet"
+                      : result.reason()));
+      return;
+    }
+    int maxBytes = context.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
+    DeadLetterBatch.Form form =
+        new DeadLetterBatch.Form(
+            groupId,
+            log.name(),
+            partition.config().copiesDeadLetters(),
+            maxBytes,
+            context.time().wallClockMs(),
+            context.decompressionBudgetBytes());
+    long last = moving.get(moving.size() - 1).lastOffset();
+    context.run(
+        () -> DeadLetterBatch.of(slice, Batch.of(result, slice, last, READ_BYTES), moving, form),
+        batch -> {
+          slice.release();
+          append(batch, moving, topic);
+        },
+        cause -> {
+          slice.release();
+          failed("cannot read offset %s: %s".formatted(first, cause.getMessage()));
+        });
+  }
+
+  private void append(DeadLetterBatch batch, List<Run> moving, TopicImage topic) {
+    Runnable finish =
+        () -> {
+          batch.offsets().forEach(offset -> finish(offset, offset, partition::onDead));
+          moving.forEach(
+              run ->
+                  finish(
+                      run.firstOffset(),
+                      Math.min(run.lastOffset(), batch.lastOffset()),
+                      partition::onDeleted));
+          done();
+        };
+    ByteBuffer bytes = batch.bytes();
+    if (bytes == null) {
+      finish.run();
+      return;
+    }
+    PartitionId target = topic.partitionId(log.name().partition() % topic.partitions().size());
+    context
+        .peers()
+        .append(
+            target,
+            bytes,
+            result -> {
+              if (result.error() == ErrorCode.NONE) {
+                finish.run();
+              } else {
+                failed(
+                    "topic '%s' refuses dead letters: %s".formatted(topic.name(), result.reason()));
+              }
+            });
+  }
+
+  /** The log may have deleted some of the records meanwhile, which has finished them. */
+  private void finish(long first, long last, Consumer<Run> how) {
+    partition.backlog().runs().find(RecordState.MOVING, first, last, Long.MAX_VALUE).forEach(how);
+  }
+
+  private void done() {
+    isMoving = false;
+    partition.obstacles().clear(ShareObstacle.DEAD_LETTER_TOPIC);
+    writer.flushSoon();
+    whenMoved.run();
+  }
+
+  private void failed(String reason) {
+    isMoving = false;
+    retryNanos = context.inMs(RETRY_MS);
+    if (partition.obstacles().note(ShareObstacle.DEAD_LETTER_TOPIC, reason)) {
+      LOG.warn(
+          "cannot move dead letters, will retry: group={} topic={} partition={} cause={}",
+          groupId,
+          log.name().topic(),
+          log.name().partition(),
+          reason);
+    }
+  }
+}

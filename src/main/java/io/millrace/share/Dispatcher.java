@@ -1,0 +1,303 @@
+package io.millrace.share;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.StreamException;
+import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.ShareObstacle;
+import io.millrace.record.RecordSlice;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The line of fetches at a queue's partition. They get records in the order of their arrival, one
+ * at a time: a turn reads the log and locks what it finds, and its records leave when that is
+ * committed. So a record that kills brokers still uses up its attempts, and a replaced leader gives
+ * out nothing.
+ */
+final class Dispatcher {
+  /** The number of reads of one turn, for records that are far apart. */
+  private static final int MAX_READS = 256;
+
+  private final SharePartition partition;
+  private final ShareScan scan;
+  private final StateWriter writer;
+  private final BatchReader reader;
+  private final ShareLog log;
+  private final ShareContext context;
+  private final Set<Taker> takers = new LinkedHashSet<>();
+  private final Set<Taker> watchers = new LinkedHashSet<>();
+
+  /** Those in line that were not told yet that there is nothing. */
+  private final Set<Taker> arrivals = new LinkedHashSet<>();
+
+  private @Nullable Delivery turn;
+  private boolean isReading;
+  private boolean isServing;
+  private boolean isWatching;
+
+  /** The last read that found nothing, as happens before batches that compaction has emptied. */
+  private @Nullable EmptyRead emptyRead;
+
+  private record EmptyRead(long offset, long logEndOffset) {}
+
+  Dispatcher(
+      SharePartition partition,
+      ShareScan scan,
+      StateWriter writer,
+      ShareLog log,
+      ShareContext context) {
+    this.partition = partition;
+    this.scan = scan;
+    this.writer = writer;
+    this.reader = new BatchReader(log, scan, context);
+    this.log = log;
+    this.context = context;
+  }
+
+  void add(Taker taker) {
+    (taker.demand().onlyWatches() ? watchers : takers).add(taker);
+    arrivals.add(taker);
+    serve();
+  }
+
+  /** Takes a fetch out of the line; it still gets the records that are locked for it. */
+  void remove(Taker taker) {
+    takers.remove(taker);
+    watchers.remove(taker);
+    arrivals.remove(taker);
+    if (turn != null && turn.taker() == taker) {
+      endTurn();
+    }
+  }
+
+  boolean hasTakers() {
+    return !takers.isEmpty() || !watchers.isEmpty();
+  }
+
+  /** Gives out what there is; called after whatever may have made records available. */
+  void serve() {
+    if (isServing) {
+      return;
+    }
+    isServing = true;
+    try {
+      boolean goesOn = true;
+      while (goesOn && !isReading && hasTakers()) {
+        goesOn = step();
+      }
+    } finally {
+      isServing = false;
+    }
+    writer.flushSoon();
+  }
+
+  /** Begins a read or ends a turn; false if there is nothing more to do now. */
+  private boolean step() {
+    OffsetResult end = log.end(partition.config().isolation());
+    if (end.error() != ErrorCode.NONE) {
+      failAll(new StreamException(end.error(), end.reason()));
+      return false;
+    }
+    partition.onLogStart(end.logStartOffset());
+    Delivery delivery = turn == null ? nextTurn() : turn;
+    if (delivery == null) {
+      if (!watchers.isEmpty() && plan(0, 1, end.offset()) != null) {
+        // One at a time: the next hears of what this one leaves.
+        Taker first = watchers.iterator().next();
+        remove(first);
+        first.onAvailable();
+      }
+      return idle();
+    }
+    Demand demand = delivery.taker().demand();
+    ShareScan.Plan plan =
+        demand.isOpen() ? plan(delivery.nextOffset(), demand.recordsLeft(), end.offset()) : null;
+    if (plan != null) {
+      turn = delivery;
+      isReading = true;
+      reader.read(
+          plan, demand.bytesLeft(), partition.config(), new Read(delivery, plan, end.offset()));
+      return true;
+    }
+    boolean hasRecords = !delivery.isEmpty();
+    endTurn();
+    return hasRecords || !demand.isOpen() || idle();
+  }
+
+  private @Nullable Delivery nextTurn() {
+    for (Taker taker : takers) {
+      if (taker.demand().isOpen()) {
+        return new Delivery(taker);
+      }
+    }
+    return null;
+  }
+
+  private ShareScan.@Nullable Plan plan(long from, int wanted, long logEndOffset) {
+    ShareScan.Plan plan = writer.isFailing() ? null : scan.plan(from, wanted, logEndOffset);
+    boolean isKnownEmpty =
+        plan != null
+            && emptyRead != null
+            && emptyRead.logEndOffset() == logEndOffset
+            && emptyRead.offset() <= plan.firstOffset();
+    return isKnownEmpty ? null : plan;
+  }
+
+  private boolean idle() {
+    if (!isWatching) {
+      isWatching = true;
+      log.watch(
+          partition.config().isolation(),
+          () -> {
+            isWatching = false;
+            serve();
+          });
+    }
+    List<Taker> told = List.copyOf(arrivals);
+    arrivals.clear();
+    told.forEach(Taker::onIdle);
+    return !arrivals.isEmpty();
+  }
+
+  private void endTurn() {
+    Delivery delivery = turn;
+    turn = null;
+    if (delivery != null && !delivery.isEmpty()) {
+      remove(delivery.taker());
+      delivery.taker().onTaken();
+      writer.whenWritten(failure -> onWritten(delivery, failure));
+    }
+  }
+
+  private void onWritten(Delivery delivery, @Nullable StreamException failure) {
+    RecordSlice inPlace = failure == null ? delivery.inPlace() : null;
+    if (failure != null) {
+      fail(delivery, failure);
+    } else if (inPlace != null) {
+      send(delivery, inPlace);
+    } else {
+      long budgetBytes = context.decompressionBudgetBytes();
+      context.run(
+          () -> delivery.copy(budgetBytes),
+          copy -> send(delivery, copy),
+          cause -> fail(delivery, cause));
+    }
+  }
+
+  /**
+   * Without its lease, this leader's locks might begin after those that the next one holds for it.
+   */
+  private void send(Delivery delivery, RecordSlice slice) {
+    OffsetResult end = log.end(Isolation.UNCOMMITTED);
+    if (end.error() != ErrorCode.NONE) {
+      slice.release();
+      fail(delivery, new StreamException(end.error(), end.reason()));
+      return;
+    }
+    delivery.release();
+    partition.onSent(delivery.locked(), delivery.lockMs());
+    delivery.taker().onDelivered(slice, delivery.ranges(), delivery.lockMs());
+  }
+
+  private void fail(Delivery delivery, StreamException cause) {
+    delivery.release();
+    partition.onUnsent(delivery.locked());
+    writer.flushSoon();
+    delivery.taker().onFailed(cause);
+  }
+
+  /** Empties the line, and returns those that have got no records. */
+  List<Taker> takeAll() {
+    endTurn();
+    List<Taker> all = new ArrayList<>(takers);
+    all.addAll(watchers);
+    all.forEach(this::remove);
+    return all;
+  }
+
+  private void failAll(StreamException cause) {
+    takeAll().forEach(taker -> taker.onFailed(cause));
+  }
+
+  /** One read of a turn, which may have ended meanwhile. */
+  private final class Read implements BatchReader.Listener {
+    private final Delivery delivery;
+    private final ShareScan.Plan plan;
+    private final long logEndOffset;
+
+    Read(Delivery delivery, ShareScan.Plan plan, long logEndOffset) {
+      this.delivery = delivery;
+      this.plan = plan;
+      this.logEndOffset = logEndOffset;
+    }
+
+    @Override
+    public void onBatches(RecordSlice slice, List<Batch> batches) {
+      partition.obstacles().clear(ShareObstacle.UNREADABLE);
+      boolean isNew = batches.get(batches.size() - 1).lastOffset() >= partition.backlog().end();
+      scan.apply(plan.firstOffset(), batches);
+      if (turn == delivery && !take(slice, batches, isNew)) {
+        Taker taker = delivery.taker();
+        boolean hasRecords = !delivery.isEmpty();
+        remove(taker);
+        if (!hasRecords) {
+          taker.onIdle();
+        }
+      }
+      done();
+    }
+
+    /**
+     * Locks records; returns whether the turn goes on. It ends with new records, so that their
+     * slice needs no copy.
+     */
+    private boolean take(RecordSlice slice, List<Batch> batches, boolean isNew) {
+      Demand demand = delivery.taker().demand();
+      boolean fits =
+          demand.isOpen() && (demand.isEmpty() || batches.get(0).sizeBytes() <= demand.bytesLeft());
+      List<AcquiredRecords> locked =
+          fits ? partition.lock(demand, plan.firstOffset(), batches) : List.of();
+      if (locked.isEmpty()) {
+        return demand.isEmpty();
+      }
+      delivery.add(slice, batches, locked, partition.config().lockMs());
+      return (!isNew || partition.config().parses()) && delivery.readCount() < MAX_READS;
+    }
+
+    @Override
+    public void onNothing() {
+      emptyRead = new EmptyRead(plan.firstOffset(), logEndOffset);
+      done();
+    }
+
+    @Override
+    public void onFailed(StreamException cause) {
+      boolean isDeleted = log.end(Isolation.UNCOMMITTED).logStartOffset() > plan.firstOffset();
+      if (!isDeleted && turn == delivery) {
+        if (!cause.retriable() || cause.code() == ErrorCode.STORAGE_ERROR) {
+          partition
+              .obstacles()
+              .note(
+                  ShareObstacle.UNREADABLE,
+                  "at offset %s: %s".formatted(plan.firstOffset(), cause.getMessage()));
+        }
+        boolean hasRecords = !delivery.isEmpty();
+        remove(delivery.taker());
+        if (!hasRecords) {
+          delivery.taker().onFailed(cause);
+        }
+      }
+      done();
+    }
+
+    private void done() {
+      isReading = false;
+      serve();
+    }
+  }
+}

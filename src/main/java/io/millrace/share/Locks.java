@@ -1,0 +1,110 @@
+package io.millrace.share;
+
+import io.millrace.model.share.Worker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The locks on the given records of a partition. They are in memory only. */
+final class Locks {
+  private final TreeMap<Long, Lock> byFirstOffset = new TreeMap<>();
+
+  /** No lock ends earlier; absent while none runs. */
+  private OptionalLong firstDeadlineNanos = OptionalLong.empty();
+
+  /**
+   * A lock on a range of records.
+   *
+   * @param owner null if another leader gave them out
+   * @param isRunning false until the records are sent, which is when it begins
+   */
+  record Lock(
+      long firstOffset,
+      long lastOffset,
+      int deliveryCount,
+      @Nullable Worker owner,
+      boolean isRunning,
+      long deadlineNanos) {
+    Lock of(long first, long last) {
+      return new Lock(first, last, deliveryCount, owner, isRunning, deadlineNanos);
+    }
+
+    Lock until(long nanos) {
+      return new Lock(firstOffset, lastOffset, deliveryCount, owner, true, nanos);
+    }
+
+    long length() {
+      return lastOffset - firstOffset + 1;
+    }
+
+    boolean isOf(Worker worker) {
+      return owner != null && owner.memberId().equals(worker.memberId());
+    }
+  }
+
+  /** Adds a lock, or replaces the one on exactly its records. */
+  void put(Lock lock) {
+    byFirstOffset.put(lock.firstOffset(), lock);
+    noteDeadline(lock);
+  }
+
+  private void noteDeadline(Lock lock) {
+    if (lock.isRunning()
+        && (firstDeadlineNanos.isEmpty()
+            || lock.deadlineNanos() - firstDeadlineNanos.getAsLong() < 0)) {
+      firstDeadlineNanos = OptionalLong.of(lock.deadlineNanos());
+    }
+  }
+
+  /** The locks among these offsets in order, cut to them. */
+  List<Lock> find(long first, long last) {
+    Long before = byFirstOffset.floorKey(first);
+    List<Lock> found = new ArrayList<>(2);
+    for (Lock lock :
+        byFirstOffset.subMap(before == null ? first : before, true, last, true).values()) {
+      if (lock.lastOffset() >= first) {
+        found.add(lock.of(Math.max(first, lock.firstOffset()), Math.min(last, lock.lastOffset())));
+      }
+    }
+    return found;
+  }
+
+  /** The running locks that pass a test. */
+  List<Lock> running(Predicate<Lock> test) {
+    return byFirstOffset.values().stream().filter(Lock::isRunning).filter(test).toList();
+  }
+
+  /** Removes a lock, or a part of one. */
+  void remove(Lock part) {
+    Lock whole = Objects.requireNonNull(byFirstOffset.floorEntry(part.firstOffset())).getValue();
+    if (whole.firstOffset() < part.firstOffset()) {
+      put(whole.of(whole.firstOffset(), part.firstOffset() - 1));
+    } else {
+      byFirstOffset.remove(whole.firstOffset());
+    }
+    if (whole.lastOffset() > part.lastOffset()) {
+      put(whole.of(part.lastOffset() + 1, whole.lastOffset()));
+    }
+  }
+
+  /** Removes the locks that have ended, and returns them. */
+  List<Lock> expire(long nowNanos) {
+    if (firstDeadlineNanos.isEmpty() || firstDeadlineNanos.getAsLong() - nowNanos > 0) {
+      return List.of();
+    }
+    List<Lock> ended = running(lock -> lock.deadlineNanos() - nowNanos <= 0);
+    ended.forEach(this::remove);
+    firstDeadlineNanos = OptionalLong.empty();
+    byFirstOffset.values().forEach(this::noteDeadline);
+    return ended;
+  }
+
+  /** The number of ranges. */
+  int size() {
+    return byFirstOffset.size();
+  }
+}

@@ -1,0 +1,31 @@
+package io.millrace.share;
+
+import io.millrace.model.BatchResult;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
+import io.millrace.model.group.GroupError;
+import io.millrace.model.share.ShareStateReply;
+import io.millrace.model.share.ShareStateRequest;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/**
+ * The connection from the leaders of queues to the rest of the cluster. Each request is answered
+ * exactly once and never before it returns, with an error if nobody has decided it in time; it may
+ * then still take effect.
+ *
+ * <p>Threading: called on the shard's thread, and answers there.
+ */
+public interface SharePeers {
+  /** Asks the coordinator of a queue's state. */
+  <R extends ShareStateReply> void ask(ShareStateRequest<R> request, Consumer<R> whenAnswered);
+
+  /** Creates a share group unless it exists. */
+  void openGroup(String groupId, Consumer<GroupError> whenAnswered);
+
+  /** Appends a batch of dead letters with acks=all. */
+  void append(PartitionId partition, ByteBuffer batch, Consumer<BatchResult> whenAnswered);
+
+  /** Creates a topic that takes dead letters. */
+  void createTopic(TopicName name, Consumer<GroupError> whenAnswered);
+}

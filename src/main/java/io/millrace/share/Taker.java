@@ -1,0 +1,35 @@
+package io.millrace.share;
+
+import io.millrace.model.StreamException;
+import io.millrace.model.share.AcquiredRecords;
+import io.millrace.record.RecordSlice;
+import java.util.List;
+
+/**
+ * A fetch that waits for records of one partition. It stays in line until it gets {@link #onTaken}
+ * or {@link #onFailed}, or is removed.
+ *
+ * <p>Threading: called on the partition's thread, possibly before it is added or removed
+ * completely.
+ */
+public interface Taker {
+  Demand demand();
+
+  /** Called once if its turn has found nothing. */
+  void onIdle();
+
+  /** Called for a demand that only watches: there may be records now. */
+  void onAvailable();
+
+  /** Called when records are locked for it; {@link #onDelivered} or {@link #onFailed} follows. */
+  void onTaken();
+
+  /**
+   * Called when the delivery is committed and the locks have begun.
+   *
+   * @param slice the taker releases it; it may have further records, which are not the worker's
+   */
+  void onDelivered(RecordSlice slice, List<AcquiredRecords> records, int lockMs);
+
+  void onFailed(StreamException cause);
+}

@@ -1,0 +1,146 @@
+package io.millrace.verticle.shard;
+
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.model.Acks;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.group.GroupError;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
+import io.millrace.model.share.ShareStateReply;
+import io.millrace.model.share.ShareStateRequest;
+import io.millrace.share.SharePeers;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The implementation of {@link SharePeers} on the event bus. It asks on the event loop, which the
+ * clients belong to, while the shard may run on another thread.
+ *
+ * <p>Threading: the shard's thread.
+ */
+final class BusSharePeers implements SharePeers {
+  /**
+   * Short, since requests are repeated: one to a node that has died is otherwise never answered.
+   */
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ShardEnvironment environment;
+  private final Executor onLoop;
+  private final Executor onShard;
+
+  BusSharePeers(ShardEnvironment environment, Executor onLoop, Executor onShard) {
+    this.environment = environment;
+    this.onLoop = onLoop;
+    this.onShard = onShard;
+  }
+
+  private <T> void call(
+      Function<ShareEnvironment.Clients, Future<T>> request,
+      BiFunction<ErrorCode, String, T> failed,
+      Consumer<T> whenAnswered) {
+    onLoop.execute(
+        () ->
+            Future.succeededFuture(environment.shares().clients())
+                .compose(clients -> request.apply(clients.get()))
+                .otherwise(
+                    failure ->
+                        failed.apply(
+                            failure instanceof StreamException known
+                                ? known.code()
+                                : ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                            String.valueOf(failure.getMessage())))
+                .onSuccess(answer -> onShard.execute(() -> whenAnswered.accept(answer))));
+  }
+
+  private long deadlineNanos() {
+    return environment.time().monotonicNanos() + TIMEOUT_NANOS;
+  }
+
+  @Override
+  public <R extends ShareStateReply> void ask(
+      ShareStateRequest<R> request, Consumer<R> whenAnswered) {
+    call(clients -> clients.states().ask(request, deadlineNanos()), request::failed, whenAnswered);
+  }
+
+  @Override
+  public void openGroup(String groupId, Consumer<GroupError> whenAnswered) {
+    call(
+        clients ->
+            clients
+                .groups()
+                .findCoordinator(groupId)
+                .compose(
+                    found ->
+                        clients
+                            .groups()
+                            .ask(new GroupRequest.OpenShareGroup(groupId), deadlineNanos())
+                            .answer())
+                .map(GroupReply::error),
+        GroupError::new,
+        whenAnswered);
+  }
+
+  @Override
+  public void append(PartitionId partition, ByteBuffer batch, Consumer<BatchResult> whenAnswered) {
+    call(
+        clients -> {
+          Promise<BatchResult> result = Promise.promise();
+          ProduceRequest.Entry entry =
+              new ProduceRequest.Entry(
+                  partition,
+                  new OwnedBuffer(Unpooled.wrappedBuffer(batch)),
+                  Optional.empty(),
+                  AppendOrigin.DEAD_LETTERS);
+          // Longer than for coordinators: an append that is repeated is written twice.
+          long timeoutNanos =
+              TimeUnit.MILLISECONDS.toNanos(
+                  environment.settings().get(ServerSettings.REQUEST_TIMEOUT_MS));
+          clients
+              .partitions()
+              .produce(
+                  new ProduceRequest(
+                      List.of(entry),
+                      Acks.ALL,
+                      clients.metadata().image().version(),
+                      environment.time().monotonicNanos() + timeoutNanos),
+                  reply -> result.complete(reply.results().get(0)));
+          return result.future();
+        },
+        BatchResult::failed,
+        whenAnswered);
+  }
+
+  @Override
+  public void createTopic(TopicName name, Consumer<GroupError> whenAnswered) {
+    ControllerCommand creation =
+        new ControllerCommand.CreateTopic(
+            name,
+            ControllerCommand.CreateTopic.DEFAULT,
+            ControllerCommand.CreateTopic.DEFAULT,
+            Map.of(TopicSettings.DEAD_LETTERS.name(), "true"),
+            false);
+    call(
+        clients -> clients.metadata().execute(creation).map(GroupError.NONE),
+        GroupError::new,
+        whenAnswered);
+  }
+}

@@ -1,0 +1,103 @@
+package io.millrace.verticle.shard;
+
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.TopicPartition;
+import io.millrace.partition.FetchWatch;
+import io.millrace.partition.OffsetLookup;
+import io.millrace.partition.Partition;
+import io.millrace.record.ReadResult;
+import io.millrace.share.ShareLog;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition of this shard as the log of one queue.
+ *
+ * <p>Threading: the shard's thread.
+ */
+final class HostedLog implements ShareLog {
+  private final Partition partition;
+  private final ShardPartitions partitions;
+  private final Tasks tasks;
+  private final Executor afterwards;
+  private @Nullable FetchWatch watch;
+
+  /**
+   * @param afterwards runs tasks after the present event
+   */
+  HostedLog(Partition partition, ShardPartitions partitions, Tasks tasks, Executor afterwards) {
+    this.partition = partition;
+    this.partitions = partitions;
+    this.tasks = tasks;
+    this.afterwards = afterwards;
+  }
+
+  @Override
+  public TopicPartition name() {
+    return partition.name();
+  }
+
+  @Override
+  public OffsetResult end(Isolation isolation) {
+    return partition.reader().latest(isolation);
+  }
+
+  @Override
+  public void read(long offset, int maxBytes, Isolation isolation, Consumer<ReadResult> whenRead) {
+    FetchRequest.Entry entry =
+        new FetchRequest.Entry(partition.id(), offset, -1, maxBytes, isolation);
+    new ReadPass(
+            partitions,
+            tasks,
+            List.of(entry),
+            maxBytes,
+            pass -> whenRead.accept(pass.results().get(0)))
+        .run();
+  }
+
+  @Override
+  public void find(long timestampMs, Consumer<OffsetResult> whenFound) {
+    OffsetLookup lookup = partition.reader().byTimestamp(timestampMs);
+    if (lookup instanceof OffsetLookup.Search search) {
+      OffsetsHandler.search(tasks, partition, search, Isolation.UNCOMMITTED, whenFound);
+    } else {
+      whenFound.accept(((OffsetLookup.Found) lookup).result());
+    }
+  }
+
+  @Override
+  public void watch(Isolation isolation, Runnable action) {
+    close();
+    FetchWatch next =
+        new FetchWatch(
+            1,
+            () -> {
+              close();
+              afterwards.execute(action);
+            });
+    watch = next;
+    next.watch(0, partition, isolation);
+  }
+
+  @Override
+  public int latestEpoch() {
+    return partition.log().latestEpoch();
+  }
+
+  @Override
+  public long endOfEpoch(int leaderEpoch) {
+    return partition.log().endOfEpoch(leaderEpoch).endOffset();
+  }
+
+  /** Ends the watch. */
+  void close() {
+    if (watch != null) {
+      watch.end();
+      watch = null;
+    }
+  }
+}
