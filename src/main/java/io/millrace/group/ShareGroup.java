@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -150,7 +151,7 @@ final class ShareGroup implements Group, OffsetRules {
    * partitions it returns.
    */
   private List<TopicPartitions> rebalance(
-      GroupBatch batch, TreeMap<String, ShareMember> next, String exceptId, String cause) {
+      GroupBatch batch, SortedMap<String, ShareMember> next, String exceptId, String cause) {
     List<TopicImage> topics = topicsOf(next, batch.image());
     Map<String, List<TopicPartitions>> assigned = ShareAssignor.assign(next, topics);
     batch.append(

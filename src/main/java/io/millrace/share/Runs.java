@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -253,7 +254,7 @@ final class Runs {
     return sizeBytes;
   }
 
-  private static @Nullable Page next(TreeMap<Long, Page> index, long number) {
+  private static @Nullable Page next(NavigableMap<Long, Page> index, long number) {
     Map.Entry<Long, Page> entry = index.ceilingEntry(number);
     return entry == null ? null : entry.getValue();
   }
