@@ -674,6 +674,12 @@
 # Number of partitions of __share_group_state when it is created; each has one coordinator. [int, 1 to 10000]
 #share.coordinator.state.topic.num.partitions: 50
 
+# Replicas of __share_group_state when it is created; auto for as many as other topics get. [int, auto, or 1 to 32767]
+#share.coordinator.state.topic.replication.factor: auto
+
+# The min.insync.replicas of __share_group_state when it is created; auto for that of other topics. [int, auto, or 1 to 32767]
+#share.coordinator.state.topic.min.isr: auto
+
 # Segment size of __share_group_state when it is created. [int, bytes, 1024 to 2147483647]
 #share.coordinator.state.topic.segment.bytes: 8388608
 

@@ -85,7 +85,9 @@ class GroupRecordCodecTest {
             "00070267026d",
             "00080267",
             "00090267",
-            "000a0267026d");
+            "000a0267026d",
+            "000b0267",
+            "000c0267026d");
   }
 
   /** Or a node that is not upgraded yet could not take a group over. */
@@ -94,7 +96,7 @@ class GroupRecordCodecTest {
   void shouldWriteWhatTheFirstReleaseReadsIfItCanSayIt(GroupRecord record) {
     // given
     boolean isNew =
-        record.getClass().getSimpleName().startsWith("Streams")
+        record.getClass().getSimpleName().matches("(Streams|Share).*")
             || (record instanceof GroupRecord.ConsumerMemberStored member
                 && member.value() != null
                 && member.value().reader().isPresent());
