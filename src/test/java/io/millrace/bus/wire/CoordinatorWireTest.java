@@ -11,6 +11,7 @@ import io.millrace.bus.request.CoordinatorRequest;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -22,6 +23,8 @@ import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.group.Reader;
+import io.millrace.model.group.ShareOffset;
+import io.millrace.model.group.ShareProgress;
 import io.millrace.model.group.StreamsClient;
 import io.millrace.model.group.StreamsStatus;
 import io.millrace.model.group.StreamsTask;
@@ -82,11 +85,19 @@ class CoordinatorWireTest {
       new GroupError(
           ErrorCode.UNKNOWN_MEMBER_ID, "The member is not in the group, or no longer: join again.");
 
+  static final ShareOffset SHARE_OFFSET =
+      new ShareOffset(
+          new PartitionId(new TopicId(-5, 6), 7), new ShareProgress(5, 1L << 40, 3, 30_000, 9, 2));
+
   static final MonotonicTime STANDING = () -> 1_000_000_000;
 
   private final BusCodec codec = new BusCodec(STANDING);
 
   static Stream<GroupRequest<?>> requests() {
+    return Stream.concat(otherRequests(), shareRequests());
+  }
+
+  private static Stream<GroupRequest<?>> otherRequests() {
     return Stream.of(
         new GroupRequest.Join(
             "g",
@@ -136,6 +147,16 @@ class CoordinatorWireTest {
             new GroupRequest.ConsumerHeartbeat(
                 "g", MEMBER, ORIGIN, 3, null, -1, null, "a.*", null, null),
             new Reader("ann", List.of("Group:ops"), "127.0.0.1")));
+  }
+
+  private static Stream<GroupRequest<?>> shareRequests() {
+    return Stream.of(
+        new GroupRequest.ShareHeartbeat("g", "m", ORIGIN, 0, "rack", List.of("a", "b")),
+        new GroupRequest.ShareHeartbeat("g", "m", ORIGIN, -1, null, null),
+        new GroupRequest.OpenShareGroup("g"),
+        new GroupRequest.DescribeShareOffsets("g"),
+        new GroupRequest.ResetShareOffsets("g", Map.of(SHARE_OFFSET.partition(), 1L << 40)),
+        new GroupRequest.DeleteShareOffsets("g", Set.of(SHARE_OFFSET.partition().topicId())));
   }
 
   static Stream<GroupReply> responses() {
@@ -196,7 +217,8 @@ class CoordinatorWireTest {
             List.of(
                 new GroupReply.EndpointPartitions(
                     CLIENT.endpoint().orElseThrow(), List.of(OWNED), List.of()))),
-        streamsDescribed());
+        streamsDescribed(),
+        new GroupReply.ShareOffsets(GroupError.NONE, List.of(SHARE_OFFSET)));
   }
 
   private static GroupReply.StreamsDescribed streamsDescribed() {

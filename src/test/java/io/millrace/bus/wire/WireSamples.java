@@ -26,6 +26,8 @@ import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.bus.request.ShareRequest;
+import io.millrace.bus.request.ShareResult;
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
@@ -48,6 +50,17 @@ import io.millrace.model.control.NodeIdentity;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.Acknowledgement;
+import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.RecordState;
+import io.millrace.model.share.Run;
+import io.millrace.model.share.ShareCounts;
+import io.millrace.model.share.ShareInspection;
+import io.millrace.model.share.ShareLimits;
+import io.millrace.model.share.ShareObstacle;
+import io.millrace.model.share.ShareStatus;
+import io.millrace.model.share.Worker;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.record.BufferSlice;
@@ -128,8 +141,69 @@ final class WireSamples {
       case LOGS_DESCRIBED -> described(new ActiveProducer(5, (short) 2, 17, 1_000));
       case TRANSACTIONAL_LOGS_DESCRIBED ->
           described(new ActiveProducer(5, (short) 2, 17, 1_000, -1, 1L << 40));
+      case SHARE -> share();
+      case SHARED -> shared();
+      case INSPECT_SHARES ->
+          new ShardRequest.InspectShares(
+              11,
+              LOOP,
+              "jobs",
+              List.of(new ShareInspection(PARTITION, 5, 90, 10, true)),
+              77,
+              DEADLINE_NANOS);
+      case SHARES_INSPECTED -> sharesInspected();
       default -> ofCluster(kind);
     };
+  }
+
+  private static BusMessage share() {
+    Acknowledgement released = new Acknowledgement(5, 9, AcknowledgeType.RELEASE, 2, 1_000);
+    return new ShardRequest.Share(
+        11,
+        LOOP,
+        new ShareRequest(
+            new Worker("jobs", "m-1", 1L << 40),
+            List.of(
+                new ShareRequest.Entry(PARTITION, List.of(released), ShareRequest.Action.FETCH)),
+            new ShareLimits(500, 50_000, true, 100, false),
+            250,
+            77,
+            DEADLINE_NANOS));
+  }
+
+  private static BusMessage shared() {
+    AcquiredRecords acquired = new AcquiredRecords(0, 0, 2);
+    return new ShardReply.Shared(
+        11,
+        List.of(
+            ShareResult.NOTHING,
+            new ShareResult(
+                new ShareResult.Acknowledged(
+                    ErrorCode.NONE, "", List.of(acquired.acknowledge(AcknowledgeType.ACCEPT)), 900),
+                new ShareResult.Fetched(
+                    ErrorCode.NONE,
+                    "",
+                    Optional.of(BufferSlice.of(batch())),
+                    List.of(acquired),
+                    30_000,
+                    false))));
+  }
+
+  private static BusMessage sharesInspected() {
+    ShareStatus status =
+        new ShareStatus(
+            ErrorCode.NONE,
+            "",
+            5,
+            90,
+            100,
+            7,
+            1L << 41,
+            new ShareCounts(1, 2, 3, 4, 5, 6),
+            Map.of(ShareObstacle.KEY_WINDOW, "one key fills the window"),
+            List.of(new Run(5, 6, RecordState.DELAYED, 2, 1L << 41)),
+            3);
+    return new ShardReply.SharesInspected(11, List.of(status));
   }
 
   private static BusMessage ask(GroupRequest<?> request) {
