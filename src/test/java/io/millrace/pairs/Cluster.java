@@ -39,6 +39,7 @@ final class Cluster implements AutoCloseable {
           Map.entry("event.loops", "2"),
           Map.entry("shutdown.timeout.ms", "1000"),
           Map.entry("offsets.topic.num.partitions", "3"),
+          Map.entry("share.coordinator.state.topic.num.partitions", "3"),
           Map.entry("transaction.state.log.num.partitions", "3"),
           // Background work and reports come at once.
           Map.entry("log.checkpoint.interval.ms", "200"),

@@ -128,7 +128,7 @@ final class KafkaClient extends Client {
     return records;
   }
 
-  private static Stored stored(ConsumerRecord<byte[], byte[]> record) {
+  static Stored stored(ConsumerRecord<byte[], byte[]> record) {
     List<Header> headers = new ArrayList<>();
     record
         .headers()

@@ -19,6 +19,7 @@ import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.pairs.Client.Read;
 import io.millrace.pairs.Model.Outcome;
 import io.vertx.core.buffer.Buffer;
@@ -377,7 +378,10 @@ enum Row {
       link.checkReadOnly();
       link.awaitCopied();
     }
-  };
+  },
+
+  /** The topic is also read as a queue, by {@link Queues}. */
+  QUEUES(Feature.QUEUES, TopicSettings.DEAD_LETTERS);
 
   private final List<Object> covered;
 

@@ -134,6 +134,9 @@ final class Trial implements AutoCloseable {
     }
     groups.check();
     checkFindings();
+    if (has(Row.QUEUES)) {
+      new Queues(this, topic() + (link == null ? "-" : "-copied-")).check();
+    }
   }
 
   private void checkFindings() {
