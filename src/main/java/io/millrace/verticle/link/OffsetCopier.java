@@ -153,6 +153,7 @@ final class OffsetCopier {
     List<String> problems =
         new ArrayList<>(groups.problem().isEmpty() ? List.of() : List.of(groups.problem()));
     Map<String, List<OffsetCommit>> due = new LinkedHashMap<>();
+    Set<String> failed = new HashSet<>();
     groups
         .offsets()
         .forEach(
@@ -171,6 +172,7 @@ final class OffsetCopier {
             GROUPS_AT_A_TIME,
             group ->
                 commit(group, due.getOrDefault(group, List.of()))
+                    .onFailure(failure -> failed.add(group))
                     .onFailure(
                         failure ->
                             problems.add(
@@ -180,7 +182,7 @@ final class OffsetCopier {
         .map(
             done ->
                 new Result(
-                    groups.offsets().size() - held.size(),
+                    groups.offsets().size() - held.size() - failed.size(),
                     problems.isEmpty() ? "" : problems.get(0)));
   }
 

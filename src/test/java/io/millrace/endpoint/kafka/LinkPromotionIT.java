@@ -88,6 +88,28 @@ class LinkPromotionIT {
   }
 
   @Test
+  void shouldNotCountAGroupWhoseNameIsThatOfAQueueHere() {
+    // given
+    east.create("named", 1, Map.of());
+    east.write("named", "a", "b");
+    east.commit("taken", "named", 1);
+    east.commit("free", "named", 2);
+    west.create("jobs", 1, Map.of());
+    await(
+        west.admin()
+            .alterShareGroupOffsets("taken", Map.of(new TopicPartition("jobs", 0), 0L))
+            .all());
+
+    // when
+    west.link("named", east, "--topics named");
+
+    // then
+    west.awaitDescription("named", "Group taken is a share group");
+    west.awaitCommitted("free", "named", 2);
+    assertThat(west.command("link describe named")).contains("offsets of 1 groups");
+  }
+
+  @Test
   void shouldWaitForAGroupThatStillReadsAtTheSource() throws Exception {
     // given
     east.create("read", 1, Map.of());
