@@ -91,6 +91,14 @@ final class DeadLetterMover {
       failed(
           "topic '%s' takes no dead letters; set its %s=true"
               .formatted(name, TopicSettings.DEAD_LETTERS));
+    } else if (context
+        .settings()
+        .ofTopic(topic)
+        .get(TopicSettings.CLEANUP_POLICY)
+        .contains(TopicSettings.CleanupPolicy.COMPACT)) {
+      failed(
+          "topic '%s' is compacted, which would remove dead letters; set its cleanup.policy=delete"
+              .formatted(name));
     } else {
       log.read(
           moving.get(0).firstOffset(),
