@@ -73,6 +73,12 @@ public final class InMemoryMetadata implements MetadataClient {
     return this;
   }
 
+  /** From now on, all brokers of the cluster support every feature. */
+  public synchronized void withAllFeatures() {
+    metadataVersion = Feature.latestVersion();
+    publish();
+  }
+
   /** From now on, all brokers of the cluster support transactions, as at the beginning. */
   public synchronized void withTransactions() {
     metadataVersion = Feature.ACCESS_CONTROL.version();

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.bus.request.ShareResult;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.PatternType;
@@ -15,9 +17,13 @@ import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.AcquiredRecords;
+import io.millrace.record.BufferSlice;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -27,6 +33,8 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.BoundField;
@@ -69,6 +77,7 @@ class KafkaAccessIT {
   static void start() {
     server = new KafkaFixture("security.mode", "enforce");
     server.users.set("ann", "secret");
+    server.metadata.withAllFeatures();
   }
 
   @AfterAll
@@ -134,6 +143,58 @@ class KafkaAccessIT {
       assertThat(Errors.forCode(partition.errorCode()))
           .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
       assertThat(partition.records().sizeInBytes()).isZero();
+    } finally {
+      server.metadata.changeAccess(access -> access.withoutAcls(access.acls()));
+    }
+  }
+
+  @Test
+  void shouldReturnRecordsOfAQueueThatAWaitingWorkerMayNoLongerRead() throws Exception {
+    // given
+    List<Acl> reading = List.of(allowed(Operation.READ));
+    List<Acl> working =
+        List.of(
+            new Acl(
+                new ResourcePattern(ResourceType.GROUP, PatternType.LITERAL, "q"),
+                new Principal("ann"),
+                Acl.ANY_HOST,
+                Operation.READ,
+                Permission.ALLOW));
+    server.metadata.changeAccess(access -> access.withAcls(working).withAcls(reading));
+    ShareFetchRequestData.FetchTopic topic =
+        new ShareFetchRequestData.FetchTopic().setTopicId(TopicIds.uuid(server.topic.id()));
+    topic.partitions().add(new ShareFetchRequestData.FetchPartition());
+    ShareFetchRequestData fetch =
+        new ShareFetchRequestData().setGroupId("q").setMemberId("m").setMaxRecords(1);
+    fetch.topics().add(topic);
+    AcquiredRecords locked = new AcquiredRecords(0, 0, 1);
+    BufferSlice slice =
+        BufferSlice.of(
+            MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("secret".getBytes(UTF_8)))
+                .buffer());
+    try (RawKafkaClient worker = loggedIn()) {
+      worker.send(ApiMessageType.SHARE_FETCH, 2, 1, fetch);
+      KafkaFixture.until(() -> server.shares.asked.size() == 1);
+
+      // when
+      server.metadata.changeAccess(access -> access.withoutAcls(reading));
+      server.shares.answer(
+          new ShareResult(
+              ShareResult.Acknowledged.NOTHING,
+              new ShareResult.Fetched(
+                  ErrorCode.NONE, "", Optional.of(slice), List.of(locked), 1, false)));
+
+      // then
+      ShareFetchResponseData answer =
+          (ShareFetchResponseData) worker.receive(ApiMessageType.SHARE_FETCH, 2, 1);
+      ShareFetchResponseData.PartitionData partition =
+          answer.responses().iterator().next().partitions().get(0);
+      assertThat(Errors.forCode(partition.errorCode()))
+          .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
+      assertThat(partition.records().sizeInBytes()).isZero();
+      assertThat(slice.references()).isZero();
+      assertThat(server.shares.asked.get(1).entries().get(0).acknowledgements())
+          .containsExactly(locked.acknowledge(AcknowledgeType.UNDELIVERED));
     } finally {
       server.metadata.changeAccess(access -> access.withoutAcls(access.acls()));
     }

@@ -58,9 +58,9 @@ class KafkaEndpointIT {
         assertThat(answer.apiKeys().find(ApiMessageType.METADATA.apiKey())).isNotNull();
         // Java clients 3.3 to 3.7, which ask in version 3, cannot read a range that begins at 0.
         assertThat(answer.supportedFeatures())
-            .hasSize(version < 4 ? 0 : 3)
+            .hasSize(version < 4 ? 0 : 4)
             .allMatch(feature -> feature.minVersion() == 0);
-        assertThat(answer.finalizedFeatures()).hasSize(version < 3 ? 0 : 3);
+        assertThat(answer.finalizedFeatures()).hasSize(version < 3 ? 0 : 4);
       }
     }
   }

@@ -18,6 +18,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** A Kafka endpoint on a free port, with scripted coordinators. */
 final class KafkaFixture extends EndpointFixture {
+  final ScriptedShares shares = new ScriptedShares();
   final ScriptedGroups groups = new ScriptedGroups();
   final ScriptedTransactions transactions = new ScriptedTransactions();
   final TopicImage topic;
@@ -35,7 +36,7 @@ final class KafkaFixture extends EndpointFixture {
             listener,
             () -> partitions,
             () -> partitions,
-            () -> new NoShares(),
+            () -> shares,
             () -> metadata,
             () -> groups,
             () -> transactions,

@@ -81,7 +81,8 @@ final class TopicConfigs {
               setting,
               TopicSettings.isOnlyHere(setting)
                   || TopicSettings.isFixed(setting)
-                  || (TopicSettings.isRecentHint(setting) && !isSet),
+                  || ((TopicSettings.isRecentHint(setting) || setting == TopicSettings.DEAD_LETTERS)
+                      && !isSet),
               told(setting, node.levels(topic, setting), replicas)));
     }
     return all;

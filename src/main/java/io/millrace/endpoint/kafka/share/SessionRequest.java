@@ -9,6 +9,7 @@ import io.millrace.bus.request.ShareRequest.Action;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.bus.request.ShareResult.Acknowledged;
 import io.millrace.bus.request.ShareResult.Fetched;
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.kafka.AskedPartition;
 import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.CoordinatorCalls;
@@ -22,6 +23,8 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.AcquiredRecords;
 import io.millrace.model.share.ShareLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -80,15 +83,15 @@ final class SessionRequest {
   /**
    * Checks the group and the session of a request; throws what becomes its error response.
    *
-   * @param mayOpen whether this request may begin a session
+   * @param validation throws if the request is invalid; only a client with the right learns that
    */
   static SessionRequest of(
       KafkaCall call,
       @Nullable String groupId,
       @Nullable String memberId,
       int epoch,
-      boolean mayOpen,
-      boolean mayRenew) {
+      boolean mayRenew,
+      Runnable validation) {
     if (groupId == null || groupId.isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "the group id is empty; set group.id");
     }
@@ -99,9 +102,7 @@ final class SessionRequest {
       throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
     }
     requireMemberId(member);
-    if (epoch == ShareSessions.OPENING_EPOCH && !mayOpen) {
-      throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
-    }
+    validation.run();
     ShareSession session =
         epoch == ShareSessions.OPENING_EPOCH
             ? sessions.open(call.connection(), groupId, member)
@@ -193,13 +194,48 @@ final class SessionRequest {
                     call.guarded(
                         () -> {
                           for (int i = 0; i < sent.size(); i++) {
-                            outcomes.add(outcome(sent.get(i), results.get(i)));
+                            outcomes.add(
+                                outcome(
+                                    sent.get(i),
+                                    stillAllowed(entries.get(i).partition(), results.get(i))));
                           }
                           whenDone.accept(outcomes);
                         }));
     if (!call.isAnswered()) {
       call.onCancel(pending::cancel);
     }
+  }
+
+  /**
+   * The result without its records if the worker has lost a right while it waited; they go to other
+   * workers.
+   */
+  private ShareResult stillAllowed(PartitionId partition, ShareResult result) {
+    List<AcquiredRecords> acquired = result.fetched().acquired();
+    ClientAccess access = call.access();
+    if (acquired.isEmpty()
+        || (!access.isRevoked()
+            && access.allows(READ, GROUP, session.worker().groupId())
+            && access.topic(READ, partition.topicId()) != null)) {
+      return result;
+    }
+    result.release();
+    ShareRequest.Entry undelivered =
+        new ShareRequest.Entry(
+            partition,
+            acquired.stream().map(range -> range.acknowledge(AcknowledgeType.UNDELIVERED)).toList(),
+            Action.NONE);
+    var unused =
+        loop.shares()
+            .exchange(
+                ShareRequest.of(
+                    session.worker(),
+                    List.of(undelivered),
+                    loop.image().version(),
+                    loop.deadlineNanos()),
+                done -> {});
+    ErrorCode error = access.whyMissing(partition.topicId());
+    return new ShareResult(result.acknowledged(), Fetched.failed(error, error.sentence()));
   }
 
   private Optional<Brokers.Leader> leaderOf(AskedPartition partition) {

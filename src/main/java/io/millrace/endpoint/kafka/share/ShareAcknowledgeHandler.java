@@ -9,6 +9,7 @@ import io.millrace.endpoint.kafka.AskedPartition;
 import io.millrace.endpoint.kafka.Brokers;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.endpoint.kafka.ShareSessions;
 import io.millrace.endpoint.kafka.TopicIds;
 import io.millrace.endpoint.kafka.share.SessionRequest.Outcome;
 import io.millrace.model.share.ShareLimits;
@@ -45,8 +46,8 @@ final class ShareAcknowledgeHandler extends ShareApiHandler<ShareAcknowledgeRequ
             request.groupId(),
             request.memberId(),
             request.shareSessionEpoch(),
-            false,
-            request.isRenewAck());
+            request.isRenewAck(),
+            () -> validate(request));
     for (AcknowledgeTopic topic : request.topics()) {
       for (AcknowledgePartition partition : topic.partitions()) {
         AcknowledgementBatches batches =
@@ -62,6 +63,12 @@ final class ShareAcknowledgeHandler extends ShareApiHandler<ShareAcknowledgeRequ
         ShareLimits.NONE,
         0,
         outcomes -> call.answer(response(outcomes).setAcquisitionLockTimeoutMs(asked.lockMs())));
+  }
+
+  private static void validate(ShareAcknowledgeRequestData request) {
+    if (request.shareSessionEpoch() == ShareSessions.OPENING_EPOCH) {
+      throw Errors.INVALID_SHARE_SESSION_EPOCH.exception();
+    }
   }
 
   private static ShareAcknowledgeResponseData response(List<Outcome> outcomes) {

@@ -62,15 +62,14 @@ final class ShareFetchHandler extends ShareApiHandler<ShareFetchRequestData> {
 
   @Override
   protected void handle(ShareFetchRequestData request, KafkaCall call) {
-    validate(request);
     SessionRequest asked =
         SessionRequest.of(
             call,
             request.groupId(),
             request.memberId(),
             request.shareSessionEpoch(),
-            true,
-            request.isRenewAck());
+            request.isRenewAck(),
+            () -> validate(request));
     Set<AskedPartition> partitions = asked.session().partitions();
     for (FetchTopic topic : request.topics()) {
       for (FetchPartition partition : topic.partitions()) {
