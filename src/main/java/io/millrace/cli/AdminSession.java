@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -218,6 +219,18 @@ final class AdminSession implements AutoCloseable {
         throw known;
       }
       throw new StreamException(ErrorCode.UNKNOWN_SERVER_ERROR, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** The future's value; empty if it fails with this error. */
+  static <T> Optional<T> unless(ErrorCode expected, Future<T> future) throws InterruptedException {
+    try {
+      return Optional.of(await(future));
+    } catch (StreamException e) {
+      if (e.code() == expected) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 

@@ -75,6 +75,9 @@ final class ClusterRecoverCommand implements Callable<Integer> {
     if (mayLack(report, InternalTopics.OFFSETS)) {
       print("- Offsets of groups, which then read records again or begin anew");
     }
+    if (mayLack(report, InternalTopics.SHARE_STATE)) {
+      print("- The state of queues, which then deliver records again or begin anew");
+    }
     if (mayLack(report, InternalTopics.SCHEMAS)) {
       print("- Schemas: their ids may be given again, so restart the clients, which remember them");
     }

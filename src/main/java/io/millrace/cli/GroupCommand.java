@@ -3,12 +3,13 @@ package io.millrace.cli;
 import io.millrace.client.GroupDetails;
 import io.millrace.client.GroupListing;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
+import io.millrace.model.share.QueueDescription;
+import io.millrace.model.share.QueueJson;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +42,10 @@ final class GroupCommand implements Runnable {
     List<GroupDetails> groups = new ArrayList<>();
     try (AdminSession session = new AdminSession(client)) {
       for (GroupListing each : AdminSession.await(session.admin().listGroups())) {
-        described(session, each.group()).ifPresent(groups::add);
+        // It may have been deleted since it was listed.
+        AdminSession.unless(
+                ErrorCode.GROUP_ID_NOT_FOUND, session.admin().describeGroup(each.group()))
+            .ifPresent(groups::add);
       }
     }
     if (output.isJson()) {
@@ -53,19 +57,6 @@ final class GroupCommand implements Runnable {
         group -> table.row(group.group(), group.type(), group.state(), group.members().size()));
     table.lines().forEach(this::print);
     return ExitCode.OK;
-  }
-
-  /** The group; nothing if it was deleted since it was listed. */
-  private static Optional<GroupDetails> described(AdminSession session, String group)
-      throws InterruptedException {
-    try {
-      return Optional.of(AdminSession.await(session.admin().describeGroup(group)));
-    } catch (StreamException e) {
-      if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
-    }
   }
 
   @Command(
@@ -82,6 +73,17 @@ final class GroupCommand implements Runnable {
     Map<String, String> settings = client.settings(Map.of("isolation.level", "read_uncommitted"));
     try (AdminSession session = AdminSession.of(settings)) {
       GroupDetails details = AdminSession.await(session.admin().describeGroup(group));
+      if (GroupReport.isQueue(details)) {
+        QueueDescription queue = AdminSession.await(session.admin().queues().describe(group));
+        GroupReport members = GroupReport.of(details, List.of());
+        if (output.isJson()) {
+          print(members.json().put("queue", new JsonObject(QueueJson.of(queue))).encode());
+        } else {
+          QueueReport.describe(queue).forEach(this::print);
+          QueueReport.members(details).forEach(this::print);
+        }
+        return ExitCode.OK;
+      }
       report =
           GroupReport.of(
               details,

@@ -1,14 +1,12 @@
 package io.millrace.cli;
 
-import io.millrace.client.GroupOffset;
 import io.millrace.model.TopicPartition;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,38 +33,30 @@ final class GroupDeleteOffsetsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    List<GroupOffset> deleted = new ArrayList<>();
+    Map<TopicPartition, Long> deleted;
     try (AdminSession session = new AdminSession(client)) {
       List<TopicPartition> chosen = partitions.chosen(session.admin());
-      Set<TopicPartition> wanted = new HashSet<>(chosen);
-      for (GroupOffset each : AdminSession.await(session.admin().groupOffsets(group, chosen))) {
-        if (wanted.contains(each.partition()) && each.committed().offset() >= 0) {
-          deleted.add(each);
-        }
-      }
+      deleted = GroupReport.positions(session.admin(), group, chosen);
+      deleted.keySet().retainAll(new HashSet<>(chosen));
+      deleted.values().removeIf(offset -> offset < 0);
       AdminSession.await(session.admin().deleteOffsets(group, chosen));
     }
     show(deleted);
     return ExitCode.OK;
   }
 
-  private void show(List<GroupOffset> deleted) {
+  private void show(Map<TopicPartition, Long> deleted) {
     PrintWriter out = spec.commandLine().getOut();
     if (output.isJson()) {
       JsonArray rows = new JsonArray();
-      deleted.forEach(
-          each ->
-              rows.add(GroupReport.json(each.partition()).put("was", each.committed().offset())));
+      deleted.forEach((each, was) -> rows.add(GroupReport.json(each).put("was", was)));
       out.println(new JsonObject().put("group", group).put("partitions", rows).encode());
     } else if (deleted.isEmpty()) {
       out.println("no positions: " + group + " has none in " + partitions.topic());
     } else {
       out.println("positions deleted: " + group);
       Table table = new Table("TOPIC", "PARTITION", "WAS");
-      deleted.forEach(
-          each ->
-              table.row(
-                  partitions.topic(), each.partition().partition(), each.committed().offset()));
+      deleted.forEach((each, was) -> table.row(partitions.topic(), each.partition(), was));
       table.lines().forEach(out::println);
     }
   }

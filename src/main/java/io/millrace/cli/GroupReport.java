@@ -1,15 +1,19 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.client.GroupDetails;
 import io.millrace.client.GroupDetails.Member;
 import io.millrace.client.GroupOffset;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupType;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -178,5 +182,29 @@ record GroupReport(GroupDetails details, List<GroupOffset> offsets) {
   /** An offset or a lag; those that are not known are negative. */
   static String text(long value) {
     return value < 0 ? UNKNOWN : Long.toString(value);
+  }
+
+  static boolean isQueue(GroupDetails group) {
+    return group.type().equals(GroupType.SHARE.toString());
+  }
+
+  /**
+   * The committed offsets of a group, or the first unfinished ones of a queue; -1 or nothing where
+   * it has none.
+   */
+  static Map<TopicPartition, Long> positions(
+      Admin admin, String group, List<TopicPartition> partitions) throws InterruptedException {
+    Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+    if (AdminSession.unless(ErrorCode.GROUP_ID_NOT_FOUND, admin.describeGroup(group))
+        .filter(GroupReport::isQueue)
+        .isPresent()) {
+      AdminSession.await(admin.queues().describe(group))
+          .partitions()
+          .forEach(each -> positions.put(each.partition(), each.status().startOffset()));
+    } else {
+      AdminSession.await(admin.groupOffsets(group, partitions))
+          .forEach(each -> positions.put(each.partition(), each.committed().offset()));
+    }
+    return positions;
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.cli;
 import io.millrace.cli.ResetTarget.Place;
 import io.millrace.client.Admin;
 import io.millrace.client.GroupDetails;
-import io.millrace.client.GroupOffset;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -16,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -101,9 +99,7 @@ final class GroupResetCommand implements Callable<Integer> {
 
   private List<Change> changes(Admin admin) throws InterruptedException {
     List<TopicPartition> chosen = partitions.chosen(admin);
-    Map<TopicPartition, GroupOffset> positions = new LinkedHashMap<>();
-    AdminSession.await(admin.groupOffsets(group, chosen))
-        .forEach(each -> positions.put(each.partition(), each));
+    Map<TopicPartition, Long> positions = GroupReport.positions(admin, group, chosen);
     Map<TopicPartition, Long> starts = AdminSession.offsets(admin, chosen, Admin.EARLIEST);
     Map<TopicPartition, Long> ends = AdminSession.offsets(admin, chosen, Admin.LATEST);
     Instant time = target.time();
@@ -111,7 +107,7 @@ final class GroupResetCommand implements Callable<Integer> {
         time == null ? Map.of() : AdminSession.offsets(admin, chosen, TimeParser.timestampMs(time));
     List<Change> changes = new ArrayList<>();
     for (TopicPartition each : chosen) {
-      long committed = committed(positions.get(each));
+      long committed = at(positions, each);
       if (target.isShift() && committed < 0) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST,
@@ -125,10 +121,6 @@ final class GroupResetCommand implements Callable<Integer> {
 
   private static long at(Map<TopicPartition, Long> offsets, TopicPartition partition) {
     return offsets.getOrDefault(partition, -1L);
-  }
-
-  private static long committed(@Nullable GroupOffset position) {
-    return position == null ? -1 : position.committed().offset();
   }
 
   private void show(List<Change> changes) {

@@ -115,6 +115,7 @@ public final class MillraceCommand {
     commands.put("why", WhyCommand::new);
     commands.put("topic", TopicCommand::new);
     commands.put("group", GroupCommand::new);
+    commands.put("queue", QueueCommand::new);
     commands.put("user", UserCommand::new);
     commands.put("whoami", WhoamiCommand::new);
     commands.put("acl", AclCommand::new);

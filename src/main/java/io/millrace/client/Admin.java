@@ -15,7 +15,6 @@ import io.millrace.model.quota.Quota;
 import io.millrace.model.transaction.BlockingTransaction;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AlterTopic;
-import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.CreatePartitions;
@@ -28,7 +27,6 @@ import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.GetMetadata;
-import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.NodeChanged;
@@ -247,18 +245,7 @@ public final class Admin {
    * of the topic; none if the broker does not know transactions.
    */
   public Future<List<BlockingTransaction>> blockingTransactions(TopicName topic) {
-    return requests
-        .isSupported(Features.TRANSACTIONS)
-        .compose(
-            supported ->
-                supported
-                    ? requests.ask(
-                        id -> new ListBlockingTransactions(id, topic.value()),
-                        true,
-                        BlockingTransactionsListed.class,
-                        listed ->
-                            listed.getPartitions().stream().map(AdminRequests::blocking).toList())
-                    : Future.succeededFuture(List.of()));
+    return requests.blockingTransactions(topic);
   }
 
   /**
@@ -284,6 +271,11 @@ public final class Admin {
   /** The requests that describe and change broker settings. */
   public SettingsAdmin settings() {
     return new SettingsAdmin(requests);
+  }
+
+  /** The requests that describe, configure and purge queues. */
+  public QueuesAdmin queues() {
+    return new QueuesAdmin(requests, groups);
   }
 
   /** The requests about links to other clusters. */
@@ -358,7 +350,7 @@ public final class Admin {
    *
    * @param states only those in one of these states, as {@link GroupListing#state} has them; empty
    *     for all
-   * @param types only those of one of these types: classic, consumer; empty for all
+   * @param types only those of one of these types: classic, consumer, streams, share; empty for all
    */
   public Future<List<GroupListing>> listGroups(
       Collection<String> states, Collection<String> types) {

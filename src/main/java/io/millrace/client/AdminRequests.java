@@ -3,9 +3,13 @@ package io.millrace.client;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.transaction.BlockingTransaction;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.BlockedPartition;
+import io.millrace.protocol.stream.message.BlockingTransactionsListed;
+import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -178,7 +182,21 @@ final class AdminRequests {
     return done.future();
   }
 
-  static BlockingTransaction blocking(BlockedPartition blocked) {
+  Future<List<BlockingTransaction>> blockingTransactions(TopicName topic) {
+    return isSupported(Features.TRANSACTIONS)
+        .compose(
+            supported ->
+                supported
+                    ? ask(
+                        id -> new ListBlockingTransactions(id, topic.value()),
+                        true,
+                        BlockingTransactionsListed.class,
+                        listed ->
+                            listed.getPartitions().stream().map(AdminRequests::blocking).toList())
+                    : Future.succeededFuture(List.of()));
+  }
+
+  private static BlockingTransaction blocking(BlockedPartition blocked) {
     return new BlockingTransaction(
         blocked.getPartition(),
         blocked.getLastStableOffset(),

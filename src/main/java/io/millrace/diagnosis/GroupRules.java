@@ -21,21 +21,29 @@ import java.util.TreeSet;
  */
 public final class GroupRules {
   private final LagRules lag;
+  private final QueueRules queues;
 
   /**
    * @param delayMs how old the first unread record must be before a group with members is behind
    */
   public GroupRules(long delayMs) {
     this.lag = new LagRules(delayMs);
+    this.queues = new QueueRules(delayMs);
   }
 
   /** Whether a closer look at who reads may tell more. */
   public boolean isSuspicious(GroupStatus group, long nowMs) {
-    return !group.isRebalancing() && !group.members().isEmpty() && lag.isLate(group, nowMs);
+    return group.queue().isEmpty()
+        && !group.isRebalancing()
+        && !group.members().isEmpty()
+        && lag.isLate(group, nowMs);
   }
 
   /** The problems of a group; none if it keeps up. */
   public List<Problem> examine(GroupStatus group, long nowMs) {
+    if (!group.queue().isEmpty()) {
+      return queues.examine(group);
+    }
     List<Problem> problems = new ArrayList<>();
     if (group.isRebalancing()) {
       problems.add(rebalance(group));

@@ -2,6 +2,7 @@ package io.millrace.diagnosis;
 
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupState;
+import io.millrace.model.share.QueuePartition;
 import io.millrace.model.transaction.BlockingTransaction;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param unread the partitions in which it has unread records
  * @param blocking the open transaction behind which its readers of committed records wait, and its
  *     topic
+ * @param queue the partitions that it has read, if it is a queue
  */
 public record GroupStatus(
     String groupId,
@@ -24,11 +26,25 @@ public record GroupStatus(
     List<Member> members,
     Set<String> topics,
     List<Unread> unread,
-    Optional<Blocked> blocking) {
+    Optional<Blocked> blocking,
+    List<QueuePartition> queue) {
   public GroupStatus {
     members = List.copyOf(members);
     topics = Set.copyOf(topics);
     unread = List.copyOf(unread);
+    queue = List.copyOf(queue);
+  }
+
+  /** A group that is no queue. */
+  public GroupStatus(
+      String groupId,
+      GroupState state,
+      String rebalanceCause,
+      List<Member> members,
+      Set<String> topics,
+      List<Unread> unread,
+      Optional<Blocked> blocking) {
+    this(groupId, state, rebalanceCause, members, topics, unread, blocking, List.of());
   }
 
   /**

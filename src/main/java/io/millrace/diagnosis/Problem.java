@@ -82,12 +82,23 @@ public record Problem(
     REBALANCE("a group does not end its rebalance", "groups do not end their rebalance"),
     NOT_COMMITTING("a group reads and does not commit", "groups read and do not commit"),
     GROUP_BEHIND("a group falls behind", "groups fall behind"),
+    QUEUE_STATE_UNWRITTEN("a queue cannot store its state", "queues cannot store their state"),
+    QUEUE_UNREADABLE("a queue cannot read its records", "queues cannot read their records"),
+    QUEUE_STATE_LIMIT("a queue's state is at its limit", "queues' state is at its limit"),
+    QUEUE_DEAD_LETTERS_REFUSED(
+        "a queue cannot write dead letters", "queues cannot write dead letters"),
+    QUEUE_KEY_WINDOW("a queue waits for its keys", "queues wait for their keys"),
+    QUEUE_LOCKS_EXPIRE("a queue's locks end unacknowledged", "queues' locks end unacknowledged"),
+    QUEUE_LOCK_LIMIT("a queue is at its limit of locks", "queues are at their limit of locks"),
+    QUEUE_INVALID_DUE_TIME("a queue gets invalid due times", "queues get invalid due times"),
+    QUEUE_BEHIND("a queue falls behind", "queues fall behind"),
     RECORDS_MISSED("a consumer missed records", "consumers missed records"),
     CLIENT_REFUSED("a client is refused", "clients are refused"),
     CLIENT_SLOWED("a quota slows down a client", "quotas slow down clients"),
     RECORDS_REFUSED("records are refused", "producers' records are refused"),
     GROUP_MISSED_RECORDS("a group missed records", "groups missed records"),
     NO_MEMBERS("a group has no members", "groups have no members"),
+    NO_WORKERS("a queue has no workers", "queues have no workers"),
     NOT_EXAMINED("not everything was examined", "nodes did not examine everything");
 
     private final String one;
@@ -105,7 +116,10 @@ public record Problem(
 
     /** {@code warn}, or {@code note} for what may be as it should. */
     public String level() {
-      return this == NO_MEMBERS || this == GROUP_MISSED_RECORDS || this == NOT_EXAMINED
+      return this == NO_MEMBERS
+              || this == NO_WORKERS
+              || this == GROUP_MISSED_RECORDS
+              || this == NOT_EXAMINED
           ? "note"
           : "warn";
     }

@@ -191,7 +191,8 @@ final class Endpoints {
         TimeSource.SYSTEM,
         this::nodeId,
         kafkaListener,
-        version());
+        version(),
+        own.shares());
   }
 
   /** The dependencies of the schema registry's routes on the present event loop. */

@@ -287,6 +287,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 own.metadata(),
                 own.partitions(),
                 own.localGroups(),
+                own.shares(),
                 own.localTransactions(),
                 own.transactions(),
                 own.blockingTransactions(),

@@ -20,15 +20,16 @@ export default function Group({name, tab = 'partitions', query}) {
   const crumb = html`<p class="crumb"><a href="#/groups">Groups</a></p>`;
   if (!g || (!why.answer && !why.error)) return html`<${Awaited} title=${name} crumb=${crumb} error=${error} /><${Failed} error=${error} again=${again} />`;
   const problem = why.answer?.level === 'none' ? undefined : why.answer;
+  const isQueue = g.type === 'share';
   const topics = [...new Set(g.partitions.map((p) => p.topic))];
   return html`
     <div class="title"><div>${crumb}<h1 tabindex="-1" class="name"><${Text} of=${name} /></h1></div><p class="actions"><button disabled=${topics.length === 0} onClick=${() => setMove(true)}>Move its positions…</button><button disabled=${g.members.length > 0} title=${g.members.length ? 'Its members have to stop first' : undefined} onClick=${() => setRemove(true)}>Delete…</button></p></div>
-    <${Facts} facts=${[['State', stateOf(g, problem)], ['Behind by', duration(g.behindMs)], ['Unread', short(g.lag)], ['Behind a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
+    <${Facts} facts=${[['Type', isQueue ? 'queue' : undefined], ['State', stateOf(g, problem)], ['Behind by', duration(g.behindMs)], [isQueue ? 'Unfinished' : 'Unread', short(g.lag)], ['Behind a transaction', g.behindTransaction && short(g.behindTransaction)], ['Members', count(g.members.length)], ['Topics', topics.length ? topics.map((t, i) => html`${i > 0 && ', '}<${TopicLink} name=${t} />`) : undefined]]} />
     <${Failed} error=${error} again=${again} />
     ${problem && html`<section class="because" aria-label="Why it is behind"><${Why} problem=${problem} /></section>`}
     <${Chart} title="Behind by" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />
     <${Tabs} label="About this group" current=${tab} tabs=${[['partitions', 'Partitions', groupAddress(name)], ['members', `Members ${g.members.length}`, groupAddress(name, '/members')]]} />
-    ${tab === 'members' ? html`<${Members} group=${g} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
+    ${tab === 'members' ? html`<${Members} group=${g} />` : isQueue ? html`<${OnDemand} file="queue" partitions=${g.partitions} close=${() => location.reload()} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
     ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
     ${move && html`<${Move} name=${name} topics=${topics} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>

@@ -28,6 +28,10 @@ final class CommandBroker implements AutoCloseable {
     return "127.0.0.1:" + server.port(Listener.TCP);
   }
 
+  String kafka() {
+    return "127.0.0.1:" + server.port(Listener.KAFKA);
+  }
+
   String http() {
     return "127.0.0.1:" + server.port(Listener.HTTP);
   }

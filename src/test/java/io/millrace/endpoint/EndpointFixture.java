@@ -110,7 +110,8 @@ public abstract class EndpointFixture implements AutoCloseable {
         TimeSource.SYSTEM,
         () -> 0,
         Optional::empty,
-        "test");
+        "test",
+        null);
   }
 
   protected final void deploy(ListenerVerticle endpoint) {

@@ -33,7 +33,7 @@ public final class ProgressFinder {
   /** A lag up to this may be nothing but markers, so it is always looked at. */
   private static final int SMALL_LAG = 8;
 
-  private static final Comparator<TopicPartition> BY_NAME =
+  static final Comparator<TopicPartition> BY_NAME =
       Comparator.comparing((TopicPartition each) -> each.topic().value())
           .thenComparing(TopicPartition::partition);
 

@@ -4,6 +4,7 @@ import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
@@ -25,6 +26,7 @@ public record AdminServices(
     MetadataClient metadata,
     PartitionClient partitions,
     GroupClient groups,
+    ShareClient shares,
     TransactionClient transactions,
     NodeReportClient reports,
     LinkAdmin.SourceAcls sourceAcls,

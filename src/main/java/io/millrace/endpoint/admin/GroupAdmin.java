@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The operations that list, describe and delete groups, and read and change their offsets. */
@@ -103,7 +104,12 @@ public final class GroupAdmin {
 
   /** Lists all groups with their lags; fails soon on a node that has lost its lease. */
   public Future<GroupOverview> overview() {
-    return whileLeased(list(Set.of(), Set.of()))
+    return overview(Set.of());
+  }
+
+  /** The same for the groups of these types. */
+  public Future<GroupOverview> overview(Set<GroupType> types) {
+    return whileLeased(list(Set.of(), types))
         .compose(
             groups ->
                 groups.isEmpty()
@@ -234,7 +240,8 @@ public final class GroupAdmin {
     require(READ, partitions);
     return requests
         .ask(new GroupRequest.DeleteOffsets(group, partitions))
-        .map(GroupReply.OffsetsDeleted::partitions);
+        .map(GroupReply.OffsetsDeleted::partitions)
+        .recover(cause -> ifQueue(group, cause, queues -> queues.forget(group, partitions)));
   }
 
   /**
@@ -247,7 +254,23 @@ public final class GroupAdmin {
     return requests
         .ask(new GroupRequest.CommitOffsets(group, nobody, GroupRequest.NO_GENERATION, offsets))
         .map(GroupReply.OffsetsCommitted::partitions)
+        .recover(cause -> ifQueue(group, cause, queues -> queues.reset(group, offsets)))
         .recover(cause -> Future.failedFuture(hasMembers(group, StreamException.of(cause))));
+  }
+
+  /** Makes a change of offsets in the way of queues, if it was refused because the group is one. */
+  private <T> Future<T> ifQueue(
+      String group, Throwable refusal, Function<QueueAdmin, Future<T>> change) {
+    if (StreamException.of(refusal).code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+      return Future.failedFuture(refusal);
+    }
+    return requests
+        .ask(new GroupRequest.Describe(group))
+        .transform(
+            asked ->
+                asked.succeeded() && asked.result().type() == GroupType.SHARE
+                    ? change.apply(new QueueAdmin(services, access))
+                    : Future.failedFuture(refusal));
   }
 
   private static StreamException hasMembers(String group, StreamException cause) {
@@ -270,25 +293,35 @@ public final class GroupAdmin {
   public Future<Reset> resetToTime(
       String group, String topic, long timestampMs, boolean validateOnly) {
     Future<List<OffsetCommit>> to = offsetsAt(access.requireTopic(READ, topic), timestampMs);
-    Future<Integer> memberCount =
+    Future<Optional<GroupReply.Described>> described =
         requests
             .ask(new GroupRequest.Describe(group))
-            .map(described -> described.members().size())
+            .map(Optional::of)
             .recover(
                 cause ->
                     StreamException.of(cause).code() == ErrorCode.GROUP_ID_NOT_FOUND
-                        ? Future.succeededFuture(0)
+                        ? Future.succeededFuture(Optional.empty())
                         : Future.failedFuture(cause));
     Future<Map<TopicPartition, Long>> from =
-        offsets(group, List.of())
-            .map(
-                all ->
-                    all.stream()
-                        .collect(
-                            Collectors.toMap(CommittedOffset::partition, CommittedOffset::offset)));
+        described.compose(
+            found ->
+                found.filter(each -> each.type() == GroupType.SHARE).isPresent()
+                    ? new QueueAdmin(services, access).starts(group)
+                    : offsets(group, List.of())
+                        .map(
+                            all ->
+                                all.stream()
+                                    .collect(
+                                        Collectors.toMap(
+                                            CommittedOffset::partition, CommittedOffset::offset))));
     Future<Reset> plan =
-        whileLeased(Future.all(to, memberCount, from))
-            .map(known -> new Reset(from.result(), to.result(), memberCount.result()));
+        whileLeased(Future.all(to, from))
+            .map(
+                known ->
+                    new Reset(
+                        from.result(),
+                        to.result(),
+                        described.result().map(found -> found.members().size()).orElse(0)));
     return validateOnly
         ? plan
         : plan.compose(

@@ -13,6 +13,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupReply.CommittedOffset;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupType;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
 import java.util.List;
@@ -97,12 +98,16 @@ public final class RecordSkip {
         .ask(new GroupRequest.Describe(group))
         .compose(
             described ->
-                described.members().isEmpty()
-                    ? Future.succeededFuture()
-                    : refuse(
-                        ErrorCode.NON_EMPTY_GROUP,
-                        "group '%s' is running; stop its consumers, skip the record, then start them again"
-                            .formatted(group)));
+                described.type() == GroupType.SHARE
+                    ? refuse(
+                        ErrorCode.INVALID_REQUEST,
+                        "'%s' is a queue; purge the record instead".formatted(group))
+                    : described.members().isEmpty()
+                        ? Future.succeededFuture()
+                        : refuse(
+                            ErrorCode.NON_EMPTY_GROUP,
+                            "group '%s' is running; stop its consumers, skip the record, then start them again"
+                                .formatted(group)));
   }
 
   /** Offsets that an open transaction has committed would replace the new position. */

@@ -50,6 +50,7 @@ final class ConsoleFiles {
           "live.js",
           "nodes.js",
           "overview.js",
+          "queue.js",
           "quotas.js",
           "records.js",
           "repair.js",

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class GroupJson {
   private GroupJson() {}
 
-  static JsonObject of(GroupOverview overview) {
+  static JsonObject of(GroupOverview overview, String member) {
     JsonArray groups = new JsonArray();
     for (Listed group : overview.groups()) {
       JsonObject json = summary(group.groupId(), group.type(), group.state());
       Figures figures = overview.figures().get(group.groupId());
       groups.add(figures == null ? json : withFigures(json, figures));
     }
-    JsonObject answer = new JsonObject().put("groups", groups);
+    JsonObject answer = new JsonObject().put(member, groups);
     return groups.isEmpty()
         ? answer
         : answer

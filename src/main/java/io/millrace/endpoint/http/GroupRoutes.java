@@ -8,7 +8,13 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.GroupAdmin;
+import io.millrace.endpoint.admin.GroupProgress;
+import io.millrace.endpoint.admin.QueueAdmin;
 import io.millrace.endpoint.admin.RecordSkip;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupType;
+import io.millrace.model.share.QueueJson;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -53,7 +59,8 @@ final class GroupRoutes implements HttpRoutes {
   }
 
   private void list(RoutingContext context, ClientAccess access) {
-    JsonReply.answer(context, new GroupAdmin(admin, access).overview().map(GroupJson::of));
+    JsonReply.answer(
+        context, new GroupAdmin(admin, access).overview().map(all -> GroupJson.of(all, "groups")));
   }
 
   /** The audit log names this request, and the next one, as the stream protocol does. */
@@ -62,7 +69,18 @@ final class GroupRoutes implements HttpRoutes {
         context,
         new GroupAdmin(admin, access.named("DescribeGroup"))
             .progress(group(context))
-            .map(GroupJson::of));
+            .compose(progress -> json(progress, access)));
+  }
+
+  /** A queue has no committed offsets, so its own figures take their place. */
+  private Future<JsonObject> json(GroupProgress progress, ClientAccess access) {
+    GroupReply.Described group = progress.group().described();
+    JsonObject json = GroupJson.of(progress);
+    return group.type() == GroupType.SHARE
+        ? new QueueAdmin(admin, access)
+            .figures(group.groupId())
+            .map(all -> json.mergeIn(new JsonObject(QueueJson.figures(all))))
+        : Future.succeededFuture(json);
   }
 
   private void delete(RoutingContext context, ClientAccess access) {

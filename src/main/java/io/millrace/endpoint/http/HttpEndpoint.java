@@ -159,6 +159,7 @@ public final class HttpEndpoint extends ListenerVerticle {
             partitions, () -> metadata.image().version(), listener.time(), loop.settings());
     routes.add(new TopicRoutes(loop.admin(), descriptions, listing, deletions, bodies));
     routes.add(new GroupRoutes(loop.admin(), bodies));
+    routes.add(new QueueAdminRoutes(loop.admin(), bodies));
     routes.add(new TransactionRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));
     routes.add(new SettingsRoutes(loop.admin(), bodies));

@@ -44,6 +44,11 @@ final class JsonMembers {
     return left.remove(name);
   }
 
+  boolean has(String name) {
+    known.add(name);
+    return left.containsKey(name);
+  }
+
   /** A text, or a number as it is written. */
   String text(String name, String otherwise) {
     Object value = take(name);

@@ -91,6 +91,7 @@ public final class SessionLoop implements AutoCloseable {
             services.metadata(),
             services.partitions(),
             services.groups(),
+            services.shares(),
             services.transactionCoordinators(),
             services.reports(),
             services.sourceAcls(),

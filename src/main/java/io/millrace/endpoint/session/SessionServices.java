@@ -6,6 +6,7 @@ import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.ClientLogins;
@@ -47,6 +48,7 @@ import java.util.function.Supplier;
  * @param nodeId this node's number, once it has one
  * @param kafkaListener this node's, while it is open
  * @param serverVersion the release, for display
+ * @param shares this loop's client
  */
 public record SessionServices(
     SettingValues settings,
@@ -69,7 +71,8 @@ public record SessionServices(
     TimeSource time,
     IntSupplier nodeId,
     Supplier<Optional<BrokerEndpoint>> kafkaListener,
-    String serverVersion) {
+    String serverVersion,
+    ShareClient shares) {
   /**
    * The host and port of a broker's listeners, by their names. A single node registers none, and
    * tells only that of its Kafka listener.

@@ -1,5 +1,8 @@
 package io.millrace.model.share;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
  * The numbers of a queue's records in one partition, by what they wait for.
  *
@@ -18,5 +21,26 @@ public record ShareCounts(
   /** The number of records that are not finished. */
   public long lag() {
     return waiting + withheld + locked + delayed + moving;
+  }
+
+  public ShareCounts plus(ShareCounts other) {
+    return new ShareCounts(
+        waiting + other.waiting,
+        withheld + other.withheld,
+        locked + other.locked,
+        delayed + other.delayed,
+        moving + other.moving,
+        dead + other.dead);
+  }
+
+  /** The parts of the lag by their names. */
+  public Map<String, Long> unfinished() {
+    Map<String, Long> parts = new LinkedHashMap<>();
+    parts.put("waiting", waiting);
+    parts.put("withheld", withheld);
+    parts.put("locked", locked);
+    parts.put("delayed", delayed);
+    parts.put("moving", moving);
+    return parts;
   }
 }

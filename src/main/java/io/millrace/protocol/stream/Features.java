@@ -49,6 +49,9 @@ public final class Features {
   /** The server knows the messages about links to other clusters. */
   public static final String LINKS = "links";
 
+  /** The server describes, configures and purges queues. */
+  public static final String QUEUE_ADMIN = "queueAdmin";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

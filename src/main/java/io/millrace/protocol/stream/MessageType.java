@@ -4,6 +4,7 @@ import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
 import io.millrace.protocol.stream.message.AccessExplained;
+import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.AlterTopic;
@@ -36,6 +37,7 @@ import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeProblems;
+import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
@@ -68,6 +70,7 @@ import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
 import io.millrace.protocol.stream.message.OffsetsReset;
 import io.millrace.protocol.stream.message.Pause;
+import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
@@ -77,6 +80,10 @@ import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducerInitialized;
+import io.millrace.protocol.stream.message.PurgeQueue;
+import io.millrace.protocol.stream.message.QueueAltered;
+import io.millrace.protocol.stream.message.QueueDescribed;
+import io.millrace.protocol.stream.message.QueueInspected;
 import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
@@ -204,6 +211,13 @@ public enum MessageType {
   LINK_ACLS_COPIED(LinkAclsCopied::new),
   DESCRIBE_MIRROR(DescribeMirror::new),
   MIRROR_DESCRIBED(MirrorDescribed::new),
+  DESCRIBE_QUEUE(DescribeQueue::new),
+  QUEUE_DESCRIBED(QueueDescribed::new),
+  PEEK_QUEUE(PeekQueue::new),
+  PURGE_QUEUE(PurgeQueue::new),
+  QUEUE_INSPECTED(QueueInspected::new),
+  ALTER_QUEUE(AlterQueue::new),
+  QUEUE_ALTERED(QueueAltered::new),
   DESCRIBE_ACCESS(DescribeAccess::new),
   ACCESS_DESCRIBED(AccessDescribed::new),
   STORE_USER(StoreUser::new),

@@ -20,6 +20,8 @@ import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.ProblemDescription;
 import io.millrace.protocol.stream.message.ProblemEvidence;
 import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.protocol.stream.message.QueuePartitionEntry;
+import io.millrace.protocol.stream.message.QueueRunEntry;
 import io.millrace.protocol.stream.message.QuotaEntry;
 import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
@@ -62,6 +64,8 @@ final class NestedRecords {
               ProducedRange::new,
               QuotaEntry::new,
               LinkEntry::new,
+              QueuePartitionEntry::new,
+              QueueRunEntry::new,
               MirrorEntry::new,
               MirrorGapEntry::new,
               MirrorPartitionEntry::new,

@@ -5,6 +5,7 @@ import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.ProblemSource;
@@ -47,6 +48,7 @@ public record DiagnosisEnvironment(
     MetadataClient metadata,
     PartitionClient partitions,
     GroupClient groups,
+    ShareClient shares,
     TransactionClient transactions,
     TransactionClient allTransactions,
     BlockingTransactionFinder blocking,

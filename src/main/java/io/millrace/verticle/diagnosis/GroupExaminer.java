@@ -1,6 +1,7 @@
 package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.ProgressFinder;
+import io.millrace.bus.client.QueueFinder;
 import io.millrace.diagnosis.GroupLag;
 import io.millrace.diagnosis.GroupStatus;
 import io.millrace.diagnosis.GroupStatus.Blocked;
@@ -11,16 +12,20 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.group.FirstRecord;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.DescribedMember;
 import io.millrace.model.group.GroupReply.Listed;
 import io.millrace.model.group.GroupReply.OffsetsFetched;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupState;
+import io.millrace.model.group.GroupType;
 import io.millrace.model.group.PartitionProgress;
 import io.millrace.model.image.GroupCoordinators;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.QueuePartition;
+import io.millrace.model.share.ShareInspection;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects the status of the groups that this node coordinates: what they have not read, since when
@@ -57,12 +63,14 @@ final class GroupExaminer {
   private final DiagnosisEnvironment node;
   private final NodeSettings nodeSettings;
   private final ProgressFinder progress;
+  private final QueueFinder queues;
   private final BacklogTimes times = new BacklogTimes();
 
   GroupExaminer(DiagnosisEnvironment node) {
     this.node = node;
     this.nodeSettings = node.nodeSettings();
     this.progress = new ProgressFinder(node.partitions(), node.metadata(), node.subscriptions());
+    this.queues = new QueueFinder(node.shares(), node.partitions(), node.metadata(), node.time());
   }
 
   /**
@@ -139,7 +147,11 @@ final class GroupExaminer {
   private Future<List<GroupLag>> lags(String groupId) {
     return find(
             groupId, TIMED_PARTITIONS_FOR_LAGS, node.time().monotonicNanos() + LAG_TIMEOUT_NANOS)
-        .map(found -> GroupLag.of(groupId, found.partitions(), node.time().wallClockMs()));
+        .map(
+            found ->
+                found.group().type() == GroupType.SHARE
+                    ? GroupLag.ofQueue(groupId, found.queue())
+                    : GroupLag.of(groupId, found.partitions(), node.time().wallClockMs()));
   }
 
   private Future<List<String>> groupIds(long deadlineNanos) {
@@ -191,15 +203,15 @@ final class GroupExaminer {
   private Future<GroupStatus> examine(String groupId, long deadlineNanos) {
     return find(groupId, TIMED_PARTITIONS, deadlineNanos)
         .compose(
-            found ->
-                blocked(found.unread(), deadlineNanos)
-                    .map(
-                        blocked ->
-                            status(found.group(), found.partitions(), found.unread(), blocked)));
+            found -> blocked(found.unread(), deadlineNanos).map(blocked -> status(found, blocked)));
   }
 
   /** A group with all its partitions, and those in which records wait. */
-  private record Found(Described group, List<PartitionProgress> partitions, List<Unread> unread) {}
+  private record Found(
+      Described group,
+      List<PartitionProgress> partitions,
+      List<Unread> unread,
+      List<QueuePartition> queue) {}
 
   private Future<Found> find(String groupId, int timedPartitions, long deadlineNanos) {
     long nowMs = node.time().wallClockMs();
@@ -214,8 +226,58 @@ final class GroupExaminer {
         node.groups().ask(new GroupRequest.Describe(groupId), deadlineNanos).answer();
     return Future.all(offsets, group)
         .compose(
-            known -> partitions(group.result(), offsets.result(), timedPartitions, deadlineNanos))
-        .map(all -> new Found(group.result(), all, unread(group.result(), all, nowMs)));
+            known ->
+                group.result().type() == GroupType.SHARE
+                    ? findQueue(group.result(), timedPartitions, deadlineNanos)
+                    : partitions(group.result(), offsets.result(), timedPartitions, deadlineNanos)
+                        .map(
+                            all ->
+                                new Found(
+                                    group.result(),
+                                    all,
+                                    unread(group.result(), all, nowMs),
+                                    List.of())));
+  }
+
+  private Future<Found> findQueue(Described group, int timedPartitions, long deadlineNanos) {
+    return node.groups()
+        .ask(new GroupRequest.DescribeShareOffsets(group.groupId()), deadlineNanos)
+        .answer()
+        .compose(
+            stored -> {
+              requireNone(stored.error().code());
+              return queues.find(
+                  group.groupId(),
+                  queues.named(stored.offsets()),
+                  ShareInspection::of,
+                  timedPartitions,
+                  deadlineNanos);
+            })
+        .map(
+            all -> {
+              all.forEach(each -> requireNone(each.status().error()));
+              long nowMs = node.time().wallClockMs();
+              return new Found(
+                  group,
+                  List.of(),
+                  all.stream().map(each -> unfinished(each, nowMs)).toList(),
+                  all);
+            });
+  }
+
+  private static Unread unfinished(QueuePartition at, long nowMs) {
+    long firstMs = at.behindMs() > 0 ? nowMs - at.behindMs() : FirstRecord.UNKNOWN_MS;
+    return new Unread(
+        at.partition(),
+        "",
+        at.status().startOffset(),
+        at.status().counts().lag(),
+        0,
+        0,
+        firstMs,
+        0,
+        -1,
+        Optional.empty());
   }
 
   private Future<List<PartitionProgress>> partitions(
@@ -295,11 +357,9 @@ final class GroupExaminer {
                     .map(one -> new Blocked(topic.name().value(), one)));
   }
 
-  private static GroupStatus status(
-      Described group,
-      List<PartitionProgress> all,
-      List<Unread> unread,
-      Optional<Blocked> blocked) {
+  private static GroupStatus status(Found found, Optional<Blocked> blocked) {
+    Described group = found.group();
+    List<PartitionProgress> all = found.partitions();
     Map<String, Long> positions =
         all.stream()
             .filter(PartitionProgress::hasCommitted)
@@ -312,9 +372,20 @@ final class GroupExaminer {
       members.add(new Member(id, member.origin().clientId(), host, positions.getOrDefault(id, 0L)));
     }
     Set<String> topics =
-        all.stream().map(each -> each.partition().topic().value()).collect(Collectors.toSet());
+        Stream.concat(
+                all.stream().map(PartitionProgress::partition),
+                found.queue().stream().map(QueuePartition::partition))
+            .map(each -> each.topic().value())
+            .collect(Collectors.toSet());
     return new GroupStatus(
-        group.groupId(), group.state(), group.rebalanceCause(), members, topics, unread, blocked);
+        group.groupId(),
+        group.state(),
+        group.rebalanceCause(),
+        members,
+        topics,
+        found.unread(),
+        blocked,
+        found.queue());
   }
 
   private long retentionMs(TopicImage topic) {

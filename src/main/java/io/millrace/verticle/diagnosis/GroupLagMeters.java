@@ -6,6 +6,7 @@ import io.millrace.diagnosis.GroupLag;
 import io.millrace.model.Metrics;
 import io.millrace.model.Metrics.Sample;
 import io.millrace.verticle.diagnosis.GroupExaminer.Lags;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -57,6 +58,10 @@ final class GroupLagMeters {
         "Records that a group cannot read until an open transaction ends; they are not in its lag.",
         () -> samples(lag -> DoubleStream.of((double) lag.behindTransaction())));
     metrics.gauges(
+        "millrace.queue.lag.records",
+        "Unfinished records of a queue, by what they wait for.",
+        this::queueSamples);
+    metrics.gauges(
         "millrace.group.lag.omitted",
         "Lags without series, because of metrics.max.group.lags or of their group's id.",
         () -> shown.omitted());
@@ -100,5 +105,29 @@ final class GroupLagMeters {
                     .mapToObj(
                         value -> Sample.of(value, "group", lag.groupId(), "topic", lag.topic())))
         .toList();
+  }
+
+  private List<Sample> queueSamples() {
+    List<Sample> samples = new ArrayList<>();
+    for (GroupLag lag : shown.lags()) {
+      lag.queue()
+          .filter(counts -> isCoordinatedHere.test(lag.groupId()))
+          .ifPresent(
+              counts ->
+                  counts
+                      .unfinished()
+                      .forEach(
+                          (state, records) ->
+                              samples.add(
+                                  Sample.of(
+                                      (double) records,
+                                      "group",
+                                      lag.groupId(),
+                                      "topic",
+                                      lag.topic(),
+                                      "state",
+                                      state))));
+    }
+    return samples;
   }
 }

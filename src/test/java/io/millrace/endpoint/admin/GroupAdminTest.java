@@ -67,6 +67,7 @@ class GroupAdminTest {
             null,
             null,
             null,
+            null,
             lease,
             TimeSource.SYSTEM,
             () -> 2,

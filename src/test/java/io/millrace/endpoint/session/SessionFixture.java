@@ -119,7 +119,8 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 this,
                 () -> 5,
                 Optional::empty,
-                "1.0"),
+                "1.0",
+                null),
             new MessageHandlers(),
             new RequestMeters(Metrics.NONE, Listener.TCP));
     this.session = loop.open(transport, format, access(), "test");

@@ -63,7 +63,8 @@ final class SchemaBaselineTest {
           "Commit",
           "Committed",
           "ChangeAcls",
-          "ChangeQuotas"
+          "ChangeQuotas",
+          "QueueDescribed"
         }) {
       parse(parser, shared);
     }

@@ -148,6 +148,7 @@ class GroupExaminerTest {
             null,
             null,
             null,
+            null,
             List.of(),
             null,
             time));

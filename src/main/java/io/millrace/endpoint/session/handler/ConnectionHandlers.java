@@ -84,6 +84,7 @@ final class ConnectionHandlers {
                 Features.SETTINGS,
                 Features.GROUP_PRINCIPALS,
                 Features.LINKS,
+                Features.QUEUE_ADMIN,
                 Features.AUTH)));
   }
 }

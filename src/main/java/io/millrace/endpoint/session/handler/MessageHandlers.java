@@ -18,12 +18,14 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.admin.ProblemAdmin;
+import io.millrace.endpoint.admin.QueueAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.MessageType;
 import io.millrace.protocol.stream.message.AcceptLoss;
+import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterSettings;
 import io.millrace.protocol.stream.message.AlterTopic;
@@ -49,6 +51,7 @@ import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.DescribeProblems;
+import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.DescribeQuotas;
 import io.millrace.protocol.stream.message.DescribeSettings;
 import io.millrace.protocol.stream.message.DescribeTopicLoads;
@@ -63,11 +66,13 @@ import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.Pause;
+import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
+import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
@@ -175,6 +180,10 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DeleteLink.class, LinkAdmin.TO_CHANGE, LinkHandlers::delete);
     add(CopyLinkAcls.class, LinkAdmin.TO_CHANGE, LinkHandlers::copyAcls);
     add(DescribeMirror.class, LinkAdmin.TO_DESCRIBE_MIRROR, LinkHandlers::describeMirror);
+    add(DescribeQueue.class, QueueAdmin.TO_DESCRIBE, QueueAdminHandlers::describe);
+    add(PeekQueue.class, QueueAdmin.TO_PEEK, QueueAdminHandlers::peek);
+    add(PurgeQueue.class, QueueAdmin.TO_PURGE, QueueAdminHandlers::purge);
+    add(AlterQueue.class, QueueAdmin.TO_ALTER, QueueAdminHandlers::alter);
   }
 
   private void addAccess() {

@@ -1,0 +1,315 @@
+package io.millrace.cli;
+
+import io.millrace.client.Admin;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.OwnShareSettings;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.share.QueueDescription;
+import io.millrace.model.share.QueueJson;
+import io.millrace.model.share.QueuePartition;
+import io.millrace.model.share.QueueRange;
+import io.millrace.model.share.Run;
+import io.millrace.model.share.ShareInspection;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code queue} command, with a method for each of its subcommands except {@code requeue}. */
+@Command(
+    name = "queue",
+    description =
+        "List, describe and configure work queues; look at, requeue and purge their records.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = QueueRequeueCommand.class,
+    sortOptions = false,
+    footer = "%nA queue is a group: 'millrace group reset' and 'group delete' work on it.")
+final class QueueCommand implements Runnable {
+  private static final int SHOWN_CHARS = 60;
+
+  @Spec private CommandSpec spec;
+
+  /** Options that select records of a queue. */
+  private static final class RangeOptions {
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only in this topic.")
+    private String topic = "";
+
+    @Option(names = "--partition", paramLabel = "N", description = "Only in this partition of it.")
+    private int partition = QueueRange.ALL_PARTITIONS;
+
+    @Option(
+        names = "--offset",
+        paramLabel = "N",
+        description = "Only the record at this offset there.")
+    private @Nullable Long offset;
+
+    QueueRange range() {
+      return offset == null
+          ? new QueueRange(topic, partition, 0, ShareInspection.ALL)
+          : new QueueRange(topic, partition, offset, offset);
+    }
+  }
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "queue needs a command: list, describe, set, unset, peek, requeue or purge");
+  }
+
+  @Command(name = "list", aliases = "ls", description = "List all queues.", sortOptions = false)
+  int list(@Mixin ClientOptions client, @Mixin OutputOption output) throws InterruptedException {
+    List<QueueDescription> queues = new ArrayList<>();
+    try (AdminSession session = new AdminSession(client)) {
+      for (String name : AdminSession.await(session.admin().queues().list())) {
+        AdminSession.unless(ErrorCode.GROUP_ID_NOT_FOUND, session.admin().queues().describe(name))
+            .ifPresent(queues::add);
+      }
+    }
+    print(
+        output.isJson()
+            ? List.of(new JsonArray(queues.stream().map(QueueJson::of).toList()).encode())
+            : QueueReport.list(queues));
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "describe",
+      description =
+          "Describe a queue: its settings, and what its records wait for in each partition.",
+      sortOptions = false)
+  int describe(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      QueueDescription queue = AdminSession.await(session.admin().queues().describe(group));
+      print(output.isJson() ? json(QueueJson.of(queue)) : QueueReport.describe(queue));
+    }
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "set",
+      description = "Set settings of a queue, also before its first worker starts.",
+      sortOptions = false)
+  int set(
+      @Mixin ClientOptions client,
+      @Option(
+              names = "--dead-letter-topic",
+              paramLabel = "TOPIC",
+              description =
+                  "Copy dead letters to this topic, which is created if it is missing, and set to accept them.")
+          @Nullable String deadLetters,
+      @Parameters(index = "0", paramLabel = "QUEUE", description = "Which.") String group,
+      @Parameters(
+              index = "1..*",
+              paramLabel = "NAME=VALUE",
+              description = "Such as share.order=key or share.delivery.count.limit=3.")
+          @Nullable Map<String, String> values)
+      throws InterruptedException {
+    Map<String, String> changes = new HashMap<>(values == null ? Map.of() : values);
+    if (deadLetters != null) {
+      changes.put(OwnShareSettings.DEAD_LETTER_TOPIC.name(), deadLetters);
+    }
+    if (changes.isEmpty() || changes.containsValue("")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "set needs NAME=VALUE or --dead-letter-topic; to remove a value, use 'queue unset'");
+    }
+    // Checked first, so that a mistake leaves no topic behind.
+    OwnGroupSettings.none().with(changes);
+    try (AdminSession session = new AdminSession(client)) {
+      if (deadLetters != null) {
+        acceptDeadLetters(session.admin(), new TopicName(deadLetters));
+      }
+      return alter(session.admin(), group, changes);
+    }
+  }
+
+  private void acceptDeadLetters(Admin admin, TopicName topic) throws InterruptedException {
+    Map<String, String> accepting = Map.of(TopicSettings.DEAD_LETTERS.name(), "true");
+    if (AdminSession.unless(
+            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, admin.alterTopic(topic, accepting))
+        .isEmpty()) {
+      AdminSession.await(admin.createTopic(topic, -1, accepting, false));
+      print(List.of("created: " + topic));
+    }
+  }
+
+  @Command(
+      name = "unset",
+      description = "Remove settings of a queue; those of the brokers apply again.",
+      sortOptions = false)
+  int unset(
+      @Mixin ClientOptions client,
+      @Parameters(index = "0", paramLabel = "QUEUE", description = "Which.") String group,
+      @Parameters(
+              index = "1..*",
+              arity = "1..*",
+              paramLabel = "NAME",
+              description = "The settings.")
+          List<String> names)
+      throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      return alter(
+          session.admin(),
+          group,
+          names.stream().distinct().collect(Collectors.toMap(name -> name, name -> "")));
+    }
+  }
+
+  private int alter(Admin admin, String group, Map<String, String> changes)
+      throws InterruptedException {
+    Map<String, String> settings = AdminSession.await(admin.queues().alter(group, changes));
+    print(
+        List.of(
+            "settings of "
+                + Escapes.show(group)
+                + (settings.isEmpty() ? ": none of its own" : ":")));
+    print(QueueReport.settings(settings));
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "peek",
+      description = "Show unfinished records with their states, without locking them.",
+      sortOptions = false)
+  int peek(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Mixin RangeOptions chosen,
+      @Option(
+              names = {"-n", "--max"},
+              paramLabel = "N",
+              defaultValue = "10",
+              description = "So many, up to 1000 (default: ${DEFAULT-VALUE}).")
+          int max,
+      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      throws InterruptedException, IOException {
+    QueueRange range = chosen.range();
+    Table table =
+        new Table("TOPIC", "PARTITION", "OFFSET", "STATE", "DELIVERIES", "DUE", "KEY", "VALUE");
+    JsonArray records = new JsonArray();
+    List<QueuePartition> found;
+    try (AdminSession session = new AdminSession(client);
+        RecordLookup log = new RecordLookup(client)) {
+      found = AdminSession.await(session.admin().queues().peek(group, range, max));
+      for (QueuePartition each : found) {
+        for (Run run : each.status().runs()) {
+          for (long offset = run.firstOffset(); offset <= run.lastOffset(); offset++) {
+            ConsumerRecord record = log.at(each.partition(), offset).orElse(null);
+            if (record != null && output.isJson()) {
+              records.add(
+                  json(record).mergeIn(new JsonObject(QueueJson.peeked(each, run, offset))));
+            } else if (record != null) {
+              table.row(
+                  record.topic(),
+                  record.partition(),
+                  offset,
+                  QueueJson.word(run.state()),
+                  run.deliveryCount(),
+                  run.state().isTimed() ? Instant.ofEpochMilli(run.dueMs()) : "-",
+                  shortened(record.keyText()),
+                  shortened(record.valueText()));
+            }
+          }
+        }
+      }
+    }
+    print(output.isJson() ? List.of(records.encode()) : table.lines());
+    requireAnswers(found);
+    return ExitCode.OK;
+  }
+
+  private static String shortened(@Nullable String text) {
+    return text == null
+        ? "-"
+        : text.codePointCount(0, text.length()) <= SHOWN_CHARS
+            ? text
+            : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS)) + "...";
+  }
+
+  @Command(
+      name = "purge",
+      description =
+          "Finish records that no worker has, so that they are never delivered; with --offset, cancel one. The topic keeps them.",
+      sortOptions = false)
+  int purge(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Mixin RangeOptions chosen,
+      @Option(names = "--all", description = "In all topics of the queue.") boolean all,
+      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      throws InterruptedException {
+    QueueRange range = chosen.range();
+    if (all != range.topic().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "purge needs either --topic or --all");
+    }
+    try (AdminSession session = new AdminSession(client)) {
+      List<QueuePartition> results =
+          AdminSession.await(session.admin().queues().purge(group, range));
+      long purged = results.stream().mapToLong(each -> each.status().purged()).sum();
+      if (chosen.offset != null && purged == 0) {
+        requireAnswers(results);
+        throw new StreamException(
+            ErrorCode.NOT_FOUND,
+            "offset %s was not purged: it is finished, a worker has it, or it is not written yet"
+                .formatted(chosen.offset));
+      }
+      long locked = chosen.offset == null ? QueueDescription.countsOf(results).locked() : 0;
+      print(
+          output.isJson()
+              ? json(QueueJson.purged(results))
+              : List.of(
+                  "purged: " + purged + (locked == 0 ? "" : "; left with workers: " + locked)));
+      requireAnswers(results);
+    }
+    return ExitCode.OK;
+  }
+
+  private static void requireAnswers(List<QueuePartition> results) {
+    List<QueuePartition> failed = results.stream().filter(each -> !each.isKnown()).toList();
+    if (!failed.isEmpty()) {
+      QueuePartition first = failed.get(0);
+      throw new StreamException(
+          first.status().error(),
+          "%s of %s partitions failed, such as %s: %s"
+              .formatted(failed.size(), results.size(), first.partition(), first.failure()));
+    }
+  }
+
+  private static JsonObject json(ConsumerRecord record) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    RecordFormat.JSON.write(record, out, new RecordFormat.View(true, true, false));
+    return new JsonObject(out.toString(StandardCharsets.UTF_8));
+  }
+
+  private static List<String> json(Map<String, @Nullable Object> members) {
+    return List.of(new JsonObject(members).encode());
+  }
+
+  private void print(List<String> lines) {
+    lines.forEach(spec.commandLine().getOut()::println);
+  }
+}

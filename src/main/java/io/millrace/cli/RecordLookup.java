@@ -1,0 +1,82 @@
+package io.millrace.cli;
+
+import io.millrace.client.Admin;
+import io.millrace.client.BlockingConsumer;
+import io.millrace.client.Consumer;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.StartPosition;
+import io.millrace.client.Subscription;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A reader of single records by their offsets, whether or not their transactions are committed. */
+final class RecordLookup implements AutoCloseable {
+  private static final Duration POLL = Duration.ofMillis(50);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** The number of offsets that it reads past rather than subscribing anew. */
+  private static final int NEAR = 100;
+
+  private final Vertx vertx = CommandVertx.open();
+  private final Admin admin;
+  private final Consumer reader;
+  private final BlockingConsumer consumer;
+  private @Nullable TopicPartition current;
+  private long lastAsked;
+  private @Nullable ConsumerRecord lastRead;
+
+  RecordLookup(ClientOptions client) {
+    Map<String, String> settings =
+        AdminSession.common(client.settings(Map.of("isolation.level", "read_uncommitted")));
+    admin = Admin.create(vertx, settings);
+    settings.put("auto.offset.reset", "earliest");
+    reader = Consumer.create(vertx, settings);
+    consumer = BlockingConsumer.of(reader);
+  }
+
+  /** The record at an offset; empty if the log has none there. */
+  Optional<ConsumerRecord> at(TopicPartition partition, long offset) throws InterruptedException {
+    if (!partition.equals(current) || offset <= lastAsked || offset > lastAsked + NEAR) {
+      if (AdminSession.offsets(admin, List.of(partition), Admin.LATEST).getOrDefault(partition, 0L)
+          <= offset) {
+        return Optional.empty();
+      }
+      consumer.subscribe(
+          Subscription.partitions(partition.topic().value(), partition.partition())
+              .from(StartPosition.offsets(Map.of(partition, offset))));
+      current = partition;
+      lastRead = null;
+    }
+    lastAsked = offset;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
+    while (lastRead == null || lastRead.offset() < offset) {
+      // Asked before the poll, which then has all records below this position.
+      long received = AdminSession.await(reader.positions()).getOrDefault(partition, -1L);
+      List<ConsumerRecord> polled = consumer.poll(POLL, 1);
+      if (!polled.isEmpty()) {
+        lastRead = polled.get(0);
+      } else if (received > offset) {
+        return Optional.empty();
+      } else if (System.nanoTime() - deadline > 0) {
+        throw new StreamException(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "offset %s of %s was not read within 10 s".formatted(offset, partition));
+      }
+    }
+    return Optional.of(lastRead).filter(record -> record.offset() == offset);
+  }
+
+  @Override
+  public void close() {
+    consumer.close();
+    admin.close().eventually(vertx::close).toCompletionStage().toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,121 @@
+package io.millrace.client;
+
+import io.millrace.model.share.QueueDescription;
+import io.millrace.model.share.QueuePartition;
+import io.millrace.model.share.QueueRange;
+import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.QueueEntries;
+import io.millrace.protocol.stream.message.AlterQueue;
+import io.millrace.protocol.stream.message.DescribeQueue;
+import io.millrace.protocol.stream.message.PeekQueue;
+import io.millrace.protocol.stream.message.PurgeQueue;
+import io.millrace.protocol.stream.message.QueueAltered;
+import io.millrace.protocol.stream.message.QueueDescribed;
+import io.millrace.protocol.stream.message.QueueInspected;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import org.apache.avro.specific.SpecificRecord;
+
+/**
+ * The requests of an {@link Admin} about queues. They fail with GROUP_ID_NOT_FOUND for a name that
+ * is no queue's, and with UNSUPPORTED_VERSION if a broker runs an earlier release. A queue is reset
+ * and deleted like any other group.
+ *
+ * <p>Threading: as the admin client.
+ */
+public final class QueuesAdmin {
+  private final AdminRequests.OfFeature requests;
+  private final AdminGroupRequests groups;
+
+  QueuesAdmin(AdminRequests requests, AdminGroupRequests groups) {
+    this.requests = requests.requiring(Features.QUEUE_ADMIN, "queues");
+    this.groups = groups;
+  }
+
+  /** The names of all queues, in order. */
+  public Future<List<String>> list() {
+    return requests
+        .areSupported()
+        .compose(
+            supported ->
+                supported
+                    ? groups
+                        .list(List.of(), List.of("share"))
+                        .map(all -> all.stream().map(GroupListing::group).toList())
+                    : Future.succeededFuture(List.of()));
+  }
+
+  public Future<QueueDescription> describe(String group) {
+    return requests.ask(
+        id -> new DescribeQueue(id, group),
+        true,
+        QueueDescribed.class,
+        reply ->
+            new QueueDescription(
+                reply.getGroup(),
+                reply.getState(),
+                reply.getMemberCount(),
+                new TreeMap<>(reply.getSettings()),
+                QueueEntries.toPartitions(reply.getPartitions())));
+  }
+
+  /**
+   * Lists the offsets and states of unfinished records, and locks none.
+   *
+   * @param maxRecords 1 to 1,000, in all partitions together
+   */
+  public Future<List<QueuePartition>> peek(String group, QueueRange range, int maxRecords) {
+    return inspect(
+        id ->
+            new PeekQueue(
+                id,
+                group,
+                range.topic(),
+                range.partition(),
+                range.firstOffset(),
+                range.lastOffset(),
+                maxRecords),
+        true);
+  }
+
+  /** Finishes the records that no worker has; each partition has its own result. */
+  public Future<List<QueuePartition>> purge(String group, QueueRange range) {
+    return inspect(
+        id ->
+            new PurgeQueue(
+                id,
+                group,
+                range.topic(),
+                range.partition(),
+                range.firstOffset(),
+                range.lastOffset()),
+        false);
+  }
+
+  private Future<List<QueuePartition>> inspect(
+      LongFunction<SpecificRecord> message, boolean repeatable) {
+    return requests.ask(
+        message,
+        repeatable,
+        QueueInspected.class,
+        reply -> QueueEntries.toPartitions(reply.getPartitions()));
+  }
+
+  /**
+   * Changes settings of a queue, which need not exist yet.
+   *
+   * @param changes an empty value removes one
+   * @return its own settings afterwards
+   */
+  public Future<Map<String, String>> alter(String group, Map<String, String> changes) {
+    Map<String, String> copy = Map.copyOf(changes);
+    return requests.ask(
+        id -> new AlterQueue(id, group, copy),
+        true,
+        QueueAltered.class,
+        reply -> new TreeMap<>(reply.getSettings()));
+  }
+}

@@ -1,0 +1,57 @@
+package io.millrace.model.share;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A queue with its figures.
+ *
+ * @param state that of its group; {@link #NOT_STARTED} if there are only its settings
+ * @param memberCount without workers over HTTP, which are no members
+ * @param settings its own; none for a client that may not describe them
+ * @param partitions by topic and number, of the topics that the client may describe
+ */
+public record QueueDescription(
+    String group,
+    String state,
+    int memberCount,
+    Map<String, String> settings,
+    List<QueuePartition> partitions) {
+  public static final String NOT_STARTED = "NotStarted";
+
+  /**
+   * Whether the totals are known: a partition that does not answer may hold any number of records.
+   */
+  public boolean isKnown() {
+    return partitions.stream().allMatch(QueuePartition::isKnown);
+  }
+
+  public ShareCounts counts() {
+    return countsOf(partitions);
+  }
+
+  public long behindMs() {
+    return behindMsOf(partitions);
+  }
+
+  public List<String> topics() {
+    return partitions.stream().map(each -> each.partition().topic().value()).distinct().toList();
+  }
+
+  public static ShareCounts countsOf(List<QueuePartition> partitions) {
+    return partitions.stream()
+        .map(each -> each.status().counts())
+        .reduce(ShareCounts.NONE, ShareCounts::plus);
+  }
+
+  /**
+   * The largest age that was found; {@link QueuePartition#UNKNOWN} if records wait and none was.
+   */
+  public static long behindMsOf(List<QueuePartition> partitions) {
+    return partitions.stream()
+        .filter(each -> each.status().counts().waiting() > 0)
+        .mapToLong(QueuePartition::behindMs)
+        .max()
+        .orElse(0);
+  }
+}

@@ -1,0 +1,288 @@
+package io.millrace.cli;
+
+import static io.millrace.cli.CommandBroker.numbers;
+import static io.millrace.cli.CommandBroker.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.client.BlockingProducer;
+import io.millrace.client.ProducerRecord;
+import io.millrace.model.TopicPartition;
+import io.millrace.record.RecordHeader;
+import io.millrace.testing.Await;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands, routes and metrics for operators of queues, with a broker and Kafka's share
+ * consumer.
+ */
+@Timeout(60)
+class QueueCommandsIT {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  @TempDir private static Path data;
+  private static CommandBroker broker;
+
+  @BeforeAll
+  static void startBroker() {
+    broker =
+        new CommandBroker(
+            data,
+            "kafka.port",
+            "0",
+            "offsets.topic.num.partitions",
+            "1",
+            "share.coordinator.state.topic.num.partitions",
+            "1",
+            "transaction.state.log.num.partitions",
+            "1",
+            "group.share.auto.offset.reset",
+            "earliest",
+            "group.share.heartbeat.interval.ms",
+            "100",
+            "metrics.group.interval.ms",
+            "100",
+            "shutdown.timeout.ms",
+            "1000");
+  }
+
+  @AfterAll
+  static void stopBroker() {
+    broker.close();
+  }
+
+  /** Makes a topic with so many records, for a queue of the same name. */
+  private static void fill(String name, int records) {
+    broker.done("topic", "create", name, "--partitions", "1");
+    broker.pass(utf8(numbers(0, records)), "produce", name);
+  }
+
+  /** Takes so many records, and answers each in the same way. */
+  private static List<String> work(String name, int records, AcknowledgeType answer) {
+    List<String> values = new ArrayList<>();
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            broker.kafka(),
+            "group.id",
+            name,
+            "share.acknowledgement.mode",
+            "explicit",
+            "share.acquire.mode",
+            "record_limit",
+            "max.poll.records",
+            records,
+            "fetch.max.wait.ms",
+            50);
+    try (var worker =
+        new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      worker.subscribe(List.of(name));
+      for (var record : worker.poll(Duration.ofSeconds(20))) {
+        values.add(record.value());
+        worker.acknowledge(record, answer);
+      }
+      assertThat(worker.commitSync().values()).allSatisfy(error -> assertThat(error).isEmpty());
+    }
+    assertThat(values).hasSize(records);
+    return values;
+  }
+
+  private static HttpResponse<String> send(String method, String path, String body)
+      throws IOException, InterruptedException {
+    return HTTP.send(
+        HttpRequest.newBuilder(URI.create("http://" + broker.http() + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static JsonNode json(String method, String path, String body)
+      throws IOException, InterruptedException {
+    HttpResponse<String> response = send(method, path, body);
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return JSON.readTree(response.body());
+  }
+
+  private static void awaitText(String path, String text) {
+    Await.until(
+        () -> {
+          String body = send("GET", path, "").body();
+          Await.require(body.contains(text), body);
+          return body;
+        });
+  }
+
+  private static void awaitFigure(String queue, String name, int value) {
+    Await.until(
+        () -> {
+          Await.require(
+              json("GET", "/v1/queues/" + queue, "").get(name).asInt() == value,
+              name + " is not " + value);
+          return value;
+        });
+  }
+
+  @Test
+  void shouldDescribePeekPurgeResetAndDeleteAQueue() throws Exception {
+    // given
+    fill("mail", 6);
+    broker.done("queue", "set", "mail", "share.retry.backoff.ms=3600000");
+    String unstarted = broker.done("queue", "describe", "mail");
+    work("mail", 1, AcknowledgeType.ACCEPT);
+    work("mail", 2, AcknowledgeType.RELEASE);
+
+    // when
+    String listed = broker.done("queue", "list");
+    String asGroup = broker.done("group", "describe", "mail");
+    String peeked = broker.done("queue", "peek", "mail", "--max", "3");
+    String[] cancel = {
+      "queue", "purge", "mail", "--topic", "mail", "--partition", "0", "--offset", "2"
+    };
+    String cancelled = broker.done(cancel);
+    CommandResult again = broker.talk(cancel);
+    String purged = broker.done("queue", "purge", "mail", "--all");
+    String reset = broker.done("group", "reset", "mail", "--topic", "mail", "--shift-by", "-2");
+    List<String> repeated = work("mail", 2, AcknowledgeType.ACCEPT);
+    String forgotten = broker.done("group", "delete-offsets", "mail", "--topic", "mail");
+    String empty = broker.done("queue", "describe", "mail");
+    broker.done("group", "delete", "mail");
+    broker.done("queue", "unset", "mail", "share.retry.backoff.ms");
+
+    // then
+    assertThat(unstarted).contains("NotStarted", "share.retry.backoff.ms=3600000");
+    assertThat(listed).containsPattern("mail +mail +0 +3 +0 +0 +2 +0 +\\d+s");
+    assertThat(asGroup).containsPattern("mail +0 +1 +6 +3 +0 +0 +2 +0 ");
+    assertThat(peeked)
+        .hasLineCount(4)
+        .containsPattern("2 +delayed +1 +20.*Z +- +n2")
+        .containsPattern("3 +waiting +0 +- +- +n3");
+    assertThat(cancelled).isEqualTo("purged: 1\n");
+    again.assertFailed(1, "offset 2 was not purged");
+    assertThat(purged).isEqualTo("purged: 4\n");
+    assertThat(reset).containsPattern("mail +0 +6 +4 +6 +2");
+    assertThat(repeated).containsExactly("n4", "n5");
+    assertThat(forgotten).containsPattern("mail +0 +6");
+    assertThat(empty).contains("no worker has asked");
+    broker.talk("queue", "describe", "mail").assertFailed(1, "GROUP_ID_NOT_FOUND");
+  }
+
+  @Test
+  void shouldRequeueEachDeadLetterOnce() throws Exception {
+    // given
+    fill("jobs", 3);
+    broker.done("queue", "set", "jobs", "--dead-letter-topic", "jobs.dead");
+    try (BlockingProducer producer =
+        BlockingProducer.open(Map.of("bootstrap.servers", broker.address()))) {
+      producer
+          .send(
+              ProducerRecord.ofText("jobs.dead", null, "foreign")
+                  .withHeaders(List.of(RecordHeader.ofText("__dlq.errors.group", "other"))))
+          .get();
+    }
+    work("jobs", 3, AcknowledgeType.REJECT);
+    awaitFigure("jobs", "dead", 3);
+
+    // when
+    String first = broker.done("queue", "requeue", "jobs", "--max", "1");
+    String rest = broker.done("queue", "requeue", "jobs");
+    String none = broker.done("queue", "requeue", "jobs");
+
+    // then
+    assertThat(List.of(first, rest, none))
+        .containsExactly("requeued: 1\n", "requeued: 2\n", "requeued: 0\n");
+    assertThat(broker.values("jobs")).isEqualTo(numbers(0, 3).repeat(2));
+    assertThat(broker.done("consume", "jobs", "--headers")).doesNotContain("__dlq");
+  }
+
+  @Test
+  void shouldRequeueFromTheOriginWhatWasNotCopied() throws Exception {
+    // given
+    fill("bare", 2);
+    broker.done(
+        "queue",
+        "set",
+        "bare",
+        "errors.deadletterqueue.copy.record.enable=false",
+        "--dead-letter-topic",
+        "bare.dead");
+    work("bare", 2, AcknowledgeType.REJECT);
+    awaitFigure("bare", "dead", 2);
+    try (AdminSession session = AdminSession.of(Map.of("bootstrap.servers", broker.address()))) {
+      AdminSession.await(session.admin().deleteRecords(TopicPartition.of("bare", 0), 1));
+    }
+
+    // when
+    CommandResult refused = broker.talk("queue", "requeue", "bare");
+    CommandResult skipped = broker.talk("queue", "requeue", "bare", "--skip-missing");
+
+    // then
+    assertThat(refused.exitCode()).isEqualTo(1);
+    assertThat(refused.err()).contains("offset 0 of bare-0 is gone; --skip-missing");
+    assertThat(skipped.err()).contains("left out: ");
+    assertThat(skipped.out()).isEqualTo("requeued: 1\n");
+    assertThat(broker.values("bare")).isEqualTo("n1\nn1\n");
+  }
+
+  @Test
+  void shouldShowAQueueOverHttpAndSayWhyItStands() throws Exception {
+    // given
+    fill("web", 4);
+    json("PATCH", "/v1/queues/web", "{'settings':{'errors.deadletterqueue.topic.name':'nowhere'}}");
+    work("web", 1, AcknowledgeType.REJECT);
+
+    // when
+    JsonNode queue = json("GET", "/v1/queues/web", "");
+    JsonNode group = json("GET", "/v1/groups/web", "");
+    JsonNode listed = json("GET", "/v1/queues", "");
+    JsonNode peeked = json("POST", "/v1/queues/web/peek", "{'maxRecords':2}");
+
+    // then
+    assertThat(queue.get("waiting").asText()).isEqualTo("3");
+    assertThat(queue.get("moving").asText()).isEqualTo("1");
+    assertThat(group.get("lag").asText()).isEqualTo("4");
+    assertThat(listed.get("queues"))
+        .anySatisfy(
+            each -> assertThat(each.toString()).contains("\"name\":\"web\"", "\"lag\":\"4\""));
+    assertThat(peeked.findValuesAsText("state")).containsExactly("moving", "waiting");
+    awaitText("/v1/why?about=group+web", "Queue web cannot write its dead letters");
+    awaitText(
+        "/metrics", "millrace_queue_lag_records{group=\"web\",state=\"waiting\",topic=\"web\"} 3");
+    awaitText("/metrics", "millrace_group_lag_records{group=\"web\",topic=\"web\"} 4");
+    assertThat(send("POST", "/v1/queues/web/purge", "{}").statusCode()).isEqualTo(400);
+    assertThat(send("POST", "/v1/queues/web/purge", "{'topic':'web','offset':1}").body())
+        .contains("an offset needs its topic and partition");
+    assertThat(send("PATCH", "/v1/queues/web", "{'settings':{'share.order':'random'}}").body())
+        .contains("share.order", "INVALID_CONFIG");
+    assertThat(
+            json("POST", "/v1/queues/web/purge", "{'topic':'web','partition':0,'offset':'3'}")
+                .get("purged")
+                .asText())
+        .isEqualTo("1");
+    assertThat(
+            json("POST", "/v1/groups/web/positions", "{'topic':'web','to':'latest'}")
+                .findValuesAsText("from"))
+        .containsExactly("0");
+    assertThat(json("GET", "/v1/queues/web", "").get("lag").asText()).isEqualTo("0");
+  }
+}
