@@ -259,7 +259,7 @@ final class QueueCommand implements Runnable {
       @Mixin ClientOptions client,
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
-      @Option(names = "--all", description = "In all topics of the queue.") boolean all,
+      @Option(names = "--all", description = "In all of its topics that you may read.") boolean all,
       @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
       throws InterruptedException {
     QueueRange range = chosen.range();

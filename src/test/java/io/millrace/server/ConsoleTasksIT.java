@@ -64,6 +64,8 @@ class ConsoleTasksIT {
             "100",
             "problem.delay.ms",
             "100",
+            "share.coordinator.state.topic.num.partitions",
+            "1",
             "transaction.state.log.num.partitions",
             "1");
     console = ConsolePage.open(folder.resolve("profile"), broker);
@@ -125,6 +127,24 @@ class ConsoleTasksIT {
     console.visit("#/topics/" + topic + "/records?from=earliest&open=0:" + offset);
     page.awaitText("Partition 0, offset " + offset);
     console.click("Write one like it");
+  }
+
+  @Test
+  void shouldShowWhatTheRecordsOfAQueueWaitFor() throws Exception {
+    // given
+    create("mail", 1);
+    write("mail", 7, i -> JsonObject.of("value", "m" + i));
+    StartedQueue.in(broker, "senders", "mail");
+
+    // when
+    console.visit("#/groups/senders");
+
+    // then
+    page.awaitText("Oldest waiting");
+    assertThat(console.text("thead")).isEqualTo("PartitionWaitingLockedDelayedDeadOldest waiting");
+    assertThat(console.text("tbody")).startsWith("mail 07000");
+    page.awaitText("It has no members, and no record is locked.");
+    console.assertUsable("queue");
   }
 
   @Test

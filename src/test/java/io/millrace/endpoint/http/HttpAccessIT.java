@@ -32,6 +32,8 @@ class HttpAccessIT {
           "{\"topics\":[]}",
           "/v1/groups",
           "{\"groups\":[]}",
+          "/v1/queues",
+          "{\"queues\":[]}",
           "/v1/events",
           "{\"events\":[]}",
           "/v1/transactions/open",
