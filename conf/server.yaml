@@ -523,6 +523,9 @@
 # Maximum number of partitions that one stream reads from. [int, 1 to 1000000]
 #stream.max.partitions: 10000
 
+# Maximum number of records of a queue that one stream holds, or one request takes. [int, 1 to 1000000]
+#stream.max.locked.records: 10000
+
 # Maximum number of unanswered requests of one connection; beyond it nothing more is read from it. [int, 1 to 1000000]
 #stream.max.inflight.requests: 1024
 

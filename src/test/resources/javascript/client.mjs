@@ -52,6 +52,25 @@ async function readUntil(last) {
 }
 assert.deepEqual([await readUntil('b'), await readUntil('c')], [[null, 'a', 'b'], ['b', 'c']]);
 
+// A worker of a queue retries one record, gives up another, and leaves the last one to the next worker.
+const jobs = { group: 'jobs', topics: ['odd'], fromEarliest: true };
+const worked = [];
+for await (const job of millrace.work(jobs)) {
+  worked.push(`${job.value} ${job.deliveryCount}`);
+  if (job.value === 'c') break;
+  await job.renew();
+  await assert.rejects(job.release(-1), RangeError);
+  await (job.value === 'b' ? job.reject() : job.value === 'a' && job.deliveryCount === 1 ? job.release(0) : job.accept());
+  await assert.rejects(job.accept(), { name: 'INVALID_RECORD_STATE' });
+}
+for await (const job of millrace.work({ ...jobs, creditRecords: 10 })) {
+  worked.push(`${job.value} ${job.deliveryCount}`);
+  await job.accept();
+  break;
+}
+assert.deepEqual(worked, ['null 1', 'a 1', 'a 2', 'b 1', 'c 1', 'c 2']);
+await assert.rejects(millrace.work({ ...jobs, group: 'shifts' })[Symbol.asyncIterator]().next(), { message: /not a share group/ });
+
 // What ends a loop that waits.
 const waiting = millrace.subscribe({ topics: ['odd'] });
 setTimeout(() => waiting.close());

@@ -6,6 +6,7 @@ import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ConsumerSettings;
 import io.millrace.client.OffsetAnswer;
+import io.millrace.client.QueueWorkerSettings;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.model.ErrorCode;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
       "  millrace consume flights --from latest --follow --format json",
       "  millrace consume flights --via websocket --from last:10",
       "  millrace consume flights --group delays --follow",
+      "  millrace consume mails --queue senders --follow",
       "  millrace consume orders --decode",
       "  millrace consume orders payments --until timestamp:2026-02-01",
       "  millrace consume --pattern 'orders[.].*' --follow",
@@ -95,6 +97,15 @@ final class ConsumeCommand implements Callable<Integer> {
           "As a member of this consumer group: reads its share from where the group is, or from"
               + " --from, and commits what it has written.")
   private @Nullable String group;
+
+  @Option(
+      names = "--queue",
+      paramLabel = "GROUP",
+      description =
+          "As a worker of this queue (share group): accepts each record once it has written it. A"
+              + " new queue begins at the first record; with --from latest where its"
+              + " share.auto.offset.reset says.")
+  private @Nullable String queue;
 
   @Option(
       names = "--until",
@@ -178,6 +189,10 @@ final class ConsumeCommand implements Callable<Integer> {
     Map<String, String> chosen = new HashMap<>();
     chosen.put("via", via);
     chosen.put("reconnect.timeout.ms", reconnectTimeoutMs);
+    if (queue != null) {
+      chosen.put("group.id", queue);
+      return work(chosen);
+    }
     if (group != null) {
       chosen.put("group.id", group);
     }
@@ -197,6 +212,34 @@ final class ConsumeCommand implements Callable<Integer> {
         consumer.subscribe(subscription);
         copy(reader, consumer, out);
       }
+    } finally {
+      vertx.close();
+    }
+    return ExitCode.OK;
+  }
+
+  private int work(Map<String, String> chosen) throws InterruptedException {
+    if (group != null || pattern != null || until != null || !partitions.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--queue reads whole topics: leave --group, --pattern, --partition and --until out");
+    }
+    if (!from.equals("earliest") && !from.equals("latest")) {
+      throw new ParameterException(
+          spec.commandLine(), "with --queue, --from is earliest or latest");
+    }
+    chosen.put("auto.offset.reset", from);
+    chosen.put("max.locked.records", QueueCopy.LOCKED_RECORDS);
+    Map<String, String> settings = client.settings(chosen);
+    QueueWorkerSettings.of(settings);
+    try (AdminSession session = AdminSession.of(settings)) {
+      schemas = decodes ? client.schemas(registry, settings, session.admin()) : null;
+    }
+    Vertx vertx = CommandVertx.open();
+    OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
+    try {
+      new QueueCopy(records -> write(records, out), this::note)
+          .run(vertx, settings, topics, max, follow);
     } finally {
       vertx.close();
     }

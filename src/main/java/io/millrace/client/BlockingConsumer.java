@@ -25,7 +25,7 @@ public final class BlockingConsumer implements AutoCloseable {
   private final Consumer consumer;
   private final @Nullable Vertx owned;
   private final int maxPollRecords;
-  private final PollQueue queue = new PollQueue();
+  private final PollQueue<ConsumerRecord> queue = new PollQueue<>();
 
   // The polling thread's.
   private final Map<TopicPartition, Long> positions = new HashMap<>();
@@ -87,7 +87,9 @@ public final class BlockingConsumer implements AutoCloseable {
 
   /** Drops records that have arrived and were not polled, and asks for as many again. */
   private void drop(Predicate<TopicPartition> partitions) {
-    consumer.fetch(queue.drop(partitions));
+    List<ConsumerRecord> dropped =
+        queue.drop(each -> partitions.test(TopicPartition.of(each.topic(), each.partition())));
+    consumer.fetch(dropped.size());
   }
 
   /**

@@ -2,7 +2,6 @@ package io.millrace.client;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.TopicPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +11,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue between a consumer's event loop and the thread that polls: records, the failure or the
+ * The queue between a client's event loop and the thread that polls: records, the failure or the
  * end of the subscription, and callbacks that the polling thread is to run.
  *
  * <p>Threading: any; one thread polls.
+ *
+ * @param <T> the type of the records
  */
-final class PollQueue {
+final class PollQueue<T> {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
   // Guarded by lock.
-  private final ArrayDeque<ConsumerRecord> records = new ArrayDeque<>();
+  private final ArrayDeque<T> records = new ArrayDeque<>();
   private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
   private @Nullable Throwable failure;
   private boolean ended;
@@ -38,7 +39,11 @@ final class PollQueue {
     }
   }
 
-  void add(ConsumerRecord record) {
+  void addAll(List<T> some) {
+    change(() -> records.addAll(some));
+  }
+
+  void add(T record) {
     change(() -> records.add(record));
   }
 
@@ -73,14 +78,13 @@ final class PollQueue {
         });
   }
 
-  /** Drops the records of these partitions, and returns how many there were. */
-  int drop(Predicate<TopicPartition> partitions) {
+  /** Drops the records that pass a test, and returns them. */
+  List<T> drop(Predicate<T> test) {
     lock.lock();
     try {
-      int before = records.size();
-      records.removeIf(
-          record -> partitions.test(TopicPartition.of(record.topic(), record.partition())));
-      return before - records.size();
+      List<T> dropped = new ArrayList<>(0);
+      records.removeIf(record -> test.test(record) && dropped.add(record));
+      return dropped;
     } finally {
       lock.unlock();
     }
@@ -92,7 +96,7 @@ final class PollQueue {
    * @return empty if none came in time, or after {@link #wakeUp}
    * @throws StreamException the failure; or CLOSED after the end, when there is no record left
    */
-  List<ConsumerRecord> poll(long nanos, int maxRecords) throws InterruptedException {
+  List<T> poll(long nanos, int maxRecords) throws InterruptedException {
     long leftNanos = nanos;
     lock.lockInterruptibly();
     try {
@@ -120,7 +124,7 @@ final class PollQueue {
     }
   }
 
-  private List<ConsumerRecord> take(int maxRecords) {
+  private List<T> take(int maxRecords) {
     if (woken) {
       woken = false;
       return List.of();
@@ -133,7 +137,7 @@ final class PollQueue {
     if (records.isEmpty() && ended) {
       throw new StreamException(ErrorCode.CLOSED, "the subscription has ended");
     }
-    List<ConsumerRecord> taken = new ArrayList<>(Math.min(records.size(), maxRecords));
+    List<T> taken = new ArrayList<>(Math.min(records.size(), maxRecords));
     while (!records.isEmpty() && taken.size() < maxRecords) {
       taken.add(records.remove());
     }

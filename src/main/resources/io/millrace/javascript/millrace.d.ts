@@ -99,6 +99,43 @@ export interface Reader extends AsyncIterable<ReceivedRecord> {
   close(): void;
 }
 
+/** The queue to work on; each field but onError is one of the message subscribeQueue in docs/reference/stream-protocol.md. */
+export interface QueueSubscription {
+  /** The share group, which is the name of the queue. */
+  group: string;
+  topics: string[];
+  /** Whether a new queue begins with the first record, whatever its share.auto.offset.reset says. */
+  fromEarliest?: boolean;
+  /** How many records the worker holds, including those that wait for the loop: by default 1. It must finish so many within a lock. */
+  creditRecords?: number;
+  creditBytes?: number;
+  /** Called with errors after which the worker goes on, such as that of a partition without a leader. */
+  onError?: (error: MillraceError) => void;
+}
+
+/**
+ * A record that is locked for this worker. Accept, release or reject it once, within lockMs; otherwise it is delivered again. Each call resolves
+ * when it is committed, and fails with INVALID_RECORD_STATE if the lock had ended, or with UNKNOWN_OUTCOME.
+ */
+export interface QueueRecord extends ReceivedRecord {
+  /** 1 for the first delivery. */
+  deliveryCount: number;
+  lockMs: number;
+  accept(): Promise<void>;
+  /** Has it delivered again, after this delay or else the group's backoff, unless this was its last attempt. */
+  release(delayMs?: number): Promise<void>;
+  /** Makes it a dead letter. */
+  reject(): Promise<void>;
+  /** Begins its lock again. */
+  renew(): Promise<void>;
+}
+
+/** The records of a queue, for one loop. Nothing is accepted by itself. After a lost connection, those that it held may be delivered again. */
+export interface QueueWorker extends AsyncIterable<QueueRecord> {
+  /** Ends the loop and releases the records that are not acknowledged; leaving the loop does the same. */
+  close(): void;
+}
+
 export class MillraceError extends Error {
   /** A name from the table of errors in docs/reference/stream-protocol.md. */
   name: string;
@@ -111,6 +148,9 @@ export class Millrace {
   constructor(urls: string | URL | (string | URL)[], options?: Options);
 
   subscribe(subscription: Subscription): Reader;
+
+  /** Works on a queue, whose workers share its records one by one. */
+  work(subscription: QueueSubscription): QueueWorker;
 
   /**
    * Writes records; resolves when all in-sync replicas have them, with the place of each. If the connection ends before the reply, the error is

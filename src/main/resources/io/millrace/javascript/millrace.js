@@ -9,6 +9,8 @@ const MAX_SILENT_PINGS = 3;
 const COMMIT_MS = 5_000;
 const BUFFER_BYTES = 32 << 20;
 const MAX_BLOCK_MS = 60_000;
+const MAX_ACKNOWLEDGED_RECORDS = 10_000;
+const MAX_DELAY_MS = 3_650 * 86_400_000;
 
 /** Close codes after which the same would fail again: wrong messages, no common version, a refused log-in. */
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
@@ -36,6 +38,11 @@ function write(name, value) {
 function toPlainRecord({ key, value, headers = [], partition, timestampMs }) {
   const named = headers.map((header) => ({ name: header.name, ...write('value', header.value) }));
   return { ...write('key', key), ...write('value', value), headers: named, partition, timestampMs };
+}
+
+function toRecord(position, fields) {
+  const headers = (fields.headers ?? []).map((header) => ({ name: header.name, value: read(header, 'value') }));
+  return { ...position, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
 }
 
 export class MillraceError extends Error {
@@ -86,6 +93,21 @@ export class Millrace {
     this.#readers.set(id, reader);
     if (this.#welcomed) reader.open();
     return reader;
+  }
+
+  /** @param {import('./millrace.js').QueueSubscription} options */
+  work(options) {
+    if (this.#closed) throw this.#closed;
+    const streamId = ++this.#lastId;
+    const worker = new QueueWorker(options, {
+      send: (message) => this.#send({ ...message, streamId }),
+      request: (message) => this.#request({ ...message, streamId }, true),
+      forget: () => this.#readers.delete(streamId),
+      hasQueues: () => this.#welcomed.features.includes('queues'),
+    });
+    this.#readers.set(streamId, worker);
+    if (this.#welcomed) worker.open();
+    return worker;
   }
 
   async send(topic, records) {
@@ -486,7 +508,7 @@ class Reader {
       if (this.#isBehind(message, position.offset)) continue;
       this.#move(message, position.offset + 1n);
       this.#inHand = position;
-      yield this.#record(position, fields);
+      yield toRecord(position, fields);
       this.#inHand = null;
       this.#commitAtTimes();
     }
@@ -495,9 +517,202 @@ class Reader {
     this.#release();
     if (!message.isOfLostConnection && !this.#isEnded) this.#send({ type: 'credit', records: message.creditRecords, bytes: message.creditBytes });
   }
+}
 
-  #record(position, fields) {
-    const headers = (fields.headers ?? []).map((header) => ({ name: header.name, value: read(header, 'value') }));
-    return { ...position, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
+/**
+ * @typedef {object} WorkerStream the messages of one stream
+ * @property {(message: object) => void} send drops the message if there is no connection
+ * @property {(message: object) => Promise<any>} request sends it again on the next connection
+ * @property {() => void} forget
+ * @property {() => boolean} hasQueues whether the server that is connected has queues
+ *
+ * @typedef {object} Item the acknowledgement of a range of records, as in the message acknowledge
+ * @property {string} topic
+ * @property {number} partition
+ * @property {bigint} first
+ * @property {bigint} last
+ * @property {number} deliveryCount
+ * @property {string} type
+ * @property {number} [delayMs]
+ */
+
+/** @type {(one: Item, other: Item) => boolean} */
+const isAlike = (one, other) => keyOf(one) === keyOf(other) && one.deliveryCount === other.deliveryCount && one.type === other.type;
+
+/** The records of a queue that are locked for one loop. Acknowledgements that are made together share a request, and none waits for another. */
+class QueueWorker {
+  #options;
+  #stream;
+  #isOpen = false;
+  #isEnded = false;
+  #error = null;
+  #retry;
+  #wake = () => {};
+  #lostConnections = 0;
+
+  /** @type {{record: import('./millrace.js').QueueRecord, lockMs: number, endMs: number}[]} */
+  #queue = [];
+
+  /** @type {{item: Item, resolve: () => void, reject: (error: Error) => void}[]} */
+  #unsent = [];
+
+  /** A loop that is stuck gets no more records, since each would lose an attempt. */
+  #isStuck = false;
+  #stuckTimer;
+  #credit = 0;
+
+  /**
+   * @param {import('./millrace.js').QueueSubscription} options
+   * @param {WorkerStream} stream
+   */
+  constructor(options, stream) {
+    this.#options = { ...options, creditRecords: Number(options.creditRecords ?? 1) };
+    this.#stream = stream;
+  }
+
+  open() {
+    clearTimeout(this.#retry);
+    if (!this.#stream.hasQueues()) return void this.end(new MillraceError('UNSUPPORTED_VERSION', 'the cluster has no queues: upgrade all of its brokers'));
+    this.#credit = this.#isStuck ? 0 : this.#options.creditRecords;
+    this.#stream.send({ type: 'subscribeQueue', ...this.#options, creditRecords: this.#credit });
+  }
+
+  disconnected() {
+    clearTimeout(this.#retry);
+    this.#isOpen = false;
+    this.#lostConnections++;
+    // In key order, or if the broker has died, they would stay locked. Otherwise they are free already, and this is refused.
+    for (const { record } of this.#queue.splice(0)) record.release(0).catch(() => {});
+  }
+
+  /** @param {any} message */
+  receive(message) {
+    const { type, topic, partition, lockMs } = message;
+    if (type === 'subscribed') {
+      this.#isOpen = true;
+      this.#setStuck(this.#isStuck);
+    } else if (type === 'queueRecords') {
+      const endMs = performance.now() + lockMs;
+      for (const fields of message.records) this.#queue.push({ record: this.#record({ topic, partition }, fields, lockMs), lockMs, endMs });
+      this.#wake();
+    } else if (type === 'unsubscribed') {
+      this.end(null);
+    } else if (type === 'error') {
+      this.#failed(new MillraceError(message.name, message.message, message.retriable));
+    }
+  }
+
+  /** @param {MillraceError} error */
+  #failed(error) {
+    if (this.#isOpen && (error.retriable || error.name === 'CORRUPT_MESSAGE')) this.#options.onError?.(error); // the server goes on
+    else if (!error.retriable || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(error);
+    else this.#retry = setTimeout(() => this.open(), 1000);
+  }
+
+  /** @param {boolean} isStuck */
+  #setStuck(isStuck) {
+    this.#isStuck = isStuck;
+    const records = (isStuck ? 0 : this.#options.creditRecords) - this.#credit;
+    if (!this.#isOpen || !records) return;
+    this.#credit += records;
+    this.#stream.send({ type: 'credit', records, bytes: 0 });
+  }
+
+  /** @type {(place: {topic: string, partition: number}, fields: any, lockMs: number) => import('./millrace.js').QueueRecord} */
+  #record = (place, fields, lockMs) => {
+    const offset = BigInt(fields.offset);
+    const { deliveryCount } = fields;
+    let isSettled = false;
+    /** @type {(type: string, delayMs?: number) => Promise<void>} */
+    const acknowledge = async (type, delayMs) => {
+      if (delayMs !== undefined && !(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS)) {
+        throw new RangeError(`delayMs is ${delayMs}, expected a whole number from 0 to ten years`);
+      }
+      if (isSettled) throw new MillraceError('INVALID_RECORD_STATE', 'the record was accepted, released or rejected before');
+      isSettled = type !== 'renew';
+      return this.#add({ ...place, first: offset, last: offset, deliveryCount, type, delayMs });
+    };
+    return {
+      ...toRecord({ ...place, offset }, fields),
+      deliveryCount,
+      lockMs,
+      accept: () => acknowledge('accept'),
+      release: (delayMs) => acknowledge('release', delayMs),
+      reject: () => acknowledge('reject'),
+      renew: () => acknowledge('renew'),
+    };
+  };
+
+  /** @type {(item: Item) => Promise<void>} */
+  #add = (item) =>
+    new Promise((resolve, reject) => {
+      if (this.#isEnded) return void reject(new MillraceError('CLOSED', 'the worker has ended, and its records were released'));
+      const count = this.#unsent.push({ item, resolve, reject });
+      if (count === 1) queueMicrotask(() => this.#flush());
+      else if (count === MAX_ACKNOWLEDGED_RECORDS) this.#flush();
+    });
+
+  async #flush() {
+    const sent = this.#unsent.splice(0);
+    if (!sent.length) return;
+    /** @type {Item[]} */
+    const items = [];
+    for (const { item } of sent) {
+      const before = items.at(-1);
+      if (before && isAlike(before, item) && before.delayMs === item.delayMs && before.last + 1n === item.first) before.last = item.last;
+      else items.push({ ...item });
+    }
+    const lostBefore = this.#lostConnections;
+    try {
+      const { refused } = await this.#stream.request({ type: 'acknowledge', items });
+      for (const { item, resolve, reject } of sent) {
+        const refusal = refused.find((range) => isAlike(range, item) && BigInt(range.first) <= item.first && item.first <= BigInt(range.last));
+        if (!refusal) resolve();
+        else if (lostBefore === this.#lostConnections || item.type === 'renew') reject(new MillraceError(refusal.name, refusal.message));
+        else reject(new MillraceError('UNKNOWN_OUTCOME', `it may have counted before the connection ended: ${refusal.message}`));
+      }
+    } catch (error) {
+      for (const { reject } of sent) reject(error);
+    }
+  }
+
+  /** The end of the connection releases the records. */
+  leave() {
+    this.#flush();
+  }
+
+  close = () => this.end(null);
+
+  /** @param {Error | null} error */
+  end(error) {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#isOpen = false;
+    this.#error = error;
+    clearTimeout(this.#retry);
+    clearTimeout(this.#stuckTimer);
+    this.#flush();
+    this.#stream.send({ type: 'unsubscribe' });
+    this.#stream.forget();
+    this.#wake();
+  }
+
+  async *[Symbol.asyncIterator]() {
+    try {
+      while (!this.#isEnded) {
+        const next = this.#queue.shift();
+        if (!next) {
+          await new Promise((wake) => (this.#wake = wake));
+        } else if (performance.now() < next.endMs) {
+          this.#stuckTimer = setTimeout(() => this.#setStuck(true), next.lockMs / 2);
+          yield next.record;
+          clearTimeout(this.#stuckTimer);
+          this.#setStuck(false);
+        }
+      }
+      if (this.#error) throw this.#error;
+    } finally {
+      this.close();
+    }
   }
 }

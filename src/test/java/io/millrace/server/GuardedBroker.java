@@ -50,6 +50,11 @@ final class GuardedBroker implements AutoCloseable {
     httpPort = server.port(Listener.HTTP);
   }
 
+  void restart() {
+    close();
+    start();
+  }
+
   /** The settings of a Kafka client that logs in as the administrator. */
   Properties kafkaSettings() throws IOException {
     Properties login = new Properties();

@@ -75,6 +75,14 @@ final class JsonMembers {
     throw mistyped(name, "an array of strings");
   }
 
+  /** An array of any values. */
+  List<?> array(String name) {
+    if (take(name) instanceof List<?> all) {
+      return all;
+    }
+    throw mistyped(name, "an array");
+  }
+
   int integer(String name, int otherwise) {
     Object value = take(name);
     if (value == null) {

@@ -31,9 +31,9 @@ final class Credit {
     bytes = saturatedSum(bytes, moreBytes);
   }
 
-  private static long saturatedSum(long credit, long more) {
+  static long saturatedSum(long credit, long more) {
     long sum = credit + more;
-    return credit > 0 && sum < credit ? Long.MAX_VALUE : sum;
+    return credit > 0 && more > 0 && sum < credit ? Long.MAX_VALUE : sum;
   }
 
   void use(long usedRecords, long usedBytes) {

@@ -5,6 +5,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionStreams {
   private final StreamSession session;
-  private final Map<Integer, StreamSubscription> open = new LinkedHashMap<>();
+  private final Map<Integer, OpenStream> open = new LinkedHashMap<>();
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
 
@@ -38,8 +40,26 @@ public final class SessionStreams {
    * @throws StreamException if it cannot be opened; nothing has changed then
    */
   public void subscribe(Subscribe subscribe, boolean selfGranting, ClientAccess access) {
-    session.requireNotDraining();
     int id = subscribe.getStreamId();
+    requireRoom(id, subscribe.getGroup() != null);
+    // Batches in Avro are sent as they are.
+    ClientAccess reader = session.format() == WireFormat.JSON ? access.filteringKeys() : access;
+    start(id, subscribe, new StreamSubscription(session, subscribe, selfGranting, reader));
+  }
+
+  /**
+   * Opens the stream of a queue's worker. The client is told when it has joined, or why it cannot.
+   *
+   * @throws StreamException if it cannot be opened; nothing has changed then
+   */
+  public void subscribe(SubscribeQueue subscribe, ClientAccess access) {
+    int id = subscribe.getStreamId();
+    requireRoom(id, true);
+    start(id, subscribe, new QueueStream(session, subscribe, access));
+  }
+
+  private void requireRoom(int id, boolean isMember) {
+    session.requireNotDraining();
     int limit = session.loop().limits().maxStreams();
     if (open.containsKey(id)) {
       throw new StreamException(
@@ -51,32 +71,30 @@ public final class SessionStreams {
           ErrorCode.LIMIT_EXCEEDED,
           "the connection has " + open.size() + " streams, the limit is " + limit);
     }
-    requireRoomForMember(subscribe);
-    StreamSubscription stream =
-        new StreamSubscription(
-            session,
-            subscribe,
-            selfGranting,
-            // Batches in Avro are sent as they are.
-            session.format() == WireFormat.JSON ? access.filteringKeys() : access);
-    open.put(id, stream);
-    stream
-        .start(ending.getOrDefault(id, Future.succeededFuture()))
-        .onFailure(cause -> onStartFailed(subscribe, stream, cause));
+    if (isMember) {
+      requireRoomForMember();
+    }
   }
 
-  private void requireRoomForMember(Subscribe subscribe) {
+  private void requireRoomForMember() {
     int limit = session.loop().limits().maxMembers();
-    long members = open.values().stream().filter(StreamSubscription::isMember).count();
-    if (subscribe.getGroup() != null && members >= limit) {
+    long members = open.values().stream().filter(OpenStream::isMember).count();
+    if (members >= limit) {
       throw new StreamException(
           ErrorCode.LIMIT_EXCEEDED,
           "the connection has " + members + " streams in groups, the limit is " + limit);
     }
   }
 
-  private void onStartFailed(Subscribe subscribe, StreamSubscription stream, Throwable cause) {
-    if (open.remove(subscribe.getStreamId(), stream)) {
+  private void start(int id, SpecificRecord subscribe, OpenStream stream) {
+    open.put(id, stream);
+    stream
+        .start(ending.getOrDefault(id, Future.succeededFuture()))
+        .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
+  }
+
+  private void onStartFailed(int id, SpecificRecord subscribe, OpenStream stream, Throwable cause) {
+    if (open.remove(id, stream)) {
       stream.close(true);
       session.fail(subscribe, cause);
       session.streamGone(CloseCode.SUBSCRIPTION_FAILED, String.valueOf(cause.getMessage()));
@@ -84,10 +102,40 @@ public final class SessionStreams {
   }
 
   /**
-   * @throws StreamException UNKNOWN_STREAM
+   * @throws StreamException UNKNOWN_STREAM, or INVALID_REQUEST if it is that of a queue
    */
   public StreamSubscription get(int id) {
-    StreamSubscription stream = open.get(id);
+    if (find(id) instanceof StreamSubscription stream) {
+      return stream;
+    }
+    throw new StreamException(
+        ErrorCode.INVALID_REQUEST,
+        "stream " + id + " is that of a queue, which takes acknowledge, credit and unsubscribe");
+  }
+
+  /**
+   * @throws StreamException UNKNOWN_STREAM, or INVALID_REQUEST if it is not that of a queue
+   */
+  public QueueStream queue(int id) {
+    if (find(id) instanceof QueueStream stream) {
+      return stream;
+    }
+    throw new StreamException(
+        ErrorCode.INVALID_REQUEST,
+        "stream " + id + " is not that of a queue; open one with subscribeQueue");
+  }
+
+  /**
+   * Changes the credit of a stream.
+   *
+   * @throws StreamException UNKNOWN_STREAM or INVALID_REQUEST
+   */
+  public void grant(int id, long records, long bytes) {
+    find(id).grant(records, bytes);
+  }
+
+  private OpenStream find(int id) {
+    OpenStream stream = open.get(id);
     if (stream == null) {
       throw new StreamException(
           ErrorCode.UNKNOWN_STREAM, "stream " + id + " is not open on this connection");
@@ -100,7 +148,7 @@ public final class SessionStreams {
     if (open.size() != 1) {
       return null;
     }
-    RecordStream stream = open.values().iterator().next().stream();
+    RecordStream stream = get(open.keySet().iterator().next()).stream();
     return stream.isOpen() ? stream.resumeToken().toText() : null;
   }
 
@@ -112,7 +160,7 @@ public final class SessionStreams {
    * @throws StreamException UNKNOWN_STREAM
    */
   public void end(int id, String reason) {
-    StreamSubscription stream = get(id);
+    OpenStream stream = find(id);
     open.remove(id);
     Future<Void> before = ending.getOrDefault(id, Future.succeededFuture());
     Future<Void> closed = stream.close(true);
@@ -133,7 +181,7 @@ public final class SessionStreams {
 
   /** Commits and ends all memberships; completes when that is done. */
   Future<Void> leaveGroups() {
-    return Future.join(open.values().stream().map(StreamSubscription::leaveGroup).toList())
+    return Future.join(open.values().stream().map(OpenStream::leaveGroup).toList())
         .transform(done -> Future.succeededFuture());
   }
 
@@ -142,20 +190,20 @@ public final class SessionStreams {
    * the socket.
    */
   void pump() {
-    List<StreamSubscription> streams = new ArrayList<>(open.values());
+    List<OpenStream> streams = new ArrayList<>(open.values());
     first = streams.isEmpty() ? 0 : (first + 1) % streams.size();
     Collections.rotate(streams, -first);
-    streams.forEach(stream -> stream.stream().pump());
+    streams.forEach(OpenStream::pump);
   }
 
   void onImage() {
-    for (StreamSubscription stream : List.copyOf(open.values())) {
+    for (OpenStream stream : List.copyOf(open.values())) {
       stream.onImage();
     }
   }
 
   void close() {
-    List<StreamSubscription> closing = List.copyOf(open.values());
+    List<OpenStream> closing = List.copyOf(open.values());
     open.clear();
     closing.forEach(stream -> stream.close(false));
   }

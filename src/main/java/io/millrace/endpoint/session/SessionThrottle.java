@@ -87,6 +87,12 @@ final class SessionThrottle {
     }
   }
 
+  /** Whether records of a queue may be locked: the client owes no time from any connection. */
+  boolean mayLock() {
+    onDelivered(0);
+    return isReceiving;
+  }
+
   /** Whether the client may get records now. */
   boolean isReceiving() {
     return isReceiving;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its session's.
  */
-public final class StreamSubscription {
+public final class StreamSubscription implements OpenStream {
   private final SessionLoop loop;
   private final ClientAccess access;
   private final SubscribedTopics topics;
@@ -58,12 +58,9 @@ public final class StreamSubscription {
     }
   }
 
-  /**
-   * Finds the start positions and reports them to the client; fails if they cannot be found.
-   *
-   * @param after delays the start until it completes
-   */
-  Future<Void> start(Future<Void> after) {
+  /** Finds the start positions and reports them to the client; fails if they cannot be found. */
+  @Override
+  public Future<Void> start(Future<Void> after) {
     changes.add(() -> after, happened -> null);
     GroupStream member = group;
     if (member != null) {
@@ -81,7 +78,8 @@ public final class StreamSubscription {
   }
 
   /** Adds new partitions and topics, and removes those that the client cannot read any more. */
-  void onImage() {
+  @Override
+  public void onImage() {
     if (!stream.isOpen() || !isStillAllowed()) {
       return;
     }
@@ -167,7 +165,18 @@ public final class StreamSubscription {
     }
   }
 
-  boolean isMember() {
+  @Override
+  public void grant(long records, long bytes) {
+    stream.grant(records, bytes);
+  }
+
+  @Override
+  public void pump() {
+    stream.pump();
+  }
+
+  @Override
+  public boolean isMember() {
     return group != null;
   }
 
@@ -185,7 +194,8 @@ public final class StreamSubscription {
   }
 
   /** Commits and ends the membership, if there is one; the stream stays open. */
-  Future<Void> leaveGroup() {
+  @Override
+  public Future<Void> leaveGroup() {
     if (group == null) {
       return Future.succeededFuture();
     }
@@ -194,12 +204,9 @@ public final class StreamSubscription {
     return group.finish(false);
   }
 
-  /**
-   * Stops reading; completes when a member has committed and left its group.
-   *
-   * @param forGood whether the client ended the stream, not only the connection
-   */
-  Future<Void> close(boolean forGood) {
+  /** Stops reading; completes when a member has committed and left its group. */
+  @Override
+  public Future<Void> close(boolean forGood) {
     stream.close();
     changes.fail(
         new StreamException(ErrorCode.UNKNOWN_STREAM, "stream " + stream.id() + " is closed"));

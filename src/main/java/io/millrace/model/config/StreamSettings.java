@@ -13,6 +13,9 @@ public final class StreamSettings {
   public static final Setting<Integer> STREAM_MAX_PARTITIONS =
       Setting.integer("stream.max.partitions", 10_000, 1, 1_000_000)
           .doc("Maximum number of partitions that one stream reads from.");
+  public static final Setting<Integer> STREAM_MAX_LOCKED_RECORDS =
+      Setting.integer("stream.max.locked.records", 10_000, 1, 1_000_000)
+          .doc("Maximum number of records of a queue that one stream holds, or one request takes.");
   public static final Setting<Integer> STREAM_MAX_INFLIGHT_REQUESTS =
       Setting.integer("stream.max.inflight.requests", 1_024, 1, 1_000_000)
           .doc(

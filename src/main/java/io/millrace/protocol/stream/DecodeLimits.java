@@ -12,6 +12,9 @@ public record DecodeLimits(int maxItems, int maxDepth) {
   /** 65,536 entries, 64 levels. */
   public static final DecodeLimits DEFAULT = new DecodeLimits(1 << 16, 64);
 
+  /** The most records that the items of one acknowledge may cover. */
+  public static final int MAX_ACKNOWLEDGED_RECORDS = 10_000;
+
   public DecodeLimits {
     if (maxItems < 1 || maxDepth < 1) {
       throw new IllegalArgumentException("limits are " + maxItems + ", " + maxDepth);

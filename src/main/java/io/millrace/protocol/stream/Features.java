@@ -52,6 +52,9 @@ public final class Features {
   /** The server describes, configures and purges queues. */
   public static final String QUEUE_ADMIN = "queueAdmin";
 
+  /** Clients can be workers of queues: all nodes of the cluster know them. */
+  public static final String QUEUES = "queues";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

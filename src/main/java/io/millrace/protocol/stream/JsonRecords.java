@@ -117,11 +117,9 @@ public final class JsonRecords implements AutoCloseable {
       if (count > 0) {
         target.writeByte(',');
       }
-      RecordReader record = currentReader();
-      writer.write(record, target);
-      nextOffset = record.offset() + 1;
+      writer.write(currentReader(), target);
+      skip();
       count++;
-      recordReady = false;
       ready = findRecord() && damage == null;
     }
     target.writeByte(']');
@@ -129,6 +127,23 @@ public final class JsonRecords implements AutoCloseable {
     writeEnd(firstOffset, count, sizeBytes, target);
     return new RecordsRange(
         topic, topicId, partition, firstOffset, nextOffset, leaderEpoch, count, sizeBytes, false);
+  }
+
+  /** The offset of the record that {@link #hasMore} has found, if it is not damaged. */
+  public long offset() {
+    return currentReader().offset();
+  }
+
+  /** Moves past that record. */
+  public void skip() {
+    nextOffset = offset() + 1;
+    recordReady = false;
+  }
+
+  /** Writes the members of that record, without braces, and moves past it. */
+  public void writeMembers(ByteBuf target) {
+    writer.writeMembers(currentReader(), target);
+    skip();
   }
 
   /**

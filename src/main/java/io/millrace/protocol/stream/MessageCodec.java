@@ -1,5 +1,6 @@
 package io.millrace.protocol.stream;
 
+import io.millrace.protocol.stream.message.QueueRecords;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import org.apache.avro.specific.SpecificRecord;
@@ -40,6 +41,17 @@ public final class MessageCodec {
     } else {
       json.encode(message, target);
     }
+  }
+
+  /**
+   * Appends a message in Avro up to its batches, which the caller writes after it.
+   *
+   * @param message its own batches are empty
+   */
+  public void encodeBeforeBatches(QueueRecords message, int batchesSizeBytes, ByteBuf target) {
+    avro.encode(message, target);
+    target.writerIndex(target.writerIndex() - 1); // The length 0.
+    AvroPrimitives.writeLong(target, batchesSizeBytes);
   }
 
   /**

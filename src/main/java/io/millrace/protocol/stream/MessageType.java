@@ -4,6 +4,8 @@ import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
 import io.millrace.protocol.stream.message.AccessExplained;
+import io.millrace.protocol.stream.message.Acknowledge;
+import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterSettings;
@@ -84,6 +86,7 @@ import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
 import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
+import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
@@ -101,6 +104,7 @@ import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Throttle;
@@ -175,6 +179,10 @@ public enum MessageType {
   ASSIGNED(Assigned::new),
   REVOKED(Revoked::new),
   RELEASED(Released::new),
+  SUBSCRIBE_QUEUE(SubscribeQueue::new),
+  QUEUE_RECORDS(QueueRecords::new),
+  ACKNOWLEDGE(Acknowledge::new),
+  ACKNOWLEDGED(Acknowledged::new),
   LIST_GROUPS(ListGroups::new),
   GROUPS_LISTED(GroupsListed::new),
   DESCRIBE_GROUP(DescribeGroup::new),

@@ -1,6 +1,8 @@
 package io.millrace.protocol.stream;
 
+import io.millrace.protocol.stream.message.AcknowledgeItem;
 import io.millrace.protocol.stream.message.AclEntry;
+import io.millrace.protocol.stream.message.AcquiredRange;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.CommittedPosition;
@@ -23,6 +25,7 @@ import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.QueuePartitionEntry;
 import io.millrace.protocol.stream.message.QueueRunEntry;
 import io.millrace.protocol.stream.message.QuotaEntry;
+import io.millrace.protocol.stream.message.RefusedRange;
 import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -46,7 +49,9 @@ import org.apache.avro.specific.SpecificRecordBase;
 final class NestedRecords {
   private static final Map<String, Supplier<SpecificRecordBase>> CONSTRUCTORS =
       List.<Supplier<SpecificRecordBase>>of(
+              AcknowledgeItem::new,
               AclEntry::new,
+              AcquiredRange::new,
               BlockedPartition::new,
               CommitPosition::new,
               PartitionLoss::new,
@@ -69,6 +74,7 @@ final class NestedRecords {
               MirrorEntry::new,
               MirrorGapEntry::new,
               MirrorPartitionEntry::new,
+              RefusedRange::new,
               SettingDescription::new,
               SettingOnNodes::new,
               StartOffset::new,

@@ -5,12 +5,14 @@ import io.millrace.endpoint.session.CloseCode;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Welcome;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The handlers of messages about the connection itself. */
@@ -64,13 +66,8 @@ final class ConnectionHandlers {
   private static void welcome(StreamSession session, Hello message, int version) {
     SessionLoop loop = session.loop();
     session.toOpen(message.getClientId(), message.getFeatures());
-    session.send(
-        new Welcome(
-            version,
-            loop.image().clusterId(),
-            loop.services().nodeId().getAsInt(),
-            loop.services().serverVersion(),
-            loop.limits().maxFrameBytes(),
+    List<String> features =
+        new ArrayList<>(
             List.of(
                 Features.HEARTBEAT,
                 Features.UNCOMMITTED,
@@ -85,6 +82,17 @@ final class ConnectionHandlers {
                 Features.GROUP_PRINCIPALS,
                 Features.LINKS,
                 Features.QUEUE_ADMIN,
-                Features.AUTH)));
+                Features.AUTH));
+    if (loop.image().supports(Feature.QUEUES)) {
+      features.add(Features.QUEUES);
+    }
+    session.send(
+        new Welcome(
+            version,
+            loop.image().clusterId(),
+            loop.services().nodeId().getAsInt(),
+            loop.services().serverVersion(),
+            loop.limits().maxFrameBytes(),
+            features));
   }
 }

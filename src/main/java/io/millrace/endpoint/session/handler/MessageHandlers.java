@@ -25,6 +25,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.MessageType;
 import io.millrace.protocol.stream.message.AcceptLoss;
+import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterSettings;
@@ -83,6 +84,7 @@ import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
@@ -146,6 +148,11 @@ public final class MessageHandlers implements MessageDispatcher {
     add(Seek.class, Needs.PRINCIPAL, SubscriptionHandlers::seek);
     add(Subscribe.class, Needs.to(READ, TOPIC).and(READ, GROUP), SubscriptionHandlers::subscribe);
     add(Unsubscribe.class, Needs.PRINCIPAL, SubscriptionHandlers::unsubscribe);
+    add(
+        SubscribeQueue.class,
+        Needs.to(READ, GROUP).and(READ, TOPIC),
+        SubscriptionHandlers::subscribeQueue);
+    add(Acknowledge.class, Needs.PRINCIPAL, SubscriptionHandlers::acknowledge);
     addCluster();
     addAccess();
   }

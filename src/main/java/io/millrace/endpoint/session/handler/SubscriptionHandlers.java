@@ -8,6 +8,7 @@ import io.millrace.endpoint.session.StartSpec;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.StreamSubscription;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
+import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
 import io.millrace.protocol.stream.message.Credit;
@@ -19,6 +20,7 @@ import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -35,6 +37,18 @@ final class SubscriptionHandlers {
     session.streams().subscribe(message, false, access);
   }
 
+  /** Opens the stream of a queue's worker. */
+  static void subscribeQueue(
+      StreamSession session, SubscribeQueue message, ByteBuf frame, ClientAccess access) {
+    session.streams().subscribe(message, access);
+  }
+
+  /** Reports the outcome of records of a queue. */
+  static void acknowledge(
+      StreamSession session, Acknowledge message, ByteBuf frame, ClientAccess access) {
+    session.streams().queue(message.getStreamId()).acknowledge(message, frame.readableBytes());
+  }
+
   /** Closes a stream. */
   static void unsubscribe(
       StreamSession session, Unsubscribe message, ByteBuf frame, ClientAccess access) {
@@ -43,8 +57,7 @@ final class SubscriptionHandlers {
 
   /** Grants a stream more credit. */
   static void credit(StreamSession session, Credit message, ByteBuf frame, ClientAccess access) {
-    RecordStream stream = session.streams().get(message.getStreamId()).stream();
-    stream.grant(message.getRecords(), message.getBytes());
+    session.streams().grant(message.getStreamId(), message.getRecords(), message.getBytes());
   }
 
   /** Pauses a stream or some of its partitions. */

@@ -1,0 +1,214 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.bus.request.ShareRequest;
+import io.millrace.bus.request.ShareResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.Acknowledgement;
+import io.millrace.protocol.stream.DecodeLimits;
+import io.millrace.protocol.stream.message.AcknowledgeItem;
+import io.millrace.protocol.stream.message.RefusedRange;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The acknowledgements of one request on their way to the leaders. Offset and delivery count name a
+ * delivery, so they are repeated until the request's deadline at whichever node leads then.
+ *
+ * <p>Threading: its loop's.
+ */
+final class AcknowledgeCall {
+  private static final int RETRY_MS = 100;
+  private static final Map<String, AcknowledgeType> TYPES =
+      Map.of(
+          "accept", AcknowledgeType.ACCEPT,
+          "release", AcknowledgeType.RELEASE,
+          "reject", AcknowledgeType.REJECT,
+          "renew", AcknowledgeType.RENEW);
+
+  private final QueueAccess access;
+  private final HeldRecords held;
+  private final long deadlineNanos;
+  private final Map<PartitionId, String> topicNames = new HashMap<>();
+
+  /** Sent by themselves: a group that forbids them refuses all that comes with them. */
+  private final Map<PartitionId, List<Acknowledgement>> renewals = new LinkedHashMap<>();
+
+  private final Map<PartitionId, List<Acknowledgement>> outcomes = new LinkedHashMap<>();
+  private final List<RefusedRange> refused = new ArrayList<>(0);
+
+  /**
+   * @param held is told which locks end and which are renewed
+   * @param topics finds the worker's topic of a name; null if it has none
+   * @throws StreamException INVALID_REQUEST or LIMIT_EXCEEDED if the items cannot be sent
+   */
+  AcknowledgeCall(
+      QueueAccess access,
+      HeldRecords held,
+      List<AcknowledgeItem> items,
+      Function<String, @Nullable TopicImage> topics) {
+    this.access = access;
+    this.held = held;
+    this.deadlineNanos = access.loop().requestDeadline();
+    long left = DecodeLimits.MAX_ACKNOWLEDGED_RECORDS;
+    for (AcknowledgeItem item : items) {
+      Acknowledgement each = parse(item);
+      left -= each.lastOffset() - each.firstOffset() + 1;
+      if (left < 0) {
+        throw new StreamException(
+            ErrorCode.LIMIT_EXCEEDED,
+            "the items are for more than %s records; send them in several requests"
+                .formatted(DecodeLimits.MAX_ACKNOWLEDGED_RECORDS));
+      }
+      TopicImage topic = topics.apply(item.getTopic());
+      if (topic == null || !topic.hasPartition(item.getPartition())) {
+        refuse(
+            item.getTopic(),
+            item.getPartition(),
+            each,
+            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+            "the worker has no such topic or partition");
+        continue;
+      }
+      PartitionId partition = topic.partitionId(item.getPartition());
+      topicNames.put(partition, item.getTopic());
+      (each.type() == AcknowledgeType.RENEW ? renewals : outcomes)
+          .computeIfAbsent(partition, first -> new ArrayList<>())
+          .add(each);
+    }
+  }
+
+  private static Acknowledgement parse(AcknowledgeItem item) {
+    AcknowledgeType type = TYPES.get(item.getType());
+    Long delayMs = item.getDelayMs();
+    if (type == null) {
+      throw invalid("the type of an item is not accept, release, reject or renew");
+    } else if (item.getDeliveryCount() < 1) {
+      throw invalid(
+          "an item has deliveryCount %s, expected that of its records, which is 1 or more"
+              .formatted(item.getDeliveryCount()));
+    } else if (delayMs != null && type != AcknowledgeType.RELEASE) {
+      throw invalid("an item of type " + item.getType() + " has a delayMs, which is for release");
+    } else if (delayMs != null && delayMs < 0) {
+      throw invalid("an item has delayMs " + delayMs + ", expected 0 or more");
+    }
+    return new Acknowledgement(
+        item.getFirst(),
+        Objects.requireNonNullElse(item.getLast(), item.getFirst()),
+        type,
+        item.getDeliveryCount(),
+        Objects.requireNonNullElse(delayMs, Acknowledgement.BACKOFF));
+  }
+
+  private static StreamException invalid(String message) {
+    return new StreamException(ErrorCode.INVALID_REQUEST, message);
+  }
+
+  /**
+   * Sends them. Records that are given up leave the worker's hand at once, so that its next fetch
+   * need not wait for the write.
+   *
+   * @return the parts that have failed, once all others are committed; it never fails
+   */
+  Future<List<RefusedRange>> send() {
+    outcomes.forEach((partition, some) -> some.forEach(each -> held.end(partition, each)));
+    Future<Void> renewed = attempt(renewals, false);
+    Future<Void> settled = attempt(outcomes, false);
+    return renewed.compose(done -> settled).map(refused);
+  }
+
+  private Future<Void> attempt(Map<PartitionId, List<Acknowledgement>> parts, boolean isRepeat) {
+    return access
+        .send(parts, ShareRequest.Action.NONE)
+        .compose(
+            results -> {
+              Map<PartitionId, List<Acknowledgement>> again = new LinkedHashMap<>();
+              Iterator<ShareResult> result = results.iterator();
+              parts.forEach(
+                  (partition, sent) -> {
+                    if (!settle(partition, sent, result.next().acknowledged(), isRepeat)) {
+                      again.put(partition, sent);
+                    }
+                  });
+              return again.isEmpty() ? Future.succeededFuture() : retry(again);
+            });
+  }
+
+  private Future<Void> retry(Map<PartitionId, List<Acknowledgement>> parts) {
+    Promise<Void> done = Promise.promise();
+    access.loop().after(RETRY_MS, () -> attempt(parts, true).onComplete(done));
+    return done.future();
+  }
+
+  /** Notes the result of a partition; returns false if it is to be asked again. */
+  private boolean settle(
+      PartitionId partition,
+      List<Acknowledgement> sent,
+      ShareResult.Acknowledged result,
+      boolean isRepeat) {
+    ErrorCode error = result.acknowledgeError();
+    if (error == ErrorCode.NONE) {
+      if (sent.get(0).type() == AcknowledgeType.RENEW) {
+        long endNanos = access.loop().inMs(result.renewedMs());
+        sent.forEach(each -> held.renew(partition, each, endNanos));
+      }
+      result.refused().forEach(each -> onNotHeld(partition, each, isRepeat));
+      return true;
+    } else if (error.retriable()
+        && deadlineNanos - access.loop().nowNanos() > 0
+        && access.client().topic(Operation.READ, partition.topicId()) != null) {
+      return false;
+    }
+    ErrorCode told = error.retriable() || isRepeat ? ErrorCode.UNKNOWN_OUTCOME : error;
+    sent.forEach(each -> refuse(partition, each, told, result.acknowledgeReason()));
+    return true;
+  }
+
+  private void onNotHeld(PartitionId partition, Acknowledgement part, boolean isRepeat) {
+    held.end(partition, part);
+    if (isRepeat && part.type() != AcknowledgeType.RENEW) {
+      refuse(
+          partition,
+          part,
+          ErrorCode.UNKNOWN_OUTCOME,
+          "the acknowledgement had to be repeated; the first one has counted, or the lock had ended");
+    } else {
+      ErrorCode error = ErrorCode.INVALID_RECORD_STATE;
+      refuse(partition, part, error, error.sentence());
+    }
+  }
+
+  private void refuse(PartitionId partition, Acknowledgement part, ErrorCode error, String reason) {
+    String topic = Objects.requireNonNull(topicNames.get(partition));
+    refuse(topic, partition.partition(), part, error, reason);
+  }
+
+  private void refuse(
+      String topic, int partition, Acknowledgement part, ErrorCode error, String reason) {
+    refused.add(
+        new RefusedRange(
+            topic,
+            partition,
+            part.firstOffset(),
+            part.lastOffset(),
+            part.deliveryCount(),
+            part.type().name().toLowerCase(Locale.ROOT),
+            error.id(),
+            error.name(),
+            reason));
+  }
+}

@@ -1,0 +1,39 @@
+package io.millrace.endpoint.session;
+
+import io.vertx.core.Future;
+
+/**
+ * A stream of a session, from its subscription to its end.
+ *
+ * <p>Threading: its session's.
+ */
+interface OpenStream {
+  /**
+   * Opens the stream and tells the client; fails if it cannot be opened.
+   *
+   * @param after delays the start until it completes
+   */
+  Future<Void> start(Future<Void> after);
+
+  /** Whether it is a member of a group. */
+  boolean isMember();
+
+  /** Changes the credit. */
+  void grant(long records, long bytes);
+
+  /** Sends records if there are some and credit and socket allow it. */
+  void pump();
+
+  /** Follows a change of topics or rights. */
+  void onImage();
+
+  /** Ends the membership, if there is one, because the server stops. */
+  Future<Void> leaveGroup();
+
+  /**
+   * Stops reading; completes when a member has left its group.
+   *
+   * @param forGood whether the stream was ended, not only the connection
+   */
+  Future<Void> close(boolean forGood);
+}
