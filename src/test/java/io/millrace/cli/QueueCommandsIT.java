@@ -245,6 +245,22 @@ class QueueCommandsIT {
   }
 
   @Test
+  void shouldKeepDeadLettersOutOfACompactedTopic() throws Exception {
+    // given
+    fill("kept", 1);
+    broker.done("topic", "create", "kept.dead", "--config", "cleanup.policy=compact");
+    broker.done("queue", "set", "kept", "--dead-letter-topic", "kept.dead");
+
+    // when
+    work("kept", 1, AcknowledgeType.REJECT);
+
+    // then
+    awaitText("/v1/queues/kept", "is compacted, which would remove dead letters");
+    broker.done("topic", "alter", "kept.dead", "--config", "cleanup.policy=delete");
+    awaitText("/v1/topics/kept.dead/records?partition=0&offset=0", "a worker rejected the record");
+  }
+
+  @Test
   void shouldShowAQueueOverHttpAndSayWhyItStands() throws Exception {
     // given
     fill("web", 4);

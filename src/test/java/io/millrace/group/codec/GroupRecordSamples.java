@@ -97,16 +97,17 @@ final class GroupRecordSamples {
         new GroupRecord.StreamsTopologyStored("g", topology()),
         new GroupRecord.StreamsMemberStored("g", "m", streamsMember()),
         new GroupRecord.ShareGroupStored("g", new GroupRecord.ShareGroupValue(4, -7, "why")),
-        new GroupRecord.ShareMemberStored(
-            "g",
-            "m",
-            new ShareMember(
-                new GroupRequest.ClientOrigin("c", "/h"),
-                Optional.of("r"),
-                List.of("a", "b"),
-                4,
-                3,
-                List.of(new TopicPartitions(new TopicId(1, 2), List.of(0, 2))))));
+        new GroupRecord.ShareMemberStored("g", "m", shareMember()));
+  }
+
+  private static ShareMember shareMember() {
+    return new ShareMember(
+        new GroupRequest.ClientOrigin("c", "/h"),
+        Optional.of("r"),
+        List.of("a", "b"),
+        4,
+        3,
+        List.of(new TopicPartitions(new TopicId(1, 2), List.of(0, 2))));
   }
 
   private static StreamsTopology topology() {
