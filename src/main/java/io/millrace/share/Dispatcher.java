@@ -190,13 +190,18 @@ final class Dispatcher {
   }
 
   /**
-   * Without its lease, this leader's locks might begin after those that the next one holds for it.
+   * Without its lease or its state, this leader's locks might begin after those that the next one
+   * holds for it.
    */
   private void send(Delivery delivery, RecordSlice slice) {
     OffsetResult end = log.end(Isolation.UNCOMMITTED);
-    if (end.error() != ErrorCode.NONE) {
+    StreamException failure =
+        end.error() == ErrorCode.NONE
+            ? writer.closedBy()
+            : new StreamException(end.error(), end.reason());
+    if (failure != null) {
       slice.release();
-      fail(delivery, new StreamException(end.error(), end.reason()));
+      fail(delivery, failure);
       return;
     }
     delivery.release();

@@ -114,16 +114,22 @@ final class LoadedQueue implements StateWriter.Listener {
       Worker worker, List<Acknowledgement> acknowledgements, ShareLeader.Acknowledged outcome) {
     OffsetResult end = log.end(Isolation.UNCOMMITTED);
     ShareConfig config = partition.config();
+    boolean renews =
+        acknowledgements.stream().anyMatch(each -> each.type() == AcknowledgeType.RENEW);
     if (end.error() != ErrorCode.NONE && end.error() != ErrorCode.OFFSET_NOT_AVAILABLE) {
       outcome.onFailed(new StreamException(end.error(), end.reason()));
-    } else if (!config.renews()
-        && acknowledgements.stream().anyMatch(each -> each.type() == AcknowledgeType.RENEW)) {
+    } else if (renews && !config.renews()) {
       outcome.onFailed(
           new StreamException(
               ErrorCode.INVALID_RECORD_STATE,
               "locks cannot be renewed in this group (share.renew.acknowledge.enable)"));
     } else {
       List<Acknowledgement> refused = partition.acknowledge(worker, acknowledgements);
+      if (renews) {
+        // A renewal stores nothing, and the lease does not prove that nobody else has led
+        // meanwhile.
+        writer.check();
+      }
       afterChange(refused, outcome);
     }
   }

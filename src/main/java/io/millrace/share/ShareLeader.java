@@ -294,12 +294,11 @@ public final class ShareLeader {
     }
   }
 
-  /** Whether it has not been used for a while, and can be closed without a loss. */
+  /** Whether it has no state or has not been used for a while, and can be closed without a loss. */
   public boolean isUnused() {
-    return context.hasPassed(unusedNanos)
-        && (loaded == null
-            ? !isLoading && takers.isEmpty() && requests.isEmpty()
-            : loaded.isIdle());
+    return loaded == null
+        ? context.hasPassed(loadNanos) && !isLoading && takers.isEmpty() && requests.isEmpty()
+        : context.hasPassed(unusedNanos) && loaded.isIdle();
   }
 
   /** Fails all that wait, and all later requests. */

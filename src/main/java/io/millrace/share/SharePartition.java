@@ -278,7 +278,9 @@ final class SharePartition {
       }
       case RENEW -> {
         longestLockMs = Math.max(longestLockMs, config.lockMs());
-        locks.put(lock.until(inMs(config.lockMs())));
+        // Never shorter: the worker may miss the answer, and rely on the time that it was told.
+        long deadlineNanos = inMs(config.lockMs());
+        locks.put(deadlineNanos - lock.deadlineNanos() > 0 ? lock.until(deadlineNanos) : lock);
       }
       case UNDELIVERED -> backlog.offer(runOf(lock));
     }

@@ -162,6 +162,11 @@ final class StateWriter {
     }
   }
 
+  /** The cause of {@link #close}; null before. */
+  @Nullable StreamException closedBy() {
+    return closed;
+  }
+
   /** Whether the last attempt has failed. */
   boolean isFailing() {
     return retryMs > 0;
