@@ -3,6 +3,7 @@ package io.millrace.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.CoordinatorResult;
+import io.millrace.coordinator.Effect;
 import io.millrace.coordinator.Reply;
 import io.millrace.group.assignor.RangeAssignor;
 import io.millrace.group.assignor.StickyTaskAssignor;
@@ -24,6 +25,7 @@ import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.ShareStateReply;
 import io.millrace.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,6 +53,7 @@ final class CoordinatorDriver {
   private final GroupDependencies parts;
   private final KeptRecords log = new KeptRecords();
   private final Deque<VerifyTransaction> questions = new ArrayDeque<>();
+  private final Deque<AskShareState> shareQuestions = new ArrayDeque<>();
   private final Map<Long, GroupReply> replies = new HashMap<>();
   private GroupCoordinator coordinator;
   private ClusterImage image = ClusterImage.empty();
@@ -92,6 +95,7 @@ final class CoordinatorDriver {
   void reload() {
     uncommitted.clear();
     questions.clear();
+    shareQuestions.clear();
     coordinator = new GroupCoordinator(parts);
     log.replayInto(coordinator);
     coordinator.onImage(image, nowNanos, wallMs());
@@ -195,7 +199,13 @@ final class CoordinatorDriver {
       coordinatorResult.records().forEach(log::add);
       recordCount += coordinatorResult.records().size();
       coordinatorResult.transactions().forEach(log::add);
-      coordinatorResult.effects().forEach(effect -> questions.add((VerifyTransaction) effect));
+      for (Effect effect : coordinatorResult.effects()) {
+        if (effect instanceof AskShareState question) {
+          shareQuestions.add(question);
+        } else {
+          questions.add((VerifyTransaction) effect);
+        }
+      }
       for (Reply<GroupReply> reply : coordinatorResult.replies()) {
         assertThat(replies.put(reply.requestId(), reply.response()))
             .as("request %d is answered once", reply.requestId())
@@ -266,6 +276,11 @@ final class CoordinatorDriver {
 
   void answer(VerifyTransaction question, ErrorCode error) {
     take(coordinator.onVerified(question, GroupError.of(error), nowNanos, wallMs()));
+  }
+
+  /** The coordinator of a queue's state answers the first question to it. */
+  void answerShareQuestion(ShareStateReply.Offsets answer) {
+    take(coordinator.onShareState(shareQuestions.remove(), answer, nowNanos, wallMs()));
   }
 
   /** The producers with an open transaction in the log. */

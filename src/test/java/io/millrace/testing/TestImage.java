@@ -1,18 +1,23 @@
 package io.millrace.testing;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRetention;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.TopicImage;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Cluster images of given brokers and topics. */
 public final class TestImage {
@@ -31,6 +36,21 @@ public final class TestImage {
       image = image.withTopic(topic);
     }
     return image;
+  }
+
+  /** A topic whose partitions node 1 leads alone. */
+  public static TopicImage topic(
+      TopicId id, String name, int partitions, Map<String, String> settings) {
+    List<NodeId> nodes = List.of(new NodeId(1));
+    return new TopicImage(
+        id,
+        new TopicName(name),
+        IntStream.range(0, partitions)
+            .mapToObj(
+                each -> new PartitionImage(each, Optional.of(nodes.get(0)), 0, 0, nodes, nodes))
+            .toList(),
+        TopicSettings.of(settings),
+        false);
   }
 
   /** A broker with only these fields known. */

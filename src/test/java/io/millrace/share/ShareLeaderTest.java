@@ -1,0 +1,309 @@
+package io.millrace.share;
+
+import static io.millrace.model.share.AcknowledgeType.ACCEPT;
+import static io.millrace.model.share.AcknowledgeType.REJECT;
+import static io.millrace.model.share.AcknowledgeType.RELEASE;
+import static io.millrace.model.share.AcknowledgeType.RENEW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.bus.request.ShareRequest;
+import io.millrace.bus.request.ShareResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.Acknowledgement;
+import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.QueueHeaders;
+import io.millrace.model.share.ShareCounts;
+import io.millrace.model.share.ShareInspection;
+import io.millrace.model.share.ShareLimits;
+import io.millrace.model.share.ShareStateRequest;
+import io.millrace.model.share.ShareStatus;
+import io.millrace.model.share.Worker;
+import io.millrace.testing.Seeds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ShareLeaderTest {
+  private static final int LOCK_MS = 1_000;
+  private static final PartitionId PARTITION = QueueCluster.partition(0);
+  private static final Worker WORKER = new Worker(QueueCluster.GROUP, "worker", 1);
+
+  private final List<QueueCluster.DeadLetter> deadLetters = new ArrayList<>();
+  private final QueueCluster cluster =
+      new QueueCluster(
+          Seeds.random(1),
+          1,
+          Map.of(
+              "group.share.auto.offset.reset",
+              "earliest",
+              "group.share.record.lock.duration.ms",
+              Integer.toString(LOCK_MS)),
+          new QueueCluster.Observer() {
+            @Override
+            public void onDeadLetter(QueueCluster.DeadLetter letter) {
+              deadLetters.add(letter);
+            }
+          });
+
+  private void produce(int count, JobLog.Job job) {
+    cluster.logs.get(0).append(Collections.nCopies(count, job), cluster.leaderEpoch());
+  }
+
+  private <T> Supplier<T> ask(Consumer<Consumer<T>> request) {
+    List<T> answers = new ArrayList<>();
+    leader().after(2, () -> request.accept(answers::add));
+    return () -> {
+      assertThat(cluster.time.passUntil(() -> !answers.isEmpty(), 20_000)).as("answered").isTrue();
+      return answers.get(0);
+    };
+  }
+
+  private QueueNode leader() {
+    return cluster.node(cluster.leader());
+  }
+
+  private Supplier<ShareResult> send(List<Acknowledgement> acknowledgements, int maxRecords) {
+    ShareRequest.Action action =
+        maxRecords > 0 ? ShareRequest.Action.FETCH : ShareRequest.Action.NONE;
+    ShareRequest request =
+        new ShareRequest(
+            WORKER,
+            List.of(new ShareRequest.Entry(PARTITION, acknowledgements, action)),
+            ShareLimits.of(maxRecords, 1 << 20),
+            0,
+            0,
+            cluster.time.monotonicNanos() + TimeUnit.MINUTES.toNanos(1));
+    return ask(
+        answer ->
+            leader()
+                .exchange(
+                    request,
+                    results -> {
+                      results.get(0).release();
+                      answer.accept(results.get(0));
+                    }));
+  }
+
+  private List<AcquiredRecords> take(int maxRecords) {
+    ShareResult.Fetched fetched = send(List.of(), maxRecords).get().fetched();
+    assertThat(fetched.error()).isEqualTo(ErrorCode.NONE);
+    return fetched.acquired();
+  }
+
+  private ShareResult.Acknowledged acknowledge(
+      List<AcquiredRecords> records, AcknowledgeType type) {
+    return send(records.stream().map(each -> each.acknowledge(type)).toList(), 0)
+        .get()
+        .acknowledged();
+  }
+
+  private ShareStatus status() {
+    return this.<ShareStatus>ask(answer -> leader().inspect(ShareInspection.of(PARTITION), answer))
+        .get();
+  }
+
+  private void useDeadLetterTopic() {
+    cluster.configure(Map.of("errors.deadletterqueue.topic.name", QueueCluster.DEAD_LETTER_TOPIC));
+  }
+
+  @Test
+  void shouldGiveUpOnlyTheRecordThatFailsItsBatches() {
+    // given
+    useDeadLetterTopic();
+    produce(500, JobLog.Job.PLAIN);
+
+    // when
+    for (List<AcquiredRecords> taken = take(500); !taken.isEmpty(); taken = take(500)) {
+      boolean hasBad =
+          taken.stream().anyMatch(each -> each.firstOffset() <= 123 && 123 <= each.lastOffset());
+      acknowledge(taken, hasBad ? RELEASE : ACCEPT);
+    }
+
+    // then
+    assertThat(deadLetters).extracting(QueueCluster.DeadLetter::offset).containsExactly(123L);
+    assertThat(status().startOffset()).isEqualTo(500);
+  }
+
+  @Test
+  void shouldCopyADeadLetterOfTheLargestSizeWithoutItsValue() {
+    // given
+    useDeadLetterTopic();
+    produce(1, new JobLog.Job("key", null, 10));
+    produce(1, new JobLog.Job("key", null, QueueCluster.MAX_DEAD_LETTER_BYTES - 80));
+
+    // when
+    acknowledge(Stream.of(take(1), take(1)).flatMap(List::stream).toList(), REJECT);
+    cluster.time.pass(100);
+
+    // then
+    assertThat(deadLetters).extracting(QueueCluster.DeadLetter::valueBytes).containsExactly(10, -1);
+    assertThat(deadLetters.get(1).headers()).containsEntry(QueueHeaders.OMITTED, "value");
+    assertThat(status().counts()).isEqualTo(new ShareCounts(0, 0, 0, 0, 0, 2));
+  }
+
+  @Test
+  void shouldRememberEverySecondRecordOfManyAfterAFailover() {
+    // given
+    int count = 100_000;
+    IntStream.range(0, count / 1_000).forEach(batch -> produce(1_000, JobLog.Job.PLAIN));
+    for (List<AcquiredRecords> taken = take(2_000); !taken.isEmpty(); taken = take(2_000)) {
+      send(
+              offsetsOf(taken)
+                  .mapToObj(
+                      at -> new Acknowledgement(at, at, at % 2 == 0 ? ACCEPT : RELEASE, 1, 60_000))
+                  .toList(),
+              0)
+          .get();
+    }
+
+    // when
+    cluster.failOver(0);
+    cluster.kill(cluster.leader());
+    cluster.time.pass(60_000);
+    List<Long> again = new ArrayList<>();
+    for (List<AcquiredRecords> taken = take(2_000); !taken.isEmpty(); taken = take(2_000)) {
+      offsetsOf(taken).forEach(again::add);
+      acknowledge(taken, ACCEPT);
+    }
+
+    // then
+    assertThat(again.stream().sorted().toList())
+        .isEqualTo(LongStream.range(0, count).filter(at -> at % 2 == 1).boxed().toList());
+    assertThat(cluster.store.keyCount()).as("only the head is left").isEqualTo(1);
+  }
+
+  private static LongStream offsetsOf(List<AcquiredRecords> ranges) {
+    return ranges.stream()
+        .flatMapToLong(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset()));
+  }
+
+  @Test
+  void shouldEndLocksWhileNobodyFetches() {
+    // given
+    useDeadLetterTopic();
+    cluster.configure(Map.of("share.delivery.count.limit", "1"));
+    produce(1, JobLog.Job.PLAIN);
+    take(1);
+
+    // when
+    cluster.time.pass(60_000);
+
+    // then
+    assertThat(deadLetters).hasSize(1);
+  }
+
+  @Test
+  void shouldStoreTheLatestOffsetBeforeTheFirstReply() {
+    // given
+    cluster.configure(Map.of("share.auto.offset.reset", "latest"));
+    produce(3, JobLog.Job.PLAIN);
+    assertThat(take(10)).isEmpty();
+
+    // when
+    cluster.failOver(0);
+    produce(2, JobLog.Job.PLAIN);
+    cluster.kill(cluster.leader());
+
+    // then
+    assertThat(take(10)).containsExactly(new AcquiredRecords(3, 4, 1));
+  }
+
+  @Test
+  void shouldTakeRequestsFromItsOwnAnswers() {
+    // given
+    produce(200, JobLog.Job.PLAIN);
+
+    // when
+    leader().after(0, () -> acceptAndTake(List.of()));
+    cluster.time.pass(5_000);
+
+    // then
+    assertThat(status().startOffset()).isEqualTo(200);
+  }
+
+  private void acceptAndTake(List<AcquiredRecords> taken) {
+    ShareRequest.Entry entry =
+        new ShareRequest.Entry(
+            PARTITION,
+            taken.stream().map(each -> each.acknowledge(ACCEPT)).toList(),
+            ShareRequest.Action.FETCH);
+    leader()
+        .exchange(
+            new ShareRequest(WORKER, List.of(entry), ShareLimits.of(3, 1), 500, 0, Long.MAX_VALUE),
+            results -> {
+              results.get(0).release();
+              acceptAndTake(results.get(0).fetched().acquired());
+            });
+  }
+
+  @Test
+  void shouldNotRenewByAStateThatAnotherLeaderHasLoadedMeanwhile() {
+    // given
+    produce(1, JobLog.Job.PLAIN);
+    List<AcquiredRecords> held = take(1);
+    cluster.elect(1, 0, 60_000);
+    status();
+    cluster.elect(0, 0, 60_000);
+
+    // when
+    for (int i = 0; i < 10; i++) {
+      cluster.time.pass(LOCK_MS / 2);
+      assertThat(acknowledge(held, RENEW).refused()).isEmpty();
+    }
+
+    // then
+    assertThat(status().counts().locked()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldNotShortenALockByItsRenewal() {
+    // given
+    produce(1, JobLog.Job.PLAIN);
+    List<AcquiredRecords> held = take(1);
+    cluster.configure(Map.of("share.record.lock.duration.ms", "100"));
+
+    // when
+    acknowledge(held, RENEW);
+    cluster.time.pass(LOCK_MS / 2);
+
+    // then
+    assertThat(take(1)).isEmpty();
+  }
+
+  @Test
+  void shouldNotSendRecordsWhoseStateWasReplacedWhileTheyWereCopied() {
+    // given
+    produce(40, new JobLog.Job(null, null, 100));
+    leader().slowThreads(5_000);
+    Supplier<ShareResult> fetch = send(List.of(), 1);
+    cluster.time.pass(100);
+
+    // when
+    cluster.store.ask(
+        new ShareStateRequest.Reset(QueueCluster.GROUP, Map.of(PARTITION, 40L)),
+        cluster.time.wallClockMs());
+    assertThat(status().startOffset()).isEqualTo(40);
+
+    // then
+    assertThat(fetch.get().fetched().error()).isEqualTo(ErrorCode.FENCED_STATE_EPOCH);
+  }
+
+  @Test
+  void shouldBeUnusedAtOnceIfTheQueueHasNoState() {
+    // when
+    acknowledge(List.of(new AcquiredRecords(0, 0, 1)), ACCEPT);
+
+    // then
+    assertThat(leader().leaderOf(PARTITION).isUnused()).isTrue();
+  }
+}
