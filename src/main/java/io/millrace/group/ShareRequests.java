@@ -1,7 +1,7 @@
 package io.millrace.group;
 
 import io.millrace.model.ErrorCode;
-import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.ConsumerHeartbeatDone;
@@ -136,12 +136,11 @@ final class ShareRequests {
   /** Whether the id is, or can become, that of a share group now. */
   private GroupError checkUsable(String groupId) {
     Group group = groups.find(groupId);
+    StreamException refusal = context.image().queuesRefusal().orElse(null);
     if (groupId.isBlank()) {
       return GroupError.of(ErrorCode.INVALID_GROUP_ID);
-    } else if (!context.image().supports(Feature.QUEUES)) {
-      return new GroupError(
-          ErrorCode.UNSUPPORTED_VERSION,
-          "queues are offered once all nodes of the cluster are upgraded");
+    } else if (refusal != null) {
+      return new GroupError(refusal.code(), String.valueOf(refusal.getMessage()));
     } else if (group == null ? offsets.hasAny(groupId) : !(group instanceof ShareGroup)) {
       return new GroupError(
           ErrorCode.GROUP_ID_NOT_FOUND,

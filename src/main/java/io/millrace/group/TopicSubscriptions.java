@@ -127,7 +127,7 @@ final class TopicSubscriptions {
         changes.deleted().forEach(topic -> matches.remove(topic.id()));
         for (TopicImage topic : changes.created()) {
           String name = topic.name().value();
-          if (!topic.name().isInternal() && regex.matches(name) && mayRead(name, image)) {
+          if (!topic.isInternal() && regex.matches(name) && mayRead(name, image)) {
             matches.add(topic.id());
           }
         }

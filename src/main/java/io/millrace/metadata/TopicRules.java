@@ -7,6 +7,8 @@ import io.millrace.metadata.MetadataRecord.TopicSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -20,6 +22,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,9 +73,11 @@ final class TopicRules {
     if (denied.isPresent()) {
       return denied.get();
     }
-    Map<String, String> given;
+    boolean isOfQueues = name.equals(InternalTopics.SHARE_STATE) && image.supports(Feature.QUEUES);
+    Map<String, String> given =
+        new LinkedHashMap<>(isOfQueues ? StateTopics.SHARE_STATE_SETTINGS : Map.of());
     try {
-      given = settingRules.changes(state, name, TopicSettings.of(Map.of()), topicSettings);
+      given.putAll(settingRules.changes(state, name, TopicSettings.of(given), topicSettings));
     } catch (StreamException e) {
       return new Deny<>(e.code(), String.valueOf(e.getMessage()));
     }
@@ -97,7 +102,7 @@ final class TopicRules {
       return new Deny<>(
           ErrorCode.POLICY_VIOLATION, "topic deletion is disabled (delete.topic.enable=false)");
     }
-    if (name.isInternal()) {
+    if (topic.get().isInternal()) {
       return new Deny<>(
           ErrorCode.POLICY_VIOLATION,
           "topic '%s' is an internal topic for groups and transactions and cannot be deleted"
@@ -145,7 +150,7 @@ final class TopicRules {
     }
     TopicImage topic = found.get();
     int present = topic.partitions().size();
-    if (name.isInternal()) {
+    if (topic.isInternal()) {
       return new Deny<>(
           ErrorCode.INVALID_PARTITIONS,
           String.format(

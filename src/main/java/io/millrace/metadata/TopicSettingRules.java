@@ -127,6 +127,13 @@ final class TopicSettingRules {
       }
       changes.put(policy, "compact");
     }
+    Setting<Long> ahead = TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS;
+    if (name.equals(InternalTopics.SHARE_STATE) && !StateTopics.isInternal(name, next)) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "%s; its %s must stay compact, and its %s %s"
+              .formatted(StateTopics.describe(name), policy, ahead, Long.MAX_VALUE));
+    }
     Setting<Integer> size = TopicSettings.MAX_MESSAGE_BYTES;
     if (changes.containsKey(size.name()) && next.get(size) < size.defaultValue()) {
       throw new StreamException(

@@ -11,6 +11,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.PartitionImage;
@@ -299,7 +300,9 @@ public final class Partition {
 
   private void configure(SettingValues topicSettings) {
     settings = topicSettings;
-    isWrittenByServer = name.topic().isInternal() || settings.get(TopicSettings.SCHEMA_REGISTRY);
+    isWrittenByServer =
+        StateTopics.isInternal(name.topic(), settings)
+            || settings.get(TopicSettings.SCHEMA_REGISTRY);
   }
 
   /** Whether a write is acknowledged only once it is on stable storage (flush.mode=ack). */

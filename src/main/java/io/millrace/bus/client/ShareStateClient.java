@@ -3,11 +3,11 @@ package io.millrace.bus.client;
 import io.millrace.bus.Admission;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.CoordinatorReply;
-import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import io.vertx.core.Future;
@@ -43,12 +43,12 @@ public final class ShareStateClient {
       ShareStateRequest<R> request, long deadlineNanos) {
     ClusterImage image = metadata.image();
     Future<R> answer;
-    if (image.topic(InternalTopics.SHARE_STATE).isPresent()) {
+    if (image.topic(InternalTopics.SHARE_STATE).filter(TopicImage::isInternal).isPresent()) {
       answer = send(request, deadlineNanos);
     } else {
       answer =
           image
-              .refusal(Feature.QUEUES, "offer queues")
+              .queuesRefusal()
               .<Future<R>>map(Future::failedFuture)
               .orElseGet(
                   () ->

@@ -10,7 +10,6 @@ import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -93,7 +92,7 @@ final class TopicListing {
         Arrays.asList(request.getParam("search", "").toLowerCase(Locale.ROOT).split("\\s+"));
     List<TopicImage> found =
         access.topics(DESCRIBE).stream()
-            .filter(topic -> withInternal || !InternalTopics.isInternal(topic.name()))
+            .filter(topic -> withInternal || !topic.isInternal())
             .filter(
                 topic -> {
                   String name = topic.name().value().toLowerCase(Locale.ROOT);
@@ -128,7 +127,7 @@ final class TopicListing {
     List<PartitionImage> partitions = topic.partitions();
     JsonObject json =
         TopicDescriptions.summary(topic)
-            .put("internal", InternalTopics.isInternal(topic.name()))
+            .put("internal", topic.isInternal())
             .put("replicationFactor", topic.replicationFactor())
             .put("sizeBytes", JsonReply.number(row.load().sizeBytes()))
             .put("recordsInPerSecond", row.load().recordsInPerSecond())

@@ -118,7 +118,7 @@ final class SubscribedTopics {
       }
     } else {
       access.topics(Operation.READ).stream()
-          .filter(topic -> !topic.name().isInternal() && matching.matches(topic.name().value()))
+          .filter(topic -> !topic.isInternal() && matching.matches(topic.name().value()))
           // Unlike listing, this reports a missing ACL and writes to the audit log.
           .filter(topic -> access.allows(Operation.READ, ResourceType.TOPIC, topic.name().value()))
           .forEach(found::add);

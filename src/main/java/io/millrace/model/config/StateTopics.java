@@ -2,10 +2,33 @@ package io.millrace.model.config;
 
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
+import java.util.Map;
 
 /** The topics that are the only copy of the server's offsets, transactions or schemas. */
 public final class StateTopics {
+  /**
+   * The settings that the server's {@link InternalTopics#SHARE_STATE} has and keeps. They tell it
+   * from a topic of that name that a user has created with a release before queues.
+   */
+  public static final Map<String, String> SHARE_STATE_SETTINGS =
+      Map.of(
+          TopicSettings.CLEANUP_POLICY.name(),
+          "compact",
+          TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS.name(),
+          Long.toString(Long.MAX_VALUE));
+
   private StateTopics() {}
+
+  /**
+   * Whether the topic has an internal name and is the server's.
+   *
+   * @param settings the topic's
+   */
+  public static boolean isInternal(TopicName name, SettingValues settings) {
+    return name.equals(InternalTopics.SHARE_STATE)
+        ? settings.given().entrySet().containsAll(SHARE_STATE_SETTINGS.entrySet())
+        : name.isInternal();
+  }
 
   /**
    * Whether nobody may delete the topic or its records. The topic of schemas is such a one only
@@ -14,7 +37,7 @@ public final class StateTopics {
    * @param settings the topic's
    */
   public static boolean holdsState(TopicName name, SettingValues settings) {
-    return name.isInternal()
+    return isInternal(name, settings)
         || (name.equals(InternalTopics.SCHEMAS) && settings.get(TopicSettings.SCHEMA_REGISTRY));
   }
 

@@ -2,6 +2,7 @@ package io.millrace.model.image;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -148,6 +149,18 @@ public final class ClusterImage {
                 "cannot "
                     + action
                     + " yet: some brokers of this cluster run an older release; upgrade them first"));
+  }
+
+  /** The reason why the cluster has no queues; empty if it offers them. */
+  public Optional<StreamException> queuesRefusal() {
+    if (topic(InternalTopics.SHARE_STATE).filter(topic -> !topic.isInternal()).isPresent()) {
+      return Optional.of(
+          new StreamException(
+              ErrorCode.POLICY_VIOLATION,
+              "queues keep their state in topic '%s', but a user has created a topic of that name with an earlier release; copy what you need of it, then delete it"
+                  .formatted(InternalTopics.SHARE_STATE)));
+    }
+    return refusal(Feature.QUEUES, "offer queues");
   }
 
   /** 22 characters of URL-safe base64; empty before the cluster is created. */

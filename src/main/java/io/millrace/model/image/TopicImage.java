@@ -7,6 +7,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StateTopics;
 import io.millrace.model.link.MirrorImage;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,11 @@ public record TopicImage(
         mostSettledReplicas(partitions),
         false,
         Optional.empty());
+  }
+
+  /** Whether only the server writes to it; see {@link StateTopics#isInternal}. */
+  public boolean isInternal() {
+    return StateTopics.isInternal(name, settings);
   }
 
   public TopicImage withMirror(MirrorImage next) {

@@ -9,6 +9,7 @@ import io.millrace.model.StateMemory;
 import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import io.millrace.record.CompressionType;
@@ -79,7 +80,8 @@ public final class ShareStateVerticle extends VerticleBase {
         node.metrics()
             .timer(
                 "millrace.queue.load",
-                "Time to load a coordinator of the state of queues from its log."));
+                "Time to load a coordinator of the state of queues from its log."),
+        TopicImage::isInternal);
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicIds;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -103,7 +102,7 @@ final class DescribeTopicPartitionsHandler extends ApiHandler<DescribeTopicParti
     return new DescribeTopicPartitionsResponseTopic()
         .setName(topic.name().value())
         .setTopicId(TopicIds.uuid(topic.id()))
-        .setIsInternal(InternalTopics.isInternal(topic.name()))
+        .setIsInternal(topic.isInternal())
         .setPartitions(partitions.stream().map(p -> described(p, brokers)).toList());
   }
 

@@ -16,7 +16,6 @@ import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.TopicCreation;
 import io.millrace.endpoint.kafka.TopicIds;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -144,7 +143,7 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
     return new MetadataResponseTopic()
         .setName(topic.name().value())
         .setTopicId(TopicIds.uuid(topic.id()))
-        .setIsInternal(InternalTopics.isInternal(topic.name()))
+        .setIsInternal(topic.isInternal())
         .setPartitions(partitions);
   }
 
