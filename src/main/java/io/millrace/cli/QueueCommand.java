@@ -221,7 +221,7 @@ final class QueueCommand implements Runnable {
             ConsumerRecord record = log.at(each.partition(), offset).orElse(null);
             if (record != null && output.isJson()) {
               records.add(
-                  json(record).mergeIn(new JsonObject(QueueJson.peeked(each, run, offset))));
+                  new JsonObject(QueueJson.peeked(each, run, offset)).mergeIn(json(record)));
             } else if (record != null) {
               table.row(
                   record.topic(),

@@ -60,7 +60,7 @@ final class QueueRules {
               new Advice(
                   Kind.NO_WORKERS,
                   "has no workers for " + count(counts.waiting(), "waiting record"),
-                  "Nothing, if they run only from time to time, or ask over HTTP. Otherwise start them again."),
+                  "Nothing, if its workers run only from time to time, or ask over HTTP. Otherwise start them again."),
               "It has no members, and no record is locked.",
               group.queue()));
     } else if (problems.isEmpty() && isLate) {
