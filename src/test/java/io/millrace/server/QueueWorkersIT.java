@@ -15,10 +15,13 @@ import io.millrace.testing.Await;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -323,6 +330,126 @@ class QueueWorkersIT {
         .containsAllEntriesOf(Map.of("first", "1", "last", "2", "name", "INVALID_RECORD_STATE"));
     assertThat(take("http", "'maxRecords':5")).containsExactly("b2", "c1");
     assertThat(take("http", "'waitMs':50")).isEmpty();
+  }
+
+  /** A stream in JSON, written against the page about the protocol. */
+  private static final class JsonWorker implements WebSocket.Listener, AutoCloseable {
+    private final BlockingQueue<JsonObject> messages = new LinkedBlockingQueue<>();
+    private final StringBuilder partial = new StringBuilder();
+    private final WebSocket socket;
+
+    JsonWorker(String name, int creditRecords) throws IOException {
+      socket =
+          HttpClient.newHttpClient()
+              .newWebSocketBuilder()
+              .header("Authorization", broker.authorization())
+              .buildAsync(URI.create("ws://" + broker.address(Listener.HTTP) + "/v1/stream"), this)
+              .join();
+      send(
+          "'type':'hello','minVersion':1,'maxVersion':1,'clientId':'%s','features':['decodeSchema']"
+              .formatted(name));
+      send(
+          "'type':'subscribeQueue','streamId':1,'group':'%s','topics':['%s'],'fromEarliest':true,'creditRecords':%s"
+              .formatted(name, name, creditRecords));
+    }
+
+    void send(String members) {
+      socket.sendText("{" + members.replace('\'', '"') + "}", true).join();
+    }
+
+    @Override
+    public CompletionStage<?> onText(WebSocket from, CharSequence data, boolean last) {
+      partial.append(data);
+      if (last) {
+        messages.add(new JsonObject(partial.toString()));
+        partial.setLength(0);
+      }
+      from.request(1);
+      return null;
+    }
+
+    /** Skips messages of other types. */
+    JsonObject next(String type) throws InterruptedException {
+      while (true) {
+        JsonObject message = messages.poll(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(message).as(type).isNotNull();
+        if (message.getString("type").equals(type)) {
+          return message;
+        }
+      }
+    }
+
+    JsonObject nextRecord() throws InterruptedException {
+      return next("queueRecords").getJsonArray("records").getJsonObject(0);
+    }
+
+    @Override
+    public void close() {
+      socket.abort();
+    }
+  }
+
+  @Test
+  void shouldShowRecordsByTheirSchemaAndReleaseThemWhenTheConnectionEnds() throws Exception {
+    // given
+    topic("typed", 1);
+    broker.post("/registry/subjects/typed-value/versions", "{\"schema\":\"\\\"long\\\"\"}");
+    broker.post("/v1/topics/typed/records?encode=schema", "{\"valueJson\":42}");
+
+    // when
+    try (JsonWorker worker = new JsonWorker("typed", 1)) {
+      assertThat(worker.nextRecord().getMap())
+          .containsAllEntriesOf(Map.of("valueJson", "42", "deliveryCount", 1));
+    }
+    JsonObject taken =
+        broker.post(
+            "/v1/queues/typed/take?decode=schema", "{\"topics\":[\"typed\"],\"waitMs\":20000}");
+
+    // then
+    assertThat(taken.getJsonArray("records").getJsonObject(0).getMap())
+        .containsAllEntriesOf(Map.of("valueJson", "42", "deliveryCount", 2));
+  }
+
+  @Test
+  void shouldFollowTheCreditAndTheTopicOfAStream() throws Exception {
+    // given
+    topic("json", 1, "a".repeat(70_000), "b", "c");
+    try (JsonWorker worker = new JsonWorker("json", 0)) {
+      worker.next("subscribed");
+
+      // when
+      worker.send("'type':'credit','streamId':1,'records':-1,'bytes':0");
+      worker.send("'type':'pause','streamId':1");
+      worker.send("'type':'credit','streamId':1,'records':2,'bytes':0");
+
+      // then
+      assertThat(worker.next("error").getString("message")).contains("would be -1 records");
+      assertThat(worker.next("error").getString("message")).contains("is that of a queue");
+      assertThat(worker.nextRecord().getString("value")).hasSize(70_000);
+      assertThat(worker.nextRecord().getString("value")).isEqualTo("b");
+      assertThat(take("json", "'maxRecords':5")).containsExactly("c1");
+      broker.send("DELETE", "/v1/topics/json", "");
+      assertThat(worker.next("unsubscribed").getString("reason")).contains("deleted");
+    }
+  }
+
+  @Test
+  void shouldLockNothingForAClientThatOwesTimeButTakeItsAcknowledgements() throws Exception {
+    // given
+    topic("quota", 1, "a".repeat(50_000));
+    write(broker, "quota", "b");
+    command("quota", "set", "--client-id", "quota", "consumer_byte_rate=1024").succeeded();
+    try (JsonWorker worker = new JsonWorker("quota", 1)) {
+      worker.nextRecord();
+
+      // when
+      worker.send(
+          "'type':'acknowledge','requestId':1,'streamId':1,'items':[{'topic':'quota','partition':0,'first':0,'deliveryCount':1}]");
+
+      // then
+      assertThat(worker.next("acknowledged").getJsonArray("refused")).isEmpty();
+      assertThat(take("quota", "'maxRecords':5")).containsExactly("b1");
+    }
   }
 
   @Test

@@ -136,6 +136,8 @@ public final class QueueTake {
     if (!fetcher.onImage()) {
       throw new StreamException(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the topics are deleted");
     }
+    // Other requests of the client may have used it up meanwhile.
+    access.client().quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
     fetcher.fetch(
         options.maxRecords(),
         loop.limits().fetchMaxBytes(),
