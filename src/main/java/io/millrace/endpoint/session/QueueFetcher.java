@@ -10,6 +10,8 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.share.ShareLimits;
@@ -234,6 +236,7 @@ final class QueueFetcher {
   /** One fetch. */
   private final class Fetch {
     private final long beganNanos = loop.nowNanos();
+    private final ClusterImage image = loop.image();
     private final List<Source> asked = new ArrayList<>(sources.size());
     private final List<StreamException> failures = new ArrayList<>(0);
     private final int waitMs;
@@ -314,7 +317,9 @@ final class QueueFetcher {
               fetched.error(),
               "%s-%s: %s".formatted(source.topic, partition.partition(), fetched.reason()));
       source.failure = failure;
-      source.failedLeaderEpoch = loop.leaderEpoch(partition);
+      // That of the leader that was asked; another may have taken over meanwhile.
+      source.failedLeaderEpoch =
+          image.partition(partition).map(PartitionImage::leaderEpoch).orElse(-1);
       // A leader that does not answer holds up the fetch from the others as well.
       source.retryNanos =
           loop.inMs(

@@ -59,6 +59,7 @@ import org.apache.avro.specific.SpecificRecord;
 /** A session between a client in the test's hand and a broker in memory, with a clock to turn. */
 final class SessionFixture implements TimeSource, AutoCloseable {
   final FakeBroker broker = new FakeBroker();
+  final FakeShares shares = new FakeShares();
   final TestQuotas quotas = new TestQuotas();
   final LatestSchemas schemas = new LatestSchemas();
 
@@ -120,7 +121,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 () -> 5,
                 Optional::empty,
                 "1.0",
-                null),
+                shares),
             new MessageHandlers(),
             new RequestMeters(Metrics.NONE, Listener.TCP));
     this.session = loop.open(transport, format, access(), "test");
