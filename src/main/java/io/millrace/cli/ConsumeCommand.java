@@ -104,7 +104,8 @@ final class ConsumeCommand implements Callable<Integer> {
       description =
           "As a worker of this queue (share group): accepts each record once it has written it. A"
               + " new queue begins at the first record; with --from latest where its"
-              + " share.auto.offset.reset says.")
+              + " share.auto.offset.reset says. It also gets records of aborted transactions, unless"
+              + " its share.isolation.level is read_committed.")
   private @Nullable String queue;
 
   @Option(

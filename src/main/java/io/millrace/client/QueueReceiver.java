@@ -141,7 +141,12 @@ final class QueueReceiver {
         wanted = range < ranges.size() ? ranges.get(range).getFirst() : Long.MAX_VALUE;
       }
       return new QueueRecord(
-          record, of.getDeliveryCount(), message.getLockMs(), nowNanos, acknowledgements);
+          record,
+          message.getTopicId(),
+          of.getDeliveryCount(),
+          message.getLockMs(),
+          nowNanos,
+          acknowledgements);
     }
   }
 }

@@ -23,6 +23,7 @@ public final class QueueRecord {
   private static final Duration MAX_DELAY = Duration.ofDays(3_650);
 
   private final ConsumerRecord record;
+  private final String topicId;
   private final int deliveryCount;
   private final int lockMs;
   private final long receivedNanos;
@@ -32,11 +33,13 @@ public final class QueueRecord {
 
   QueueRecord(
       ConsumerRecord record,
+      String topicId,
       int deliveryCount,
       int lockMs,
       long receivedNanos,
       WorkerAcknowledgements acknowledgements) {
     this.record = record;
+    this.topicId = topicId;
     this.deliveryCount = deliveryCount;
     this.lockMs = lockMs;
     this.receivedNanos = receivedNanos;
@@ -111,6 +114,10 @@ public final class QueueRecord {
   void drop() {
     isDropped = true;
     release(Duration.ZERO);
+  }
+
+  String topicId() {
+    return topicId;
   }
 
   boolean isDropped() {

@@ -71,7 +71,7 @@ final class WorkerAcknowledgements {
       ConsumerRecord last = before.of.record();
       return record.offset() == last.offset() + 1
           && record.partition() == last.partition()
-          && record.topic().equals(last.topic())
+          && of.topicId().equals(before.of.topicId())
           && of.deliveryCount() == before.of.deliveryCount()
           && type.equals(before.type)
           && Objects.equals(delayMs, before.delayMs);
@@ -176,6 +176,7 @@ final class WorkerAcknowledgements {
         items.add(
             new AcknowledgeItem(
                 record.topic(),
+                last.of.topicId(),
                 record.partition(),
                 entries.get(first).of.record().offset(),
                 record.offset(),

@@ -118,6 +118,7 @@ export interface QueueSubscription {
  * when it is committed, and fails with INVALID_RECORD_STATE if the lock had ended, or with UNKNOWN_OUTCOME.
  */
 export interface QueueRecord extends ReceivedRecord {
+  topicId: string;
   /** 1 for the first delivery. */
   deliveryCount: number;
   lockMs: number;

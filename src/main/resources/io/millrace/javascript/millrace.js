@@ -528,6 +528,7 @@ class Reader {
  *
  * @typedef {object} Item the acknowledgement of a range of records, as in the message acknowledge
  * @property {string} topic
+ * @property {string} topicId
  * @property {number} partition
  * @property {bigint} first
  * @property {bigint} last
@@ -587,13 +588,13 @@ class QueueWorker {
 
   /** @param {any} message */
   receive(message) {
-    const { type, topic, partition, lockMs } = message;
+    const { type, topic, topicId, partition, lockMs } = message;
     if (type === 'subscribed') {
       this.#isOpen = true;
       this.#setStuck(this.#isStuck);
     } else if (type === 'queueRecords') {
       const endMs = performance.now() + lockMs;
-      for (const fields of message.records) this.#queue.push({ record: this.#record({ topic, partition }, fields, lockMs), lockMs, endMs });
+      for (const fields of message.records) this.#queue.push({ record: this.#record({ topic, topicId, partition }, fields, lockMs), lockMs, endMs });
       this.#wake();
     } else if (type === 'unsubscribed') {
       this.end(null);
@@ -618,7 +619,7 @@ class QueueWorker {
     this.#stream.send({ type: 'credit', records, bytes: 0 });
   }
 
-  /** @type {(place: {topic: string, partition: number}, fields: any, lockMs: number) => import('./millrace.js').QueueRecord} */
+  /** @type {(place: {topic: string, topicId: string, partition: number}, fields: any, lockMs: number) => import('./millrace.js').QueueRecord} */
   #record = (place, fields, lockMs) => {
     const offset = BigInt(fields.offset);
     const { deliveryCount } = fields;
@@ -659,7 +660,8 @@ class QueueWorker {
     const items = [];
     for (const { item } of sent) {
       const before = items.at(-1);
-      if (before && isAlike(before, item) && before.delayMs === item.delayMs && before.last + 1n === item.first) before.last = item.last;
+      const isNext = before?.topicId === item.topicId && isAlike(before, item) && before.delayMs === item.delayMs && before.last + 1n === item.first;
+      if (isNext) before.last = item.last;
       else items.push({ ...item });
     }
     const lostBefore = this.#lostConnections;

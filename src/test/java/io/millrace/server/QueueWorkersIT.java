@@ -332,6 +332,30 @@ class QueueWorkersIT {
     assertThat(take("http", "'waitMs':50")).isEmpty();
   }
 
+  @Test
+  void shouldRefuseAnAcknowledgementForATopicThatWasCreatedAgain() throws Exception {
+    // given
+    topic("again", 1, "old");
+    String topicId =
+        broker
+            .post("/v1/queues/again/take", "{\"topics\":[\"again\"],\"fromEarliest\":true}")
+            .getJsonArray("records")
+            .getJsonObject(0)
+            .getString("topicId");
+    broker.send("DELETE", "/v1/topics/again", "");
+    topic("again", 1, "new");
+    assertThat(take("again", "'waitMs':20000")).containsExactly("new1");
+
+    // when
+    JsonArray refused =
+        acknowledge(
+            "again", "'first':0,'deliveryCount':1,'type':'reject','topicId':'" + topicId + "'");
+
+    // then
+    assertThat(refused.encode()).contains("another topicId");
+    assertThat(acknowledge("again", "'first':0,'deliveryCount':1,'type':'renew'")).isEmpty();
+  }
+
   /** A stream in JSON, written against the page about the protocol. */
   private static final class JsonWorker implements WebSocket.Listener, AutoCloseable {
     private final BlockingQueue<JsonObject> messages = new LinkedBlockingQueue<>();

@@ -75,13 +75,17 @@ final class AcknowledgeCall {
                 .formatted(DecodeLimits.MAX_ACKNOWLEDGED_RECORDS));
       }
       TopicImage topic = topics.apply(item.getTopic());
-      if (topic == null || !topic.hasPartition(item.getPartition())) {
+      String id = item.getTopicId();
+      boolean isReplaced = topic != null && id != null && !id.equals(topic.id().toString());
+      if (topic == null || isReplaced || !topic.hasPartition(item.getPartition())) {
         refuse(
             item.getTopic(),
             item.getPartition(),
             each,
             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-            "the worker has no such topic or partition");
+            isReplaced
+                ? "the topic of this name has another topicId: that of the records is deleted"
+                : "the worker has no such topic or partition");
         continue;
       }
       PartitionId partition = topic.partitionId(item.getPartition());
@@ -185,7 +189,7 @@ final class AcknowledgeCall {
           partition,
           part,
           ErrorCode.UNKNOWN_OUTCOME,
-          "the acknowledgement had to be repeated; the first one has counted, or the lock had ended");
+          "the record is not locked: its lock has ended, the queue was reset or deleted, or an earlier attempt of the server to acknowledge it has counted");
     } else {
       ErrorCode error = ErrorCode.INVALID_RECORD_STATE;
       refuse(partition, part, error, error.sentence());

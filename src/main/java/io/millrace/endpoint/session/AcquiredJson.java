@@ -65,9 +65,11 @@ final class AcquiredJson implements AutoCloseable {
 
   /** The members of an object that name the partition, with a comma after them. */
   static String partitionMembers(QueueDelivery delivery) {
-    // No character of a topic's name needs an escape.
+    // No character of a topic's name or id needs an escape.
     return "\"topic\":\""
         + delivery.topic().value()
+        + "\",\"topicId\":\""
+        + delivery.partition().topicId()
         + "\",\"partition\":"
         + delivery.partition().partition()
         + ",";

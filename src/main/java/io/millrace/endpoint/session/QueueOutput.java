@@ -86,6 +86,7 @@ final class QueueOutput {
         new QueueRecords(
             streamId,
             delivery.topic().value(),
+            delivery.partition().topicId().toString(),
             delivery.partition().partition(),
             delivery.lockMs(),
             acquired,
