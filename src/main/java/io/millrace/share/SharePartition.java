@@ -55,6 +55,9 @@ final class SharePartition {
   /** Whether the stored state has an end, but no epoch by which to check it. */
   private boolean lacksLogEpoch;
 
+  /** The highest offset of the last round of {@link #onTime}; -1 if it had none. */
+  private long lastDueOffset = -1;
+
   /**
    * Takes over the stored state.
    *
@@ -124,13 +127,19 @@ final class SharePartition {
     }
   }
 
-  /** Makes records available whose time has come, the earliest first, until so many wait. */
+  /**
+   * Makes records available whose time has come, the earliest first, until so many wait. It waits
+   * until those of its last round are taken: workers get the lowest offsets first, so records that
+   * fall due later could overtake the others for ever.
+   */
   void onTime(int wanted) {
     Runs runs = backlog.runs();
     long waiting = runs.count(RecordState.AVAILABLE);
-    if (runs.earliestDueMs() == Page.NEVER) {
+    if (runs.earliestDueMs() == Page.NEVER
+        || !runs.find(RecordState.AVAILABLE, lastDueOffset, lastDueOffset, 1).isEmpty()) {
       return;
     }
+    lastDueOffset = -1;
     long nowMs = time.wallClockMs();
     while (waiting < wanted
         && runs.earliestDueMs() <= nowMs
@@ -138,6 +147,7 @@ final class SharePartition {
       for (Run run : runs.due(nowMs)) {
         backlog.offer(run);
         waiting += run.length();
+        lastDueOffset = Math.max(lastDueOffset, run.lastOffset());
       }
     }
   }

@@ -188,6 +188,27 @@ class ShareLeaderTest {
   }
 
   @Test
+  void shouldNotLetRecordsThatFallDueOvertakeThoseThatWereDueBefore() {
+    // given
+    cluster.configure(Map.of("share.schedule.enable", "true"));
+    long nowMs = cluster.time.wallClockMs();
+    int oneToAFetch = 600_000;
+    for (long inMs : List.of(20_000L, 10_000L, 10_000L)) {
+      produce(1, new JobLog.Job(null, Long.toString(nowMs + inMs), oneToAFetch));
+    }
+    assertThat(take(10)).isEmpty();
+    cluster.time.pass(10_000);
+    acknowledge(take(10), ACCEPT);
+
+    // when
+    cluster.time.pass(10_000);
+
+    // then
+    assertThat(offsetsOf(take(10))).containsExactly(2L);
+    assertThat(offsetsOf(take(10))).containsExactly(0L);
+  }
+
+  @Test
   void shouldEndLocksWhileNobodyFetches() {
     // given
     useDeadLetterTopic();
