@@ -14,8 +14,11 @@ fi
 BASE_PORT=${BASE_PORT:-25000}
 # shellcheck source=scripts/lib/local-run.sh
 source scripts/lib/local-run.sh
+source scripts/lib/queue-run.sh
 
 readonly TOPIC=upgrade
+# The name of the topic with the state of queues, which these releases let a user take.
+readonly TAKEN=__share_group_state
 current=$PWD/target/millrace.jar
 
 # build_release: the jar of the release, from its commit.
@@ -68,17 +71,24 @@ transfers() {
   say 'transactions are whole'
 }
 
+# offers_queues yes|no|blocked
+offers_queues() { queue_program QueueOffer "$(addresses kafka 1 2 3)" "$1"; }
+
 require_run
+compile_queue_programs
 [[ -n ${RELEASED_JAR:-} ]] || build_release
 for i in 1 2 3; do MILLRACE_JAR=$RELEASED_JAR start_node "$i" 3; done
 for i in 1 2 3; do await_node "$i" 90; done
 TOPICS=("$TOPIC")
 start_load "$TOPIC" "$(bootstrap 1 2 3)"
 await_that 60 'everything whole' is_joined 1
+post /v1/topics/$TAKEN '{"partitions":1}' >/dev/null
+post /v1/topics/$TAKEN/records '[{"value":"before"}]' >/dev/null
 
 for i in 1 2; do run_as "$current" "$i"; done
 post /v1/topics/notices '{"partitions":1}' >"$NODES_DIR/notices.json"
 await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
+offers_queues no
 if [[ $RELEASE == 190c16c ]]; then
   await_that 10 'transactions are refused' answers_transactions UNSUPPORTED_VERSION
 else
@@ -92,6 +102,14 @@ say "$(shares 1)"
 await_that 60 'transactions are offered' answers_transactions written
 await_that 10 'the replication factor can be changed' answers_factor changed
 transfers transfers
+
+offers_queues blocked
+post /v1/topics/$TAKEN/records '[{"value":"after"}]' >/dev/null
+[[ $(scripts/millrace consume -b "$(bootstrap 1 2 3)" $TAKEN --max 2 | xargs) == 'before after' ]]
+say "a user's topic $TAKEN is kept, and queues are refused for it"
+ask 1 /v1/topics/$TAKEN -X DELETE --fail >/dev/null
+offers_queues yes
+say 'queues are offered'
 
 finish "$TOPIC" 1 2 3
 gap=$(jq .longestAckGapMs "$NODES_DIR/$TOPIC.report.json")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Grows each kind of state to its refusal on a broker with the memory that it is shipped with, restarts the broker, deletes the state and
 # grows it again. The estimates must cover the real heap, and ten times the state must take at most ten times the time and memory.
-#   scripts/full.d/92-state-budget.sh [KIND...]   offsets, groups, classic-groups, transactions, schemas, topics, partitions, cluster; all by default
+#   scripts/full.d/92-state-budget.sh [KIND...]   offsets, groups, classic-groups, queues, transactions, schemas, topics, partitions, cluster; all by default
 # STATE_BYTES sets a smaller budget, for a short run.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -10,7 +10,7 @@ source scripts/lib/local-run.sh
 require_run
 
 kinds=("$@")
-[[ $# -gt 0 ]] || kinds=(offsets groups classic-groups transactions schemas topics partitions cluster)
+[[ $# -gt 0 ]] || kinds=(offsets groups classic-groups queues transactions schemas topics partitions cluster)
 NODES_ALONE=yes
 mkdir "$NODES_DIR/classes"
 javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java

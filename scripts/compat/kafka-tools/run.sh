@@ -9,6 +9,7 @@ compat_start
 
 tag=$$-$RANDOM
 groups() { tool $T.consumer.group.ConsumerGroupCommand --bootstrap-server "$bootstrap" "$@"; }
+share_groups() { tool $T.consumer.group.ShareGroupCommand --bootstrap-server "$bootstrap" "$@"; }
 configs() { tool kafka.admin.ConfigCommand --bootstrap-server "$bootstrap" "$@"; }
 
 topic_tool() {
@@ -93,6 +94,45 @@ group_of_the_consumer_protocol() {
   [ "$(sort -n "$scratch/read" | uniq | wc -l)" -eq 40 ]
   groups --describe --group "$group" >"$scratch/described"
   has "$topic +0 +[0-9]+ +[0-9]+ +0" "$scratch/described"
+}
+
+share_tools() {
+  local topic=queue-$tag group=q-$tag
+  topics --create --topic "$topic" --partitions 1
+  seq 1 40 | produce --topic "$topic"
+  configs --alter --entity-type groups --entity-name "$group" --add-config share.auto.offset.reset=earliest
+  configs --describe --entity-type groups --entity-name "$group" >"$scratch/configs"
+  has 'share.auto.offset.reset=earliest' "$scratch/configs"
+  tool $T.consumer.ConsoleShareConsumer --bootstrap-server "$bootstrap" --timeout-ms 30000 --topic "$topic" --group "$group" \
+    --max-messages 40 >"$scratch/read"
+  seq 1 40 | cmp - "$scratch/read"
+  tool $T.GroupsCommand --bootstrap-server "$bootstrap" --list --share >"$scratch/list"
+  has "^$group +Share +share" "$scratch/list"
+  share_groups --list --state >"$scratch/list"
+  has "^$group +Empty" "$scratch/list"
+  share_groups --describe --group "$group" >"$scratch/described"
+  has "$topic +0 +40 +0" "$scratch/described"
+  share_groups --describe --group "$group" --state >"$scratch/described"
+  has 'Empty +0' "$scratch/described"
+  share_groups --group "$group" --topic "$topic" --reset-offsets --to-earliest --execute
+  share_groups --describe --group "$group" --offsets >"$scratch/described"
+  has "$topic +0 +0 +40" "$scratch/described"
+  tool $T.consumer.ConsoleShareConsumer --bootstrap-server "$bootstrap" --timeout-ms 60000 --topic "$topic" --group "$group" \
+    --max-messages 41 --command-property client.id=waiting-worker >"$scratch/read" &
+  until [ "$(wc -l <"$scratch/read")" -eq 40 ]; do
+    kill -0 $!
+    sleep 0.2
+  done
+  share_groups --describe --group "$group" --members >"$scratch/described"
+  has "waiting-worker +1 +$topic:0" "$scratch/described"
+  echo 41 | produce --topic "$topic"
+  wait $!
+  share_groups --group "$group" --topic "$topic" --delete-offsets >"$scratch/deleted"
+  has "$topic +Successful" "$scratch/deleted"
+  share_groups --delete --group "$group" >"$scratch/deleted"
+  has 'was successful' "$scratch/deleted"
+  share_groups --list >"$scratch/list"
+  ! grep -q "^$group\$" "$scratch/list"
 }
 
 offsets_tool() {
@@ -192,6 +232,7 @@ check "configs of brokers and their loggers" broker_config_tool
 check "console producer and consumer" console_tools
 check "consumer-groups: list, describe, reset, delete" group_tool
 check "consumer-groups: a group of the consumer protocol" group_of_the_consumer_protocol
+check "share-groups, groups, their configs and the console share consumer" share_tools
 check "get-offsets and delete-records" offsets_tool
 check "acls, and passwords of users" access_tools
 check "quotas of users, client ids and addresses" quota_tool

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -181,6 +182,7 @@ final class StateGrowth {
     String name = name(number);
     return switch (kind) {
       case "offsets" -> commit(name);
+      case "queues" -> resetQueue(name);
       case "groups" -> isAccepted(kafka(heartbeat(name, 0).setRebalanceTimeoutMs(60_000)
           .setSubscribedTopicNames(List.of(TOPIC)).setTopicPartitions(List.of()), 1));
       case "classic-groups" -> join(name);
@@ -212,7 +214,7 @@ final class StateGrowth {
       case "topics", "partitions" -> send("DELETE", "/v1/topics/" + name, "");
       default -> {}
     }
-    if (kind.equals("offsets") || kind.endsWith("groups")) {
+    if (kind.equals("offsets") || kind.equals("queues") || kind.endsWith("groups")) {
       kafka(new DeleteGroupsRequestData().setGroupsNames(List.of(name)), 2);
     }
     return true;
@@ -223,6 +225,15 @@ final class StateGrowth {
         .mapToObj(number -> new OffsetCommitRequestData.OffsetCommitRequestPartition().setPartitionIndex(number)).toList();
     return isAccepted(kafka(new OffsetCommitRequestData().setGroupId(group)
         .setTopics(List.of(new OffsetCommitRequestData.OffsetCommitRequestTopic().setName(TOPIC).setPartitions(partitions))), 8));
+  }
+
+  /** Gives a queue its stored state in each partition. 72-scheduled-records.sh measures the state at a partition's leader. */
+  private boolean resetQueue(String group) throws Exception {
+    var partitions = IntStream.range(0, PARTITIONS)
+        .mapToObj(number -> new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition().setPartitionIndex(number)).toList();
+    AlterShareGroupOffsetsRequestData reset = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+    reset.topics().add(new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic().setTopicName(TOPIC).setPartitions(partitions));
+    return isAccepted(kafka(reset, 0));
   }
 
   private static ConsumerGroupHeartbeatRequestData heartbeat(String group, int epoch) {

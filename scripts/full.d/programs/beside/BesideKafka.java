@@ -18,7 +18,9 @@ public final class BesideKafka {
   private static final int WHOLE_RUN = 500;
   /** These need a log-in, an application or another broker, or tell of the machine. */
   private static final Set<ApiKeys> LEFT_OUT =
-      Set.of(SASL_HANDSHAKE, SASL_AUTHENTICATE, STREAMS_GROUP_HEARTBEAT, STREAMS_GROUP_DESCRIBE, WRITE_TXN_MARKERS, DESCRIBE_LOG_DIRS);
+      Set.of(SASL_HANDSHAKE, SASL_AUTHENTICATE, STREAMS_GROUP_HEARTBEAT, STREAMS_GROUP_DESCRIBE, WRITE_TXN_MARKERS, DESCRIBE_LOG_DIRS,
+          SHARE_GROUP_HEARTBEAT, SHARE_GROUP_DESCRIBE, SHARE_FETCH, SHARE_ACKNOWLEDGE, DESCRIBE_SHARE_GROUP_OFFSETS,
+          ALTER_SHARE_GROUP_OFFSETS, DELETE_SHARE_GROUP_OFFSETS);
 
   public static void main(String[] args) {
     int kafkaPort = Integer.parseInt(args[0]);

@@ -29,9 +29,10 @@ final class KnownDifferences {
   private static List<List<Known>> ofErrors() {
     return List.of(
         row("`ApiVersions`",
-            d -> d.is("ApiVersions api_keys", ".*api_key=(34|3[89]|4[01]|5[57]|64|7[6-9]|8[013-7]|9[0-9]),.*", "absent"),
+            d -> d.is("ApiVersions api_keys", ".*api_key=(34|3[89]|4[01]|5[57]|64|8[013-7]|9[3-9]),.*", "absent"),
             d -> d.path().equals("api_keys[18].max_version"),
-            d -> d.is("ApiVersions .*_features", ".*name=(metadata|kraft|share|eligible.leader.replicas).version.*", "absent"),
+            d -> d.is("ApiVersions .*_features", ".*name=(metadata|kraft|eligible.leader.replicas).version.*", "absent"),
+            d -> d.path().matches(".*_features\\[share.version].m(in|ax)_version(_level)?"),
             d -> d.isAt("ApiVersions finalized_features_epoch")),
         row("Error messages", d -> d.isAt(".*error_message")),
         row("Fields beside an error code", Difference::isBesideError),
@@ -81,12 +82,12 @@ final class KnownDifferences {
             d -> d.is(SETTINGS + ".read_only", "false", "true"),
             d -> d.is(SETTINGS + ".read_only", "true", "false") && d.asked("resource_type", 4),
             d -> d.is(SETTINGS, "absent",
-                ".*name=streams\\..*"),
+                ".*name=(streams|share)\\..*"),
             d -> d.isAt(SETTINGS + ".value") && d.kafka().toString().replace(" ", "").equalsIgnoreCase(d.millrace().toString()),
             d -> d.isAt(SETTINGS + ".synonyms.*"),
             d -> d.path().matches(".*\\[min.insync.replicas].config_source|.*\\[flush.ms].value"),
             d -> d.path().matches(".*\\[consumer.assign(ment.interval.ms|or.offload.enable)].(value|config_source)"),
-            d -> d.is(SETTINGS, ".*name=(share|errors.deadletterqueue)\\..*", "absent")),
+            d -> d.path().matches(".*\\[errors.deadletterqueue.copy.record.enable].value")),
         row("Invalid values of settings and quotas",
             d -> d.isError(ALTER + "|CreateTopics", "NONE", "INVALID_CONFIG")
                 && d.after("retention.bytes=-5", "min.cleanable.dirty.ratio=NaN", "cleanup.policy=delete,delete"),
