@@ -22,7 +22,7 @@ PATH=$PATH:/usr/sbin # Where Debian has it.
 # shellcheck source=scripts/bench/measure.sh
 source "$root/scripts/bench/measure.sh"
 maven_libraries "$work/jnats" io.nats:jnats:2.20.5
-libraries=$work/classes:$kafka_libraries/*:$work/jnats/*
+libraries="$work/classes:$kafka_libraries/*:$work/jnats/*"
 javac -cp "$libraries" -d "$work/classes" "$root"/scripts/bench/queues/*.java
 
 servers=()
@@ -41,7 +41,7 @@ fi
 if [[ $systems == *nats* ]]; then
   rm -rf "$work/nats"
   nats-server --addr 127.0.0.1 --port 30001 --jetstream --store_dir "$work/nats" >"$work/nats.log" 2>&1 </dev/null &
-  pids=([1]=$!)
+  pids=([1]="$!")
   disown "$!"
   started nats 127.0.0.1:30001 $((records / 10))
   await_line 'Server is ready' "$work/nats.log" 20
