@@ -148,6 +148,22 @@ final class QueueCommand implements Runnable {
   }
 
   private void acceptDeadLetters(Admin admin, TopicName topic) throws InterruptedException {
+    AdminSession.unless(
+            ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+            admin.describeTopics(List.of(topic)).map(all -> all.get(0)))
+        .filter(
+            found ->
+                found
+                    .settings()
+                    .getOrDefault(TopicSettings.CLEANUP_POLICY.name(), "")
+                    .contains("compact"))
+        .ifPresent(
+            found -> {
+              throw new StreamException(
+                  ErrorCode.INVALID_CONFIG,
+                  "topic '%s' is compacted, which would remove dead letters; choose another"
+                      .formatted(topic));
+            });
     Map<String, String> accepting = Map.of(TopicSettings.DEAD_LETTERS.name(), "true");
     if (AdminSession.unless(
             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, admin.alterTopic(topic, accepting))

@@ -16,6 +16,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.OwnShareSettings;
+import io.millrace.model.share.DeadLetterCause;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.record.RecordHeader;
 import io.vertx.core.Vertx;
@@ -265,6 +266,9 @@ final class QueueRequeueCommand implements Callable<Integer> {
       }
       spec.commandLine().getErr().println("millrace: left out: " + problem);
     }
+    // With that header the record would be a dead letter again at once.
+    boolean hadInvalidTime =
+        DeadLetterCause.INVALID_DUE_TIME.sentence().equals(header(letter, QueueHeaders.MESSAGE));
     return whole.map(
         record ->
             new ProducerRecord(
@@ -274,6 +278,8 @@ final class QueueRequeueCommand implements Callable<Integer> {
                 record.key(),
                 record.value(),
                 record.headers().stream()
+                    .filter(
+                        header -> !hadInvalidTime || !header.key().equals(QueueHeaders.DELIVER_AT))
                     .filter(header -> !header.key().startsWith(QueueHeaders.DEAD_LETTER_PREFIX))
                     .toList()));
   }

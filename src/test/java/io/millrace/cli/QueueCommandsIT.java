@@ -245,11 +245,38 @@ class QueueCommandsIT {
   }
 
   @Test
+  void shouldRequeueARecordWithoutItsInvalidDueTime() throws Exception {
+    // given
+    broker.done("topic", "create", "timed", "--partitions", "1");
+    broker.done(
+        "queue", "set", "timed", "share.schedule.enable=true", "--dead-letter-topic", "timed.dead");
+    try (BlockingProducer producer =
+        BlockingProducer.open(Map.of("bootstrap.servers", broker.address()))) {
+      producer
+          .send(
+              ProducerRecord.ofText("timed", null, "bad")
+                  .withHeaders(List.of(RecordHeader.ofText("deliver-at", "soon"))))
+          .get();
+      producer.send(ProducerRecord.ofText("timed", null, "good")).get();
+    }
+    assertThat(work("timed", 1, AcknowledgeType.ACCEPT)).containsExactly("good");
+    awaitFigure("timed", "dead", 1);
+
+    // when
+    broker.done("queue", "requeue", "timed");
+
+    // then
+    assertThat(work("timed", 1, AcknowledgeType.ACCEPT)).containsExactly("bad");
+  }
+
+  @Test
   void shouldKeepDeadLettersOutOfACompactedTopic() throws Exception {
     // given
     fill("kept", 1);
-    broker.done("topic", "create", "kept.dead", "--config", "cleanup.policy=compact");
     broker.done("queue", "set", "kept", "--dead-letter-topic", "kept.dead");
+    broker.done("topic", "alter", "kept.dead", "--config", "cleanup.policy=compact");
+    assertThat(broker.talk("queue", "set", "other", "--dead-letter-topic", "kept.dead").err())
+        .contains("is compacted");
 
     // when
     work("kept", 1, AcknowledgeType.REJECT);
