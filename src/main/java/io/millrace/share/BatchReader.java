@@ -1,6 +1,7 @@
 package io.millrace.share;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
@@ -54,7 +55,7 @@ final class BatchReader {
     log.read(
         plan.firstOffset(),
         readBytes,
-        config.isolation(),
+        plan.isOfKeys() ? Isolation.UNCOMMITTED : config.isolation(),
         result -> {
           RecordSlice slice = result.slice().orElse(null);
           if (slice != null) {

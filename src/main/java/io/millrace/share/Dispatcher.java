@@ -244,6 +244,11 @@ final class Dispatcher {
     @Override
     public void onBatches(RecordSlice slice, List<Batch> batches) {
       partition.obstacles().clear(ShareObstacle.UNREADABLE);
+      if (plan.isOfKeys()) {
+        scan.readKeys(plan.firstOffset(), batches);
+        done();
+        return;
+      }
       boolean isNew = batches.get(batches.size() - 1).lastOffset() >= partition.backlog().end();
       scan.apply(plan.firstOffset(), batches);
       if (turn == delivery && !take(slice, batches, isNew)) {

@@ -32,8 +32,14 @@ final class ShareScan {
    * A range of offsets to read.
    *
    * @param lastOffset inclusive; it may be beyond the log's end
+   * @param isOfKeys whether it only reads the keys that records hold. It sees aborted records too,
+   *     which may have been given out before the group skipped them
    */
-  record Plan(long firstOffset, long lastOffset) {}
+  record Plan(long firstOffset, long lastOffset, boolean isOfKeys) {
+    Plan(long firstOffset, long lastOffset) {
+      this(firstOffset, lastOffset, false);
+    }
+  }
 
   /**
    * @param mayGrow tells whether there is memory for the state of more records
@@ -58,7 +64,7 @@ final class ShareScan {
     }
     long unkeyed = backlog.firstUnkeyed();
     if (unkeyed != Runs.NONE) {
-      return unkeyed < from ? null : new Plan(unkeyed, unkeyed + MAX_GAP);
+      return unkeyed < from ? null : new Plan(unkeyed, unkeyed + MAX_GAP, true);
     }
     int most = (int) Math.min(wanted, partition.freeLocks());
     partition.onTime(most);
@@ -120,8 +126,7 @@ final class ShareScan {
    */
   void apply(long from, List<Batch> batches) {
     if (backlog.firstUnkeyed() != Runs.NONE) {
-      readKeys(from, batches);
-      return;
+      return; // Key order has begun meanwhile.
     }
     boolean scans = backlog.firstUnread() >= from;
     long next = from;
@@ -151,7 +156,8 @@ final class ShareScan {
     }
   }
 
-  private void readKeys(long from, List<Batch> batches) {
+  /** Applies the batches of a plan that is of keys. */
+  void readKeys(long from, List<Batch> batches) {
     if (backlog.firstUnkeyed() < from) {
       return;
     }
