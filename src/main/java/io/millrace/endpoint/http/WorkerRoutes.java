@@ -13,6 +13,8 @@ import io.millrace.endpoint.session.QueueTake;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -65,6 +67,7 @@ final class WorkerRoutes implements HttpRoutes {
   }
 
   private void take(RoutingContext context, ClientAccess access) {
+    access.require(Operation.READ, ResourceType.GROUP, context.pathParam("group"));
     JsonMembers body = JsonMembers.of(context);
     QueueTake.Options options =
         new QueueTake.Options(
@@ -101,6 +104,7 @@ final class WorkerRoutes implements HttpRoutes {
 
   /** The items and the answer have the form that they have in the stream protocol. */
   private void acknowledge(RoutingContext context, ClientAccess access) {
+    access.require(Operation.READ, ResourceType.GROUP, context.pathParam("group"));
     JsonMembers body = JsonMembers.of(context);
     JsonObject message =
         JsonObject.of(
