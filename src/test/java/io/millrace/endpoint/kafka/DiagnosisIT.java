@@ -180,13 +180,20 @@ class DiagnosisIT {
       }
       producer.flush();
       readOne(quick);
-      readOne(slow);
 
-      // when
-      String first = why("group of-flights");
-
-      // then
-      assertThat(first).startsWith("One of its 2 members is slow: slow at 127.0.0.1 ");
+      // when // then: a periodic look between its commit and the question would find it stopped
+      KafkaCluster.until(
+          "it is known to be slow",
+          () -> {
+            producer
+                .send(
+                    new ProducerRecord<>(
+                        "flights", slow.assignment().iterator().next().partition(), null, "more"))
+                .get();
+            readOne(slow);
+            return why("group of-flights")
+                .startsWith("One of its 2 members is slow: slow at 127.0.0.1 ");
+          });
       // Answers are kept for a while; another look sees what has not moved.
       KafkaCluster.until(
           "it is known to have stopped",

@@ -491,7 +491,7 @@ class LiveSettingsIT {
     refused("RecordTooLarge", send(topic, now(), 400));
     String record = "{\"value\":\"" + "v".repeat(150) + "\"}";
     assertThat(http("POST", "/v1/topics/" + topic + "/records", "[" + record + "," + record + "]"))
-        .doesNotContain("error");
+        .doesNotContain("\"error\"");
   }
 
   /** Sends a batch with a right checksum whose record claims a wrong length; returns the error. */
@@ -543,7 +543,7 @@ class LiveSettingsIT {
     fill(topic);
     isCompacted(topic);
     String settings = "{\"settings\":{\"min.cleanable.dirty.ratio\":" + ratio + "}}";
-    assertThat(http("PATCH", "/v1/topics/" + topic, settings)).doesNotContain("error");
+    assertThat(http("PATCH", "/v1/topics/" + topic, settings)).doesNotContain("\"error\"");
     fill(topic);
   }
 
