@@ -105,7 +105,7 @@ transfers transfers
 
 offers_queues blocked
 post /v1/topics/$TAKEN/records '[{"value":"after"}]' >/dev/null
-[[ $(scripts/millrace consume -b "$(bootstrap 1 2 3)" $TAKEN --max 2 | xargs) == 'before after' ]]
+[[ $(scripts/millrace consume -b "$(bootstrap 1 2 3)" $TAKEN --max 2 --format raw | xargs) == 'before after' ]]
 say "a user's topic $TAKEN is kept, and queues are refused for it"
 ask 1 /v1/topics/$TAKEN -X DELETE --fail >/dev/null
 offers_queues yes
