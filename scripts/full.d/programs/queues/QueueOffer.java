@@ -32,7 +32,7 @@ final class QueueOffer {
       QueueClients.require(hasApis == isOffered && hasFeature == isOffered,
           node + " lists the APIs of share groups: " + hasApis + ", share.version: " + hasFeature);
     }
-    QueueClients queue = new QueueClients(args[0], "offered-queue");
+    QueueClients queue = new QueueClients(args[0], "queue-" + args[1]);
     try {
       queue.configure("share.auto.offset.reset=earliest", "share.order=key");
       QueueClients.require(isOffered, "the settings of a queue are taken");
