@@ -55,6 +55,12 @@ public final class Features {
   /** Clients can be workers of queues: all nodes of the cluster know them. */
   public static final String QUEUES = "queues";
 
+  /** The server knows subscribeFiltered: conditions, selected fields and tables. */
+  public static final String FILTERS = "filters";
+
+  /** The server knows getLatest and produceIf. */
+  public static final String KEYS = "keys";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

@@ -21,6 +21,7 @@ import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
+import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.CreatePartitions;
 import io.millrace.protocol.stream.message.CreateReplicatedTopic;
@@ -47,6 +48,7 @@ import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
 import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.Goaway;
@@ -55,6 +57,7 @@ import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupsListed;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.LatestReply;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
 import io.millrace.protocol.stream.message.LinksDescribed;
@@ -78,10 +81,12 @@ import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.ProblemsDescribed;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducerInitialized;
+import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
 import io.millrace.protocol.stream.message.QueueDescribed;
@@ -104,6 +109,7 @@ import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.SwitchLink;
@@ -141,13 +147,19 @@ public enum MessageType {
   PRODUCE(Produce::new),
   PRODUCE_RECORDS(ProduceRecords::new),
   PRODUCED(Produced::new),
+  PRODUCE_IF(ProduceIf::new),
+  CONDITION_FAILED(ConditionFailed::new),
+  GET_LATEST(GetLatest::new),
+  LATEST_REPLY(LatestReply::new),
   PRODUCE_TRANSACTION(ProduceTransaction::new),
   TRANSACTION_PRODUCED(TransactionProduced::new),
   SUBSCRIBE(Subscribe::new),
+  SUBSCRIBE_FILTERED(SubscribeFiltered::new),
   SUBSCRIBED(Subscribed::new),
   CREDIT(Credit::new),
   RECORDS(Records::new),
   CAUGHT_UP(CaughtUp::new),
+  PROGRESS(Progress::new),
   GAP(Gap::new),
   PAUSE(Pause::new),
   RESUME(Resume::new),

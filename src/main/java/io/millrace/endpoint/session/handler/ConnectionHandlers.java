@@ -82,6 +82,8 @@ final class ConnectionHandlers {
                 Features.GROUP_PRINCIPALS,
                 Features.LINKS,
                 Features.QUEUE_ADMIN,
+                Features.FILTERS,
+                Features.KEYS,
                 Features.AUTH));
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);
