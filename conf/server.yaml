@@ -28,6 +28,9 @@
 # Memory for topics, groups, offsets, transactional ids and schemas; more is refused. 0 for 1/2 of the heap. [long, bytes, 0 or more]
 #state.memory.bytes: 0
 
+# Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap. [long, bytes, 0 or more]
+#key.index.memory.bytes: 0
+
 # Memory for requests that are being received or processed; beyond it sockets pause. 0 for 1/4 of direct memory, at least 32 MiB. [long, bytes, 0 or more]
 #request.memory.bytes: 0
 

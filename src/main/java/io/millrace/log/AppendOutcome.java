@@ -34,6 +34,9 @@ public sealed interface AppendOutcome {
    */
   record Unverified(long producerId, short producerEpoch) implements AppendOutcome {}
 
+  /** A client's condition does not hold; nothing was written. */
+  record Conflict(String reason, long actualOffset) implements AppendOutcome {}
+
   /**
    * Nothing was written.
    *

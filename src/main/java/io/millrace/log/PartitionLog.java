@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log of one partition. Invariants, checked in production: {@code startOffset <=
@@ -45,7 +46,13 @@ public interface PartitionLog {
    * buffer; base offset and epoch are set in place, as are the newest timestamp and the CRC if the
    * header was wrong or the topic uses LogAppendTime.
    */
-  AppendOutcome append(ByteBuffer batch, int leaderEpoch, AppendOrigin origin);
+  default AppendOutcome append(ByteBuffer batch, int leaderEpoch, AppendOrigin origin) {
+    return append(batch, leaderEpoch, origin, Precondition.NONE);
+  }
+
+  /** Appends as above, if the batch is valid, is no duplicate, and then meets the precondition. */
+  AppendOutcome append(
+      ByteBuffer batch, int leaderEpoch, AppendOrigin origin, Precondition precondition);
 
   /** Appends a client's batch. */
   default AppendOutcome append(ByteBuffer batch, int leaderEpoch) {
@@ -189,6 +196,15 @@ public interface PartitionLog {
    * call is refused.
    */
   LogTask<?> close();
+
+  /** The last check before a batch is written. */
+  @FunctionalInterface
+  interface Precondition {
+    Precondition NONE = batch -> null;
+
+    /** Null if the batch may be written; otherwise the outcome of its append. */
+    @Nullable AppendOutcome check(ByteBuffer batch);
+  }
 
   /** A record's offset and timestamp. */
   record TimestampOffset(long timestampMs, long offset, int leaderEpoch) {}

@@ -158,6 +158,15 @@ final class TopicRules {
                   + " transactional ids have their state",
               name, present));
     }
+    // A mirror follows its source, which places the keys.
+    if (topic.settings().get(TopicSettings.KEY_INDEX_ENABLE) && topic.readOnlyMirror().isEmpty()) {
+      return new Deny<>(
+          ErrorCode.INVALID_PARTITIONS,
+          String.format(
+              "topic '%s' keeps its %s partitions while it has %s: with more, keys would be written"
+                  + " to other partitions than their earlier records",
+              name, present, TopicSettings.KEY_INDEX_ENABLE));
+    }
     if (totalPartitions <= present) {
       return new Deny<>(
           ErrorCode.INVALID_PARTITIONS,

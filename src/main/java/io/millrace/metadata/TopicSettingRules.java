@@ -95,6 +95,10 @@ final class TopicSettingRules {
     if (Boolean.parseBoolean(takesDeadLetters) && !state.cluster().supports(Feature.QUEUES)) {
       throw unreadable(TopicSettings.DEAD_LETTERS.name(), "true");
     }
+    String indexesKeys = changes.get(TopicSettings.KEY_INDEX_ENABLE.name());
+    if (indexesKeys != null && !state.cluster().supports(Feature.KEY_INDEX)) {
+      throw unreadable(TopicSettings.KEY_INDEX_ENABLE.name(), indexesKeys);
+    }
     if (!state.cluster().supports(Feature.SCHEMA_REGISTRY)) {
       changes.forEach(
           (changed, value) -> {

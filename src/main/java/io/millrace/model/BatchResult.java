@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param error NONE if the batch is appended and its acks are satisfied
  * @param reason what was wrong and what was expected; empty if nothing was
- * @param baseOffset the offset of the first record, -1 on error
+ * @param baseOffset the offset of the first record, -1 on error; but see {@link #actualOffset}
  * @param logAppendTimeMs the broker's time with message.timestamp.type=LogAppendTime, else -1
  * @param logStartOffset the partition's log start offset, -1 if unknown: with UNKNOWN_PRODUCER_ID
  *     it tells a producer whether its records were deleted, so that it can continue
@@ -40,6 +40,18 @@ public record BatchResult(
 
   public static BatchResult failed(ErrorCode error, String reason, List<RecordError> recordErrors) {
     return new BatchResult(error, reason, -1, -1, -1, -1, recordErrors);
+  }
+
+  /** The result of a batch whose {@link ClientCondition} does not hold. */
+  public static BatchResult conflict(String reason, long actualOffset) {
+    return new BatchResult(ErrorCode.APPEND_CONDITION_FAILED, reason, actualOffset, -1, -1, -1);
+  }
+
+  /**
+   * After a {@link #conflict}: the key's latest offset, -1 if it is absent, or the log end offset.
+   */
+  public long actualOffset() {
+    return baseOffset;
   }
 
   /** A copy with the partition's log start offset. */

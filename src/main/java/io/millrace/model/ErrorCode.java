@@ -106,7 +106,7 @@ public enum ErrorCode {
   APPEND_CONDITION_FAILED(
       71,
       false,
-      "The log's leader epoch or end offset differs from the one that the append requires."),
+      "The key's latest offset, or the log's end, differs from the one that the append requires."),
   MEMBER_TOO_SLOW(
       72, false, "The client did not acknowledge or commit within max.poll.interval.ms."),
   NOT_CONTROLLER(73, true, "This node is not the cluster's controller."),
@@ -158,7 +158,10 @@ public enum ErrorCode {
       false,
       "The worker does not hold the record: its lock has ended, or it was acknowledged before."),
   FENCED_STATE_EPOCH(
-      103, true, "The state of the queue was reset, deleted, or taken over by another leader.");
+      103, true, "The state of the queue was reset, deleted, or taken over by another leader."),
+  KEY_INDEX_BEHIND(
+      104, true, "The key index is being built, or the key's latest record is not committed yet."),
+  KEY_INDEX_FULL(105, false, "The partition's key index did not fit into key.index.memory.bytes.");
 
   private final int id;
   private final boolean retriable;

@@ -38,7 +38,10 @@ public enum Feature {
   /** Links copy the topics of other clusters. */
   LINKS(7),
   /** Share groups (KIP-932) read topics as queues. */
-  QUEUES(7);
+  QUEUES(7),
+
+  /** Topics may have a key index, and clients may append under conditions. */
+  KEY_INDEX(7);
 
   private final int version;
 

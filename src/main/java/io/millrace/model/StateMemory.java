@@ -46,7 +46,10 @@ public final class StateMemory {
     /** The transactional ids of this node's coordinators. */
     TRANSACTIONS,
     /** The state of queues in this node's coordinators and in the partitions that it leads. */
-    QUEUES;
+    QUEUES,
+
+    /** The key indexes of this node's replicas. */
+    KEYS;
 
     @Override
     public String toString() {
@@ -110,6 +113,14 @@ public final class StateMemory {
   public boolean isFull(Kind kind, long ownLimitBytesOfKind) {
     return bytes(kind) >= ownLimitBytesOfKind
         || (bytes(kind) > limitBytes / 10 && usedBytes() >= limitBytes);
+  }
+
+  /**
+   * Whether a kind may take so many more bytes: within the budget, or as long as it takes less than
+   * a tenth of it.
+   */
+  public boolean hasRoom(Kind kind, long sizeBytes) {
+    return bytes(kind) + sizeBytes <= limitBytes / 10 || usedBytes() + sizeBytes <= limitBytes;
   }
 
   /** Whether this is so little that each coordinator may have it for open transactions. */
@@ -228,6 +239,7 @@ public final class StateMemory {
     return bytes(Kind.TOPICS)
         + bytes(Kind.SETTINGS)
         + bytes(Kind.SCHEMAS)
+        + bytes(Kind.KEYS)
         + coordinatedBytes()
         + otherBytes;
   }

@@ -6,7 +6,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
-import io.millrace.model.ErrorCode;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
@@ -61,6 +61,7 @@ public final class Partition {
   private final PartitionMirror mirror;
   private SettingValues settings;
   private boolean isWrittenByServer;
+  private @Nullable KeyIndex keyIndex;
   private @Nullable PartitionImage followed;
   private @Nullable PartitionImage afterTruncation;
   private Optional<String> offline = Optional.empty();
@@ -120,6 +121,15 @@ public final class Partition {
   /** The partition as a copy of another cluster's. */
   public PartitionMirror mirror() {
     return mirror;
+  }
+
+  /** Null unless the topic has key.index.enable. */
+  public @Nullable KeyIndex keyIndex() {
+    return keyIndex;
+  }
+
+  void setKeyIndex(@Nullable KeyIndex index) {
+    keyIndex = index;
   }
 
   ReplicaRole role() {
@@ -327,6 +337,12 @@ public final class Partition {
     return appender.append(batch, acks, origin, condition, listener);
   }
 
+  /** Appends a client's batch with acks=all if its condition holds; otherwise as above. */
+  public boolean append(
+      ByteBuffer batch, ClientCondition condition, BatchResult.Listener listener) {
+    return appender.append(batch, condition, listener);
+  }
+
   /**
    * Appends a batch of a transaction. If it would begin one here, it waits until the transaction's
    * coordinator is asked; then it counts as a pending acknowledgement.
@@ -403,18 +419,12 @@ public final class Partition {
       return new RecordDeletion.Refused(refused.get().error(), refused.get().reason());
     }
     long stable = lastStableOffset();
+    long end = highWatermark();
     long target = beforeOffset == -1 ? stable : beforeOffset;
     Optional<RecordDeletion.Refused> wrong =
         mirror
-            .readOnly()
-            .map(
-                origin ->
-                    new RecordDeletion.Refused(
-                        ErrorCode.POLICY_VIOLATION, origin.refusal(name.topic())))
-            .or(
-                () ->
-                    RecordDeletion.refusal(
-                        name.topic(), settings, target, stable, highWatermark()));
+            .refuseDeletion()
+            .or(() -> RecordDeletion.refusal(name.topic(), settings, target, stable, end));
     if (wrong.isPresent()) {
       return wrong.get();
     }

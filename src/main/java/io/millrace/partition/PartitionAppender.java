@@ -1,10 +1,12 @@
 package io.millrace.partition;
 
 import io.millrace.log.AppendOutcome;
+import io.millrace.log.PartitionLog.Precondition;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.record.BatchHeader;
@@ -58,6 +60,22 @@ final class PartitionAppender {
       AppendOrigin origin,
       Optional<AppendCondition> condition,
       BatchResult.Listener listener) {
+    return append(batch, acks, origin, condition, Precondition.NONE, listener);
+  }
+
+  /** Appends a client's batch with acks=all if its condition holds; returns as above. */
+  boolean append(ByteBuffer batch, ClientCondition condition, BatchResult.Listener listener) {
+    Precondition check = new ConditionCheck(partition, condition);
+    return append(batch, Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), check, listener);
+  }
+
+  private boolean append(
+      ByteBuffer batch,
+      Acks acks,
+      AppendOrigin origin,
+      Optional<AppendCondition> condition,
+      Precondition precondition,
+      BatchResult.Listener listener) {
     LeaderRole leading = partition.leading();
     if (leading == null || (acks != Acks.ALL && !partition.hasLease())) {
       listener.onProduced(unavailable());
@@ -71,8 +89,13 @@ final class PartitionAppender {
       return true;
     }
     int sizeBytes = batch.remaining();
-    AppendOutcome outcome = partition.log().append(batch, partition.leaderEpoch(), origin);
+    AppendOutcome outcome =
+        partition.log().append(batch, partition.leaderEpoch(), origin, precondition);
     if (outcome instanceof AppendOutcome.Appended appended) {
+      KeyIndex keys = partition.keyIndex();
+      if (keys != null) {
+        keys.onAppended(batch, appended.baseOffset(), appended.lastOffset() + 1);
+      }
       if (origin.isMarker()) {
         gate.onMarker(ended(batch, origin));
       }
@@ -87,6 +110,8 @@ final class PartitionAppender {
           acks, original.baseOffset(), original.lastOffset(), original.logAppendTimeMs(), listener);
       acknowledgements.committed(current.highWatermark());
       acknowledgements.durable(partition.log().durableEndOffset());
+    } else if (outcome instanceof AppendOutcome.Conflict conflict) {
+      listener.onProduced(BatchResult.conflict(conflict.reason(), conflict.actualOffset()));
     } else if (outcome instanceof AppendOutcome.Refused wrong) {
       listener.onProduced(BatchResult.failed(wrong.error(), wrong.reason(), wrong.recordErrors()));
       partition.checkHealth();

@@ -93,6 +93,13 @@ public final class PartitionMirror {
     return task;
   }
 
+  /** Why clients may not delete records, as long as the topic is a mirror. */
+  Optional<RecordDeletion.Refused> refuseDeletion() {
+    return readOnly()
+        .map(origin -> origin.refusal(partition.name().topic()))
+        .map(reason -> new RecordDeletion.Refused(ErrorCode.POLICY_VIOLATION, reason));
+  }
+
   /** The leader's answer to a batch that it does not append now; null if it may. */
   @Nullable BatchResult refuse(AppendOrigin origin) {
     MirrorImage mirror = image;

@@ -165,6 +165,10 @@ public final class PartitionReplication {
   public void onTruncated() {
     partition.changed();
     truncating = false;
+    KeyIndex keys = partition.keyIndex();
+    if (keys != null) {
+      keys.onTruncated();
+    }
     FollowerRole following = partition.following();
     if (following != null) {
       following.replica().onTruncated(partition.log().endOffset());

@@ -16,6 +16,8 @@ import java.util.OptionalLong;
  * <p>Threading: stateless; blocks for compression only.
  */
 public final class BatchRewriter {
+  private static final int MAX_PLAIN_RECORD_BYTES = 1 << 20;
+
   private BatchRewriter() {}
 
   /**
@@ -67,6 +69,38 @@ public final class BatchRewriter {
   }
 
   /**
+   * The batch with only the reader's present record. It is compressed only if the batch is and the
+   * record is large, so that it is never much larger than a batch may be.
+   *
+   * @param record a reader of the batch at {@code at}
+   */
+  public static ByteBuffer only(ByteBuffer batch, int at, RecordReader record) {
+    ByteBuffer body = record.body();
+    CompressionType compression =
+        body.remaining() <= MAX_PLAIN_RECORD_BYTES
+            ? CompressionType.NONE
+            : CompressionType.ofId(BatchHeader.compressionId(batch, at));
+    RecordOutput output =
+        new RecordOutput(
+            compression,
+            BatchHeader.SIZE_BYTES
+                + Varints.MAX_INT_BYTES
+                + Math.min(body.remaining(), MAX_PLAIN_RECORD_BYTES));
+    write(output, body);
+    return finish(output, batch, at, 1, compression);
+  }
+
+  private static ByteBuffer finish(
+      RecordOutput output, ByteBuffer batch, int at, int recordCount, CompressionType compression) {
+    ByteBuffer result = output.finish();
+    copyHeader(batch, at, result, recordCount);
+    int others = BatchHeader.attributes(batch, at) & ~BatchHeader.COMPRESSION_MASK;
+    result.putShort(BatchHeader.ATTRIBUTES, (short) (others | compression.id()));
+    BatchHeader.updateCrc(result, 0);
+    return result;
+  }
+
+  /**
    * The same batch with another compression.
    *
    * @param decompressionBudgetBytes as for {@link RecordReader#of}
@@ -83,12 +117,7 @@ public final class BatchRewriter {
       output.close();
       throw e;
     }
-    ByteBuffer result = output.finish();
-    copyHeader(batch, at, result, BatchHeader.recordCount(batch, at));
-    int others = BatchHeader.attributes(batch, at) & ~BatchHeader.COMPRESSION_MASK;
-    result.putShort(BatchHeader.ATTRIBUTES, (short) (others | target.id()));
-    BatchHeader.updateCrc(result, 0);
-    return result;
+    return finish(output, batch, at, BatchHeader.recordCount(batch, at), target);
   }
 
   /**
@@ -119,12 +148,7 @@ public final class BatchRewriter {
       output.close();
       throw e;
     }
-    ByteBuffer result = output.finish();
-    copyHeader(batch, at, result, count);
-    int attributes = BatchHeader.attributes(batch, at) & ~BatchHeader.COMPRESSION_MASK;
-    result.putShort(BatchHeader.ATTRIBUTES, (short) attributes);
-    BatchHeader.updateCrc(result, 0);
-    return result;
+    return finish(output, batch, at, count, CompressionType.NONE);
   }
 
   /** The batch without its records, which preserves its producer's state. */

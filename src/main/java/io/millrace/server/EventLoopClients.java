@@ -10,6 +10,7 @@ import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.BusTransactionClient;
 import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
@@ -104,6 +105,7 @@ final class EventLoopClients {
     return new Clients(
         partitions,
         local,
+        partitions.keys(),
         partitions.shares(changes::image),
         local.shares(changes::image),
         new ShareStateClient(loop, changes, shareAdmission, settings),
@@ -141,6 +143,7 @@ final class EventLoopClients {
   record Clients(
       PartitionClient partitions,
       PartitionClient localPartitions,
+      KeyClient keys,
       ShareClient shares,
       ShareClient localShares,
       ShareStateClient shareStates,

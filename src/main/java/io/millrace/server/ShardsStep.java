@@ -6,6 +6,7 @@ import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
@@ -56,6 +57,7 @@ final class ShardsStep implements StartStep {
   private @Nullable TypedBus bus;
   private @Nullable DirectoryLogs logs;
   private @Nullable TopicMeters topicMeters;
+  private @Nullable NodeKeyIndexes keyIndexes;
 
   /**
    * @param replication the shards' connection to the cluster, requested when they start
@@ -114,6 +116,10 @@ final class ShardsStep implements StartStep {
     return Objects.requireNonNull(topicMeters, "the shards have not started");
   }
 
+  NodeKeyIndexes keyIndexes() {
+    return Objects.requireNonNull(keyIndexes, "the shards have not started");
+  }
+
   @Override
   public void start() throws Exception {
     OpenFiles.ofProcess().warning().ifPresent(LOG::warn);
@@ -130,6 +136,9 @@ final class ShardsStep implements StartStep {
     topicMeters = meters;
     NodeCompaction compaction =
         new NodeCompaction(settings, loops.metrics(), new SecureRandom()::nextLong);
+    keyIndexes =
+        new NodeKeyIndexes(
+            settings, shares.memory(), loops.metrics(), new SecureRandom()::nextLong);
     ReplicationEnvironment parts = replication.get();
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
@@ -144,6 +153,7 @@ final class ShardsStep implements StartStep {
               loops.metrics(),
               meters,
               compaction,
+              keyIndexes(),
               parts,
               transactions,
               check,

@@ -7,6 +7,7 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.share.ShareStatus;
 import io.millrace.record.ReadResult;
@@ -38,6 +39,11 @@ public final class FailedRequest {
       OffsetResult failed = OffsetResult.failed(ERROR, ERROR.sentence());
       return Optional.of(
           new ShardReply.OffsetsFound(id, find.entries().stream().map(e -> failed).toList()));
+    }
+    if (request instanceof ShardRequest.FindKeys find) {
+      KeyResult failed = KeyResult.failed(ERROR, ERROR.sentence());
+      return Optional.of(
+          new ShardReply.KeysFound(id, find.partitions().stream().map(e -> failed).toList()));
     }
     if (request instanceof ShardRequest.DescribeLogs describe) {
       LogsReply.Result failed = LogsReply.Result.failed(ERROR, ERROR.sentence());

@@ -38,6 +38,7 @@ public final class NodeGateway extends VerticleBase {
         new PeerRequests(
             partitions,
             partitions.shares(environment.latest()::get),
+            partitions.keys(),
             new Outbox(toPeers),
             environment.time());
     requests = taken;

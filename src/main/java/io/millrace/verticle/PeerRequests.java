@@ -1,5 +1,6 @@
 package io.millrace.verticle;
 
+import io.millrace.bus.client.BusKeyClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.request.Caller;
@@ -29,11 +30,18 @@ final class PeerRequests {
 
   private final PartitionClient partitions;
   private final ShareClient shares;
+  private final BusKeyClient keys;
   private final Outbox outbox;
   private final TimeSource time;
   private final Map<Caller, PartitionClient.Waiting> waiting = new HashMap<>();
 
-  PeerRequests(PartitionClient partitions, ShareClient shares, Outbox outbox, TimeSource time) {
+  PeerRequests(
+      PartitionClient partitions,
+      ShareClient shares,
+      BusKeyClient keys,
+      Outbox outbox,
+      TimeSource time) {
+    this.keys = keys;
     this.shares = shares;
     this.partitions = partitions;
     this.outbox = outbox;
@@ -51,6 +59,8 @@ final class PeerRequests {
         forgotten.cancel();
       }
     } else if (request instanceof ShardRequest.FindOffsets find) {
+      find(find);
+    } else if (request instanceof ShardRequest.FindKeys find) {
       find(find);
     } else if (request instanceof ShardRequest.DeleteRecords delete) {
       delete(delete);
@@ -179,6 +189,16 @@ final class PeerRequests {
         .onSuccess(
             found ->
                 reply(find, new ShardReply.OffsetsFound(find.correlationId(), found.results())));
+  }
+
+  private void find(ShardRequest.FindKeys find) {
+    keys.askOnce(
+            find.partitions(),
+            find.keys(),
+            find.withRecord(),
+            find.imageVersion(),
+            find.deadlineNanos())
+        .onSuccess(found -> reply(find, new ShardReply.KeysFound(find.correlationId(), found)));
   }
 
   private void delete(ShardRequest.DeleteRecords delete) {

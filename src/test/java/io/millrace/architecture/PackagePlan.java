@@ -81,8 +81,10 @@ final class PackagePlan {
               .importing("log", "record", "model.*"),
           row("log.segment", "the log in segments: files, indexes, recovery")
               .importing("log", "log.retention", "record", "model.*"),
+          row("log.keys", "the keys of a log in memory: digests, and maps to offsets")
+              .importing("log", "record", "model.*"),
           row("log.compaction", "the last record of each key")
-              .importing("log", "log.segment", "record", "model.*"),
+              .importing("log", "log.keys", "log.segment", "record", "model.*"),
           row("log.scrub", "reads cold segments again, to find damage early")
               .importing("log", "record", "model.*"),
           row("log.directory", "the data directory: lock, identity, checkpoints, its partitions")
@@ -92,7 +94,7 @@ final class PackagePlan {
           row("replication", "leader and follower roles, in-sync replicas, high watermark")
               .importing("record", "model.*"),
           row("partition", "one partition: its log, its role, its waiting acks and fetches")
-              .importing("log", "replication", "record", "model.*"),
+              .importing("log", "log.keys", "replication", "record", "model.*"),
           row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
               .importing("partition", "log", "log.segment", "log.directory", "model.*"),
           row("link", "what a mirror fetches and appends; which topics and ACLs come along")

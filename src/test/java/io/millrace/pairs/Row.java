@@ -37,6 +37,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -377,6 +378,23 @@ enum Row {
       Link link = trial.link().orElseThrow();
       link.checkReadOnly();
       link.awaitCopied();
+    }
+  },
+
+  KEYS(Feature.KEY_INDEX, TopicSettings.KEY_INDEX_ENABLE) {
+    @Override
+    void prepare(Trial trial) {
+      trial.set(TopicSettings.KEY_INDEX_ENABLE, true);
+    }
+
+    @Override
+    void act(Trial trial) {
+      Map<String, NewPartitions> more = Map.of(trial.topic(), NewPartitions.increaseTo(9));
+      if (!trial.isPromoted()) {
+        Trial.assertRefused(
+            () -> trial.cluster().kafka().createPartitions(more).all().get(),
+            ErrorCode.INVALID_PARTITIONS);
+      }
     }
   },
 

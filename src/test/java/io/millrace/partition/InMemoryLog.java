@@ -96,7 +96,8 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public AppendOutcome append(ByteBuffer batch, int leaderEpoch, AppendOrigin origin) {
+  public AppendOutcome append(
+      ByteBuffer batch, int leaderEpoch, AppendOrigin origin, Precondition precondition) {
     if (damage.isPresent()) {
       return new AppendOutcome.Refused(ErrorCode.STORAGE_ERROR, damage.get());
     }
@@ -108,7 +109,10 @@ public final class InMemoryLog implements PartitionLog {
     if (duplicate.isPresent()) {
       return duplicate.get();
     }
-    Optional<AppendOutcome> refused = transactions.check(batch, at, origin);
+    Optional<AppendOutcome> refused =
+        transactions
+            .check(batch, at, origin)
+            .or(() -> Optional.ofNullable(precondition.check(batch)));
     if (refused.isPresent()) {
       return refused.get();
     }

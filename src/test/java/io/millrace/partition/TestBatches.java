@@ -29,6 +29,34 @@ public final class TestBatches {
     return build(builder, records);
   }
 
+  /** A record for each text: {@code key=value}, {@code key} for a tombstone, {@code =value}. */
+  public static ByteBuffer keyed(String... records) {
+    return keyed(new RecordBatchBuilder(CompressionType.NONE, 256), records);
+  }
+
+  /** The same with a builder that has a compression or a producer. */
+  public static ByteBuffer keyed(RecordBatchBuilder builder, String... records) {
+    for (String record : records) {
+      String[] parts = record.split("=", 2);
+      builder.append(
+          1_700_000_000_000L,
+          parts[0].isEmpty() ? null : bytes(parts[0]),
+          parts.length == 1 ? null : bytes(parts[1]),
+          List.of());
+    }
+    return builder.build();
+  }
+
+  /** A builder for a batch of an idempotent producer. */
+  public static RecordBatchBuilder from(long producerId, int producerEpoch, int firstSequence) {
+    return new RecordBatchBuilder(CompressionType.NONE, 256)
+        .producer(producerId, (short) producerEpoch, firstSequence);
+  }
+
+  public static ByteBuffer bytes(String text) {
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+  }
+
   private static ByteBuffer build(RecordBatchBuilder builder, int records) {
     for (int i = 0; i < records; i++) {
       byte[] value = ("value-" + i).getBytes(StandardCharsets.UTF_8);

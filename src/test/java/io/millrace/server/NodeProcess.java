@@ -20,6 +20,7 @@ import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.LogMembers;
@@ -71,6 +72,7 @@ import io.millrace.verticle.shard.NoQueues;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ReplicationVerticle;
 import io.millrace.verticle.shard.ShardEnvironment;
+import io.millrace.verticle.shard.TestNode;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -381,6 +383,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     TopicMeters meters = new TopicMeters(Metrics.NONE);
     NodeCompaction compaction =
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
+    NodeKeyIndexes keyIndexes = TestNode.keyIndexes(settings);
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(
@@ -395,6 +398,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       Metrics.NONE,
                       meters,
                       compaction,
+                      keyIndexes,
                       replication,
                       () -> null,
                       BatchCheck.NONE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusNodeReportClient;
+import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.bus.request.Addresses;
@@ -15,7 +16,10 @@ import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.cluster.BusNode;
 import io.millrace.cluster.HostPort;
+import io.millrace.log.Batches;
 import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
@@ -24,11 +28,13 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.TestBatches;
+import io.millrace.record.LogRecord;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.millrace.testing.TestImage;
@@ -148,6 +154,32 @@ class NodeGatewayIT {
     assertThat(two.offset(all[0], OffsetsRequest.LATEST).offset()).isEqualTo(3);
     assertThat(TestNode.get(two.deleteRecords(all[0], 2))).isEqualTo(2);
     assertThat(two.offset(all[0], OffsetsRequest.EARLIEST).offset()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldLookUpKeysAndAppendUnderConditionsWhateverNodeLeads() {
+    // given
+    openGateway(ONE);
+    TopicImage plain = topic(ONE, TWO, ONE);
+    SettingValues indexed = TopicSettings.of(Map.of("key.index.enable", "true"));
+    TopicImage topic = new TopicImage(plain.id(), plain.name(), plain.partitions(), indexed, false);
+    PartitionId remote = publish(topic)[2];
+    TestNode two = nodes.get(TWO);
+    ClientCondition isAbsent = new ClientCondition.KeyOffset(-1);
+
+    // when
+    BatchResult won = two.produce(Acks.ALL, remote, TestBatches.keyed("a=1", "a=2"), isAbsent);
+    BatchResult lost = two.produce(Acks.ALL, remote, TestBatches.keyed("a=3"), isAbsent);
+    LatestRecord.Found found = (LatestRecord.Found) TestNode.get(two.latest(topic, "a"));
+
+    // then
+    assertThat(won.error()).isEqualTo(ErrorCode.NONE);
+    assertThat(lost.error()).isEqualTo(ErrorCode.APPEND_CONDITION_FAILED);
+    assertThat(lost.actualOffset()).isEqualTo(1);
+    assertThat(found.partition()).isEqualTo(2);
+    assertThat(Batches.recordsIn(found.batch()))
+        .map(LogRecord::value)
+        .containsExactly(TestBatches.bytes("2"));
   }
 
   @Test

@@ -112,6 +112,11 @@ public final class BusPartitionClient implements PartitionClient {
     return new BusShareClient(loop, ports, image);
   }
 
+  /** A client for the key indexes of the same partitions. */
+  public BusKeyClient keys() {
+    return new BusKeyClient(loop, ports, imageVersion);
+  }
+
   private void onImage() {
     List.copyOf(fetches).forEach(FetchCall::onImage);
     List.copyOf(produces).forEach(ProduceCall::onImage);

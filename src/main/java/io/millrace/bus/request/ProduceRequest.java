@@ -3,6 +3,7 @@ package io.millrace.bus.request;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.transaction.ProducerTransaction;
 import java.util.List;
@@ -24,16 +25,47 @@ public record ProduceRequest(
   /**
    * A batch for one partition.
    *
-   * @param condition the condition for appending the batch
+   * @param condition the server's own condition for appending the batch
    * @param origin who appends it
    * @param transaction of a client; without it, a batch that begins a transaction is refused
+   * @param clientCondition sent to other nodes, so only once all know {@link
+   *     io.millrace.model.Feature#KEY_INDEX}
    */
   public record Entry(
       PartitionId partition,
       OwnedBuffer batch,
       Optional<AppendCondition> condition,
       AppendOrigin origin,
-      Optional<ProducerTransaction> transaction) {
+      Optional<ProducerTransaction> transaction,
+      Optional<ClientCondition> clientCondition) {
+    public Entry {
+      if (clientCondition.isPresent()
+          && (condition.isPresent() || origin != AppendOrigin.CLIENT || transaction.isPresent())) {
+        throw new IllegalArgumentException("only a client's plain batch has a client's condition");
+      }
+    }
+
+    /** A batch without a client's condition. */
+    public Entry(
+        PartitionId partition,
+        OwnedBuffer batch,
+        Optional<AppendCondition> condition,
+        AppendOrigin origin,
+        Optional<ProducerTransaction> transaction) {
+      this(partition, batch, condition, origin, transaction, Optional.empty());
+    }
+
+    /** A client's batch that is appended if the client's condition holds; it needs acks=all. */
+    public Entry(PartitionId partition, OwnedBuffer batch, ClientCondition condition) {
+      this(
+          partition,
+          batch,
+          Optional.empty(),
+          AppendOrigin.CLIENT,
+          Optional.empty(),
+          Optional.of(condition));
+    }
+
     /** A batch without a transaction, or a marker. */
     public Entry(
         PartitionId partition,

@@ -2,6 +2,7 @@ package io.millrace.bus.request;
 
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.share.ShareStatus;
 import io.millrace.record.ReadResult;
@@ -74,6 +75,16 @@ public sealed interface ShardReply extends BusReply {
 
   /** One result per entry of the request, in its order. */
   record OffsetsFound(long correlationId, List<OffsetResult> results) implements ShardReply {}
+
+  /** One result per partition of the request, in its order. */
+  record KeysFound(long correlationId, List<KeyResult> results) implements ShardReply {
+    @Override
+    public long sizeBytes() {
+      return results.stream()
+          .mapToLong(each -> (long) Long.BYTES * each.offsets().size() + each.batch().remaining())
+          .sum();
+    }
+  }
 
   /**
    * The new log start offset, -1 on error.

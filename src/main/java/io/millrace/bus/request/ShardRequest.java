@@ -4,6 +4,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.share.ShareInspection;
 import java.util.List;
 
@@ -32,6 +33,11 @@ public sealed interface ShardRequest extends BusMessage {
       long imageVersion,
       long deadlineNanos)
       implements ShardRequest {
+    /** Whether a client has a condition for one of the batches. */
+    public boolean hasClientConditions() {
+      return entries.stream().anyMatch(entry -> entry.clientCondition().isPresent());
+    }
+
     /** Whether there is a marker or a batch of a transaction among the batches. */
     public boolean hasTransactions() {
       return entries.stream()
@@ -145,6 +151,27 @@ public sealed interface ShardRequest extends BusMessage {
     /** Whether a reader wants only committed records. */
     public boolean isOfCommitted() {
       return entries.stream().anyMatch(entry -> entry.isolation() == Isolation.COMMITTED);
+    }
+  }
+
+  /**
+   * Looks up the latest offsets of keys in each of the partitions; answered by {@link
+   * ShardReply.KeysFound}.
+   *
+   * @param withRecord whether the first key's record is wanted as well
+   */
+  record FindKeys(
+      long correlationId,
+      Address<ReplyBatch> replyTo,
+      List<PartitionId> partitions,
+      List<OpaqueBytes> keys,
+      boolean withRecord,
+      long imageVersion,
+      long deadlineNanos)
+      implements ShardRequest {
+    @Override
+    public long sizeBytes() {
+      return keys.stream().mapToLong(OpaqueBytes::size).sum();
     }
   }
 

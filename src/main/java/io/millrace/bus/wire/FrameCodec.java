@@ -112,9 +112,14 @@ final class FrameCodec {
     return message;
   }
 
-  /** Messages with transactions have schemas of their own, which earlier releases do not know. */
+  /**
+   * Messages with transactions or conditions have schemas of their own, which earlier releases do
+   * not know.
+   */
   private static @Nullable WireKind kindOf(Object sent) {
-    if (sent instanceof ShardRequest.Append append && append.hasTransactions()) {
+    if (sent instanceof ShardRequest.Append append && append.hasClientConditions()) {
+      return WireKind.CONDITIONAL_APPEND;
+    } else if (sent instanceof ShardRequest.Append append && append.hasTransactions()) {
       return WireKind.APPEND_TO_TRANSACTIONS;
     } else if (sent instanceof ShardRequest.Read read && read.isOfCommitted()) {
       return WireKind.READ_COMMITTED;

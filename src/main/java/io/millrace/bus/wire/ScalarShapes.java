@@ -15,6 +15,7 @@ import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.Scope;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /** The converters of values that are not composed of others. Most of them fill one field. */
 final class ScalarShapes {
   private static final int NONE = -1;
+  private static final int KEY_OFFSET = 0;
+  private static final int END_OFFSET = 1;
 
   /** Without a schema, the first of a type is used, and no optional ones. */
   private static final List<Scalar<?>> ALL =
@@ -125,6 +128,12 @@ final class ScalarShapes {
               ScalarShapes::writeCondition,
               ScalarShapes::readCondition,
               INT,
+              LONG),
+          optional(
+              ClientCondition.class,
+              ScalarShapes::writeClientCondition,
+              ScalarShapes::readClientCondition,
+              INT,
               LONG));
 
   private ScalarShapes() {}
@@ -189,6 +198,25 @@ final class ScalarShapes {
     return leaderEpoch == NONE && endOffset == NONE
         ? Optional.empty()
         : Optional.of(new AppendCondition(leaderEpoch, endOffset));
+  }
+
+  private static void writeClientCondition(WireOutput out, Optional<ClientCondition> condition) {
+    out.writeInt(
+        condition
+            .map(each -> each instanceof ClientCondition.KeyOffset ? KEY_OFFSET : END_OFFSET)
+            .orElse(NONE));
+    out.writeLong(condition.map(ClientCondition::offset).orElse((long) NONE));
+  }
+
+  private static Optional<ClientCondition> readClientCondition(WireInput in) throws IOException {
+    int kind = in.readInt();
+    long offset = in.readLong();
+    return switch (kind) {
+      case NONE -> Optional.empty();
+      case KEY_OFFSET -> Optional.of(new ClientCondition.KeyOffset(offset));
+      case END_OFFSET -> Optional.of(new ClientCondition.EndOffset(offset));
+      default -> throw WireFormatError.of("unknown kind of condition %s".formatted(kind));
+    };
   }
 
   private static Scalar<?> constants(Class<?> type) {

@@ -6,6 +6,7 @@ import io.millrace.bus.message.AppendRequest;
 import io.millrace.bus.message.ChangeAccessRequest;
 import io.millrace.bus.message.CommittedReadReply;
 import io.millrace.bus.message.CommittedReadRequest;
+import io.millrace.bus.message.ConditionalAppendRequest;
 import io.millrace.bus.message.ControllerAnswer;
 import io.millrace.bus.message.ControllerQuestion;
 import io.millrace.bus.message.ControllerRefusal;
@@ -16,6 +17,8 @@ import io.millrace.bus.message.DeleteRecordsRequest;
 import io.millrace.bus.message.DescribeLogsReply;
 import io.millrace.bus.message.DescribeLogsRequest;
 import io.millrace.bus.message.FindCommittedOffsetsRequest;
+import io.millrace.bus.message.FindKeysReply;
+import io.millrace.bus.message.FindKeysRequest;
 import io.millrace.bus.message.FindOffsetsReply;
 import io.millrace.bus.message.FindOffsetsRequest;
 import io.millrace.bus.message.FollowerHeartbeat;
@@ -120,6 +123,11 @@ enum WireKind {
   SHARED(93, ShareAnswer.class, ShardReply.Shared.class),
   INSPECT_SHARES(94, InspectSharesQuestion.class, ShardRequest.InspectShares.class),
   SHARES_INSPECTED(95, InspectSharesAnswer.class, ShardReply.SharesInspected.class),
+
+  // Key indexes and conditions of clients; earlier releases do not know them.
+  CONDITIONAL_APPEND(96, ConditionalAppendRequest.class, ShardRequest.Append.class),
+  FIND_KEYS(97, FindKeysRequest.class, ShardRequest.FindKeys.class),
+  KEYS_FOUND(98, FindKeysReply.class, ShardReply.KeysFound.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

@@ -258,6 +258,7 @@ final class HttpErrors {
           INVALID_PRODUCER_ID_MAPPING,
           PRODUCER_FENCED,
           INVALID_TXN_STATE,
+          APPEND_CONDITION_FAILED,
           TRANSACTION_ABORTABLE ->
           409;
       case MESSAGE_TOO_LARGE, FRAME_TOO_LARGE -> 413;
@@ -265,7 +266,7 @@ final class HttpErrors {
       case OFFSET_OUT_OF_RANGE -> 416;
       case THROTTLED, LIMIT_EXCEEDED, QUOTA_EXCEEDED -> 429;
       case REQUEST_TIMED_OUT, UNKNOWN_OUTCOME -> 504;
-      case DISK_FULL -> 507;
+      case DISK_FULL, KEY_INDEX_FULL -> 507;
       case CLOSED -> 503;
       default -> code.retriable() ? 503 : 500;
     };

@@ -124,6 +124,11 @@ public final class Compactor {
     }
   }
 
+  /** Whether a compaction of this log has begun and not ended. */
+  public boolean isCompacting(PartitionId id) {
+    return running != null && running.id.equals(id);
+  }
+
   /** Why a log is no longer compacted; empty if it is. */
   public Optional<String> whyNot(PartitionId id) {
     return Optional.ofNullable(reasons.get(id));

@@ -1,5 +1,6 @@
 package io.millrace.log.compaction;
 
+import io.millrace.log.keys.KeyDigest;
 import io.millrace.model.Metrics;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;

@@ -4,6 +4,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.AppendOutcome.Appended;
 import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.log.DiskFullException;
+import io.millrace.log.PartitionLog;
 import io.millrace.log.TransientDiskException;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
@@ -28,15 +29,19 @@ final class LogAppender {
     this.state = state;
   }
 
-  AppendOutcome append(ByteBuffer batch, int leaderEpoch, AppendOrigin origin) {
+  AppendOutcome append(
+      ByteBuffer batch,
+      int leaderEpoch,
+      AppendOrigin origin,
+      PartitionLog.Precondition precondition) {
     if (leaderEpoch < Math.max(0, state.epochs().latest())) {
       return new Refused(
           ErrorCode.FENCED_LEADER_EPOCH,
           "leader epoch " + leaderEpoch + " is older than the log's, " + state.epochs().latest());
     }
     int position = batch.position();
-    AppendOutcome notToWrite =
-        origin.isMarker() ? checkMarker(batch, origin) : check(batch, origin);
+    AppendOutcome wrong = origin.isMarker() ? checkMarker(batch, origin) : check(batch, origin);
+    AppendOutcome notToWrite = wrong != null ? wrong : precondition.check(batch);
     if (notToWrite != null) {
       return notToWrite;
     }

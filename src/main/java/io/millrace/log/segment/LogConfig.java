@@ -36,7 +36,8 @@ record LogConfig(
         topic.get(TopicSettings.MESSAGE_TIMESTAMP_TYPE) == TimestampType.LOG_APPEND_TIME,
         topic.get(TopicSettings.MESSAGE_TIMESTAMP_BEFORE_MAX_MS),
         topic.get(TopicSettings.MESSAGE_TIMESTAMP_AFTER_MAX_MS),
-        topic.get(TopicSettings.VALIDATE_RECORDS),
+        // An index would miss the keys of records that cannot be read.
+        topic.get(TopicSettings.VALIDATE_RECORDS) || topic.get(TopicSettings.KEY_INDEX_ENABLE),
         stored(topic.get(TopicSettings.COMPRESSION_TYPE)),
         TopicSettings.segmentBytes(topic),
         compaction.compacts()

@@ -131,9 +131,10 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public AppendOutcome append(ByteBuffer batch, int leaderEpoch, AppendOrigin origin) {
+  public AppendOutcome append(
+      ByteBuffer batch, int leaderEpoch, AppendOrigin origin, Precondition precondition) {
     AppendOutcome.Refused refused = refusal();
-    return refused != null ? refused : appender.append(batch, leaderEpoch, origin);
+    return refused != null ? refused : appender.append(batch, leaderEpoch, origin, precondition);
   }
 
   @Override

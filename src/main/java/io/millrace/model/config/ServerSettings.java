@@ -31,6 +31,10 @@ public final class ServerSettings {
       Setting.longInteger("state.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
               "Memory for topics, groups, offsets, transactional ids and schemas; more is refused. 0 for 1/2 of the heap.");
+  public static final Setting<Long> KEY_INDEX_MEMORY_BYTES =
+      Setting.longInteger("key.index.memory.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "Memory for the key indexes of all replicas, 32 to 64 bytes a key, within state.memory.bytes. 0 for 1/4 of the heap.");
   public static final Setting<Long> REQUEST_MEMORY_BYTES =
       Setting.longInteger("request.memory.bytes", 0, 0, Long.MAX_VALUE)
           .doc(

@@ -1,5 +1,6 @@
 package io.millrace.model.config;
 
+import io.millrace.model.TopicName;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -145,6 +146,13 @@ public final class TopicSettings {
           .in(RECORDS)
           .doc("Whether queues may write their dead letters to the topic.");
 
+  public static final Setting<Boolean> KEY_INDEX_ENABLE =
+      Setting.bool("key.index.enable", false)
+          .in(RECORDS)
+          .doc(
+              "Whether the latest offset of each key is kept in memory, for lookups, tables and"
+                  + " conditional appends.");
+
   public static final Setting<Boolean> KEY_SCHEMA_VALIDATION =
       Setting.bool("confluent.key.schema.validation", false)
           .in(RECORDS)
@@ -172,7 +180,10 @@ public final class TopicSettings {
           VALUE_SUBJECT_NAME_STRATEGY);
 
   private static final List<Setting<?>> WITHOUT_DEFAULTS =
-      Stream.concat(Stream.of(INTERNAL_SEGMENT_BYTES, DEAD_LETTERS), OF_SCHEMAS.stream()).toList();
+      Stream.concat(
+              Stream.of(INTERNAL_SEGMENT_BYTES, DEAD_LETTERS, KEY_INDEX_ENABLE),
+              OF_SCHEMAS.stream())
+          .toList();
 
   /** The settings for which a broker may have other defaults. */
   static final List<Setting<?>> CHANGEABLE =
@@ -211,6 +222,12 @@ public final class TopicSettings {
     return settings.get(FLUSH_MODE) == FlushMode.ACK || settings.get(FLUSH_MESSAGES) == 1;
   }
 
+  /** The sentence for a request that needs the key index of a topic that has none. */
+  public static String withoutKeyIndex(TopicName topic) {
+    return "topic '%s' has no key index; turn it on with 'millrace topic alter %s --config %s=true'"
+        .formatted(topic, topic, KEY_INDEX_ENABLE);
+  }
+
   /** All topic settings: Kafka's, and some that only this server has. */
   public static List<Setting<?>> all() {
     return ALL;
@@ -246,7 +263,10 @@ public final class TopicSettings {
 
   /** Whether Kafka does not have the setting. */
   public static boolean isOnlyHere(Setting<?> setting) {
-    return setting == FLUSH_MODE || setting == VALIDATE_RECORDS || OF_SCHEMAS.contains(setting);
+    return setting == FLUSH_MODE
+        || setting == VALIDATE_RECORDS
+        || setting == KEY_INDEX_ENABLE
+        || OF_SCHEMAS.contains(setting);
   }
 
   /** Whether the setting came with the schema registry, so that earlier releases lack it. */

@@ -25,7 +25,8 @@ public record LinkImage(
       Set.of(
           TopicSettings.MIN_INSYNC_REPLICAS,
           TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
-          TopicSettings.SCHEMA_REGISTRY);
+          TopicSettings.SCHEMA_REGISTRY,
+          TopicSettings.KEY_INDEX_ENABLE);
 
   /** The names of the topic settings in which a mirror follows its source. */
   public static final Set<String> FOLLOWED_SETTINGS =

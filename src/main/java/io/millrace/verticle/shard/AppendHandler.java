@@ -4,6 +4,7 @@ import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
@@ -39,6 +40,7 @@ final class AppendHandler {
   private final Outbox outbox;
   private final TimeSource time;
   private final BatchCheck check;
+  private final NodeKeyIndexes keyIndexes;
   private final LongConsumer onWrite;
 
   /**
@@ -50,12 +52,14 @@ final class AppendHandler {
       Outbox outbox,
       TimeSource time,
       BatchCheck check,
+      NodeKeyIndexes keyIndexes,
       LongConsumer onWrite) {
     this.partitions = partitions;
     this.flushes = flushes;
     this.outbox = outbox;
     this.time = time;
     this.check = check;
+    this.keyIndexes = keyIndexes;
     this.onWrite = onWrite;
   }
 
@@ -122,6 +126,8 @@ final class AppendHandler {
     } else if (entry.transaction().isPresent() && request.acks() != Acks.ALL) {
       return BatchResult.failed(
           ErrorCode.INVALID_REQUIRED_ACKS, ErrorCode.INVALID_REQUIRED_ACKS.sentence());
+    } else if (entry.clientCondition().isPresent() && request.acks() != Acks.ALL) {
+      return BatchResult.failed(ErrorCode.INVALID_REQUEST, "a conditional append needs acks=all");
     }
     return isOfServer || entry.origin() == AppendOrigin.DEAD_LETTERS
         ? null
@@ -143,13 +149,11 @@ final class AppendHandler {
     long begun = time.monotonicNanos();
     boolean isDone = true;
     try {
+      BatchResult.Listener listener = batchResult -> gather.done(index, partition, batchResult);
       isDone =
-          partition.append(
-              bytes,
-              acks,
-              origin,
-              entry.condition(),
-              batchResult -> gather.done(index, partition, batchResult));
+          entry.clientCondition().isPresent()
+              ? partition.append(bytes, entry.clientCondition().get(), countingConflicts(listener))
+              : partition.append(bytes, acks, origin, entry.condition(), listener);
     } catch (RuntimeException e) {
       // An invariant is broken, so the partition's state is no longer reliable.
       LOGGER.error("taking partition offline after an unexpected error: {}", partition.name(), e);
@@ -164,6 +168,15 @@ final class AppendHandler {
       flushes.touched(hosted);
     }
     return isDone;
+  }
+
+  private BatchResult.Listener countingConflicts(BatchResult.Listener listener) {
+    return result -> {
+      if (result.error() == ErrorCode.APPEND_CONDITION_FAILED) {
+        keyIndexes.onConflict();
+      }
+      listener.onProduced(result);
+    };
   }
 
   /** A batch of a transaction, which owns its memory until it is appended or refused. */

@@ -7,6 +7,7 @@ import io.millrace.log.segment.SegmentReplacement.InterruptedSwapException;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
+import io.millrace.partition.KeyIndex;
 import io.millrace.partition.Partition;
 import java.io.IOException;
 import java.util.HashMap;
@@ -48,13 +49,20 @@ final class CompactionScheduler {
 
   /**
    * The offset up to which a partition may be compacted: its records are committed, transactions
-   * are decided, and all is below the recovery point.
+   * are decided, all is below the recovery point, and its key index has read them.
    */
   private long limit(PartitionId id) {
     HostedPartition partition = hosted.get(id);
-    return partition == null
-        ? 0
-        : Math.min(partition.partition().lastStableOffset(), checkpointedEnds.applyAsLong(id));
+    if (partition == null) {
+      return 0;
+    }
+    long end = Math.min(partition.partition().lastStableOffset(), checkpointedEnds.applyAsLong(id));
+    KeyIndex keys = partition.partition().keyIndex();
+    return keys == null ? end : Math.min(end, keys.compactionLimit());
+  }
+
+  boolean isCompacting(PartitionId id) {
+    return compactor.isCompacting(id);
   }
 
   private long replicatedEnd(PartitionId id) {

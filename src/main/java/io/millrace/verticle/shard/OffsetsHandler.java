@@ -18,6 +18,9 @@ import java.util.function.Consumer;
  * pool.
  */
 final class OffsetsHandler {
+  static final String TOO_MANY_READS =
+      "too many disk reads are waiting (log.read.queue.max); retry later";
+
   private final ShardPartitions partitions;
   private final Tasks tasks;
   private final Outbox outbox;
@@ -81,8 +84,7 @@ final class OffsetsHandler {
       Isolation isolation,
       Consumer<OffsetResult> whenFound) {
     if (!tasks.hasRoom(Tasks.Pool.READ)) {
-      String reason = "too many disk reads are waiting (log.read.queue.max); retry later";
-      whenFound.accept(OffsetResult.failed(ErrorCode.THROTTLED, reason));
+      whenFound.accept(OffsetResult.failed(ErrorCode.THROTTLED, TOO_MANY_READS));
       return;
     }
     tasks.run(

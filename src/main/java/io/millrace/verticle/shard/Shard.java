@@ -49,6 +49,7 @@ final class Shard {
   private final WatchedSessions sessions;
   private final ShareHandler shares;
   private final OffsetsHandler offsets;
+  private final KeysHandler keys;
   private final DeletionHandler deletions;
   private final DescriptionHandler descriptions;
   private final ReplicaFetchHandler replicaFetches;
@@ -100,7 +101,14 @@ final class Shard {
             new PartitionListeners(upkeep, fetcher, mirrors, this::closeQueues),
             verifier(transactions));
     this.appends =
-        new AppendHandler(partitions, flushes, outbox, time, environment.check(), onWrite);
+        new AppendHandler(
+            partitions,
+            flushes,
+            outbox,
+            time,
+            environment.check(),
+            environment.keyIndexes(),
+            onWrite);
     this.reads =
         new ReadHandler(
             partitions,
@@ -115,6 +123,8 @@ final class Shard {
     this.shares =
         new ShareHandler(environment, partitions, tasks, sharePeers, outbox, afterwards::add);
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
+    this.keys =
+        new KeysHandler(partitions, upkeep.keyIndexes(), environment.keyIndexes(), tasks, outbox);
     PendingDeletions pendingDeletions = new PendingDeletions(partitions, outbox, time);
     this.replicaFetches =
         new ReplicaFetchHandler(
@@ -125,18 +135,20 @@ final class Shard {
             time,
             afterwards::add,
             !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty());
-    // A single-node cluster has no other replicas.
-    this.inSync =
-        environment.isAlone()
-            ? null
-            : new InSyncReplicaCheck(
-                partitions,
-                environment.replication().controller(),
-                handBack,
-                time,
-                environment.settings().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
+    this.inSync = environment.isAlone() ? null : inSyncCheck(environment, handBack);
     this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions);
     this.descriptions = new DescriptionHandler(partitions, outbox);
+  }
+
+  /** A single-node cluster has no other replicas, and needs none. */
+  private InSyncReplicaCheck inSyncCheck(
+      ShardEnvironment environment, Consumer<Runnable> handBack) {
+    return new InSyncReplicaCheck(
+        partitions,
+        environment.replication().controller(),
+        handBack,
+        time,
+        environment.settings().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
   }
 
   private ReplicaFetcher fetcher(
@@ -251,6 +263,8 @@ final class Shard {
       shares.handle(inspect);
     } else if (request instanceof ShardRequest.FindOffsets find) {
       offsets.handle(find);
+    } else if (request instanceof ShardRequest.FindKeys find) {
+      keys.handle(find);
     } else if (request instanceof ShardRequest.DeleteRecords delete) {
       deletions.handle(delete);
     } else if (request instanceof ShardRequest.DescribeLogs describe) {

@@ -4,6 +4,7 @@ import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * @param settings the broker's
  * @param topicMeters shared by the shards of this node
  * @param compaction shared by the shards of this node
+ * @param keyIndexes shared by the shards of this node
  * @param replication the connection to the cluster, or {@link ReplicationEnvironment#ALONE}
  * @param transactions the client for transaction coordinators of the event loop that asks for it
  * @param check what clients' batches must pass before they go to a log
@@ -37,6 +39,7 @@ public record ShardEnvironment(
     Metrics metrics,
     TopicMeters topicMeters,
     NodeCompaction compaction,
+    NodeKeyIndexes keyIndexes,
     ReplicationEnvironment replication,
     Supplier<TransactionClient> transactions,
     BatchCheck check,

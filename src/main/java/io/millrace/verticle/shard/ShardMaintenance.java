@@ -42,6 +42,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   private final FlushScheduler flushes;
   private final Scrubber scrubber;
   private final CompactionScheduler compaction;
+  private final KeyIndexScheduler keyIndexes;
   private final RepairEnds repairs;
   private final long checkpointNanos;
   private SettingValues broker;
@@ -76,6 +77,12 @@ final class ShardMaintenance implements ShardPartitions.Listener {
     this.scrubber = new Scrubber(bytesPerSecond, stepBytes, lastCheckpointNanos);
     this.compaction =
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
+    this.keyIndexes =
+        new KeyIndexScheduler(environment.keyIndexes(), tasks, time, compaction::isCompacting);
+  }
+
+  KeyIndexScheduler keyIndexes() {
+    return keyIndexes;
   }
 
   @Override
@@ -121,6 +128,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
     repairs.onFollowed(followed, image);
+    keyIndexes.onFollowed(followed.partition());
     flushes.touched(followed); // Its settings may have changed.
     updateScrubber(followed.partition());
   }
@@ -139,6 +147,7 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   public void onClosing(HostedPartition closing) {
     compaction.onClosing(closing);
     repairs.onClosing(closing);
+    keyIndexes.onClosing(closing.partition());
     hosted.remove(closing.partition().id());
     checkpointed.remove(closing.partition().id());
     scrubber.remove(closing.partition().id());
@@ -295,10 +304,11 @@ final class ShardMaintenance implements ShardPartitions.Listener {
   }
 
   /**
-   * Runs the next step of scrubbing and compaction, which limit their own rates; called every few
-   * milliseconds.
+   * Runs the next step of key indexes, scrubbing and compaction, which limit their own rates;
+   * called every few milliseconds.
    */
   void runPieces() {
+    keyIndexes.onTick();
     compaction.run();
     scrub();
   }

@@ -33,8 +33,10 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
+import io.millrace.model.KeyResult;
 import io.millrace.model.LogDescription;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.NodeId;
@@ -50,6 +52,7 @@ import io.millrace.model.control.NodeIdentity;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
@@ -152,8 +155,32 @@ final class WireSamples {
               77,
               DEADLINE_NANOS);
       case SHARES_INSPECTED -> sharesInspected();
+      case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND -> ofKeys(kind);
       default -> ofCluster(kind);
     };
+  }
+
+  private static BusMessage ofKeys(WireKind kind) {
+    if (kind == WireKind.CONDITIONAL_APPEND) {
+      List<ProduceRequest.Entry> entries =
+          List.of(
+              conditional(new ClientCondition.KeyOffset(-1)),
+              conditional(new ClientCondition.EndOffset(1L << 40)),
+              appended(),
+              inTransaction());
+      return new ShardRequest.Append(1, LOOP, Acks.ALL, entries, 77, DEADLINE_NANOS);
+    }
+    List<OpaqueBytes> keys = List.of(OpaqueBytes.of(new byte[] {1, 2}), OpaqueBytes.EMPTY);
+    KeyResult found = KeyResult.found(9, List.of(8L, -1L)).withBatch(batch());
+    return kind == WireKind.FIND_KEYS
+        ? new ShardRequest.FindKeys(12, LOOP, List.of(PARTITION), keys, true, 77, DEADLINE_NANOS)
+        : new ShardReply.KeysFound(
+            12, List.of(found, KeyResult.failed(ErrorCode.KEY_INDEX_FULL, "full")));
+  }
+
+  private static ProduceRequest.Entry conditional(ClientCondition condition) {
+    return new ProduceRequest.Entry(
+        PARTITION, new OwnedBuffer(Unpooled.wrappedBuffer(batch())), condition);
   }
 
   private static BusMessage share() {

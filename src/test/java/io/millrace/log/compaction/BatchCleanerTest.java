@@ -3,6 +3,7 @@ package io.millrace.log.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.compaction.BatchCleaner.Verdict;
+import io.millrace.log.keys.KeyDigest;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import io.millrace.record.CompressionType;

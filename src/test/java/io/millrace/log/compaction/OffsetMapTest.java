@@ -2,6 +2,7 @@ package io.millrace.log.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.keys.KeyDigest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -70,6 +70,7 @@ class ShardMaintenanceTest {
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(BrokerSettings.of(Map.of()), Metrics.NONE, () -> 1),
+            TestNode.keyIndexes(BrokerSettings.of(Map.of())),
             ReplicationEnvironment.ALONE,
             SlowTransactions::new,
             BatchCheck.NONE,

@@ -100,6 +100,7 @@ final class ShardPair implements AutoCloseable {
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(settings, Metrics.NONE, () -> 1),
+            TestNode.keyIndexes(settings),
             new ReplicationEnvironment(
                 () -> true,
                 () -> ReplicaNode.BROKER_EPOCH,

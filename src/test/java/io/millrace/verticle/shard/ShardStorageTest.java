@@ -104,6 +104,7 @@ final class ShardStorageTest {
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(settings, Metrics.NONE, () -> 1),
+            TestNode.keyIndexes(settings),
             ReplicationEnvironment.ALONE,
             SlowTransactions::new,
             BatchCheck.NONE,

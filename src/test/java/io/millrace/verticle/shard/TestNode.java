@@ -7,7 +7,7 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.ImagePublisher;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
@@ -18,14 +18,18 @@ import io.millrace.bus.request.ProduceReply;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -38,6 +42,8 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.partition.PartitionLogs;
+import io.millrace.partition.TestBatches;
+import io.millrace.testing.Await;
 import io.millrace.testing.TestImage;
 import io.millrace.testing.TestLoop;
 import io.millrace.verticle.coordinator.NodeEnvironment;
@@ -51,6 +57,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,7 +77,7 @@ public final class TestNode implements AutoCloseable {
   private final List<String> deployments = new ArrayList<>();
   private final TestLoop clientLoop;
   public final LoopBus loopBus;
-  final PartitionClient client;
+  final BusPartitionClient client;
   final SlowTransactions transactions = new SlowTransactions();
   private final ImagePublisher publisher;
   private long version;
@@ -142,6 +149,7 @@ public final class TestNode implements AutoCloseable {
       TransactionClient transactions) {
     TopicMeters meters = new TopicMeters(metrics);
     NodeCompaction compaction = new NodeCompaction(settings, metrics, () -> 1);
+    NodeKeyIndexes keyIndexes = keyIndexes(settings);
     return IntStream.range(0, count)
         .mapToObj(
             shard ->
@@ -156,13 +164,25 @@ public final class TestNode implements AutoCloseable {
                     metrics,
                     meters,
                     compaction,
+                    keyIndexes,
                     replication,
                     () -> transactions,
-                    BatchCheck.NONE,
+                    TestNode::demandSchema,
                     new UnservedPartitions(),
                     new Mirrors(null),
                     NoQueues.environment()))
         .toList();
+  }
+
+  /** No batch here has a schema. */
+  private static BatchResult demandSchema(TopicName topic, SettingValues settings, ByteBuffer any) {
+    return settings.get(TopicSettings.VALUE_SCHEMA_VALIDATION)
+        ? BatchResult.failed(ErrorCode.INVALID_RECORD, "no schema")
+        : null;
+  }
+
+  public static NodeKeyIndexes keyIndexes(SettingValues settings) {
+    return new NodeKeyIndexes(settings, new StateMemory(0), Metrics.NONE, () -> 1);
   }
 
   public static <T> T get(Future<T> future) {
@@ -258,6 +278,36 @@ public final class TestNode implements AutoCloseable {
           return true;
         });
     return get(reply).results().get(0);
+  }
+
+  /** Appends under a client's condition; repeats it while the key index is behind. */
+  public BatchResult produce(
+      Acks acks, PartitionId partition, ByteBuffer batch, ClientCondition condition) {
+    return Await.until(
+        () -> {
+          ByteBuf buffer = PooledByteBufAllocator.DEFAULT.directBuffer();
+          buffers.add(buffer.writeBytes(batch.duplicate()));
+          ProduceRequest.Entry entry =
+              new ProduceRequest.Entry(partition, new OwnedBuffer(buffer), condition);
+          CompletableFuture<ProduceReply> reply = new CompletableFuture<>();
+          call(
+              () -> {
+                client.produce(
+                    new ProduceRequest(List.of(entry), acks, version, inMs(FAR_MS)),
+                    reply::complete);
+                return true;
+              });
+          BatchResult result = get(reply).results().get(0);
+          Await.require(result.error() != ErrorCode.KEY_INDEX_BEHIND, result.reason());
+          return result;
+        });
+  }
+
+  /** Reads a key's latest record from whichever partition has it. */
+  public Future<LatestRecord> latest(TopicImage topic, String key) {
+    return call(
+        () ->
+            client.keys().latest(topic, OptionalInt.empty(), TestBatches.bytes(key), inMs(FAR_MS)));
   }
 
   public BatchResult produce(PartitionId partition, ByteBuffer batch) {

@@ -1,4 +1,4 @@
-package io.millrace.log.compaction;
+package io.millrace.log.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.millrace.log.compaction;
+package io.millrace.log.keys;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  *
  * <p>Threading: one thread at a time; the object holds the last digest.
  */
-final class KeyDigest {
+public final class KeyDigest {
   private static final int WORD_BYTES = 8;
 
   private final long secret0;
@@ -22,13 +22,13 @@ final class KeyDigest {
   private long first;
   private long second;
 
-  KeyDigest(long secret0, long secret1) {
+  public KeyDigest(long secret0, long secret1) {
     this.secret0 = secret0;
     this.secret1 = secret1;
   }
 
   /** Digests the remaining bytes; the buffer's position stays, its byte order does not. */
-  void of(ByteBuffer key) {
+  public void of(ByteBuffer key) {
     key.order(ByteOrder.LITTLE_ENDIAN);
     v0 = secret0 ^ 0x736f6d6570736575L;
     v1 = secret1 ^ 0x646f72616e646f6dL ^ 0xee;
@@ -74,12 +74,12 @@ final class KeyDigest {
   }
 
   /** The first 64 bits of the last digest, as a little-endian number. */
-  long first() {
+  public long first() {
     return first;
   }
 
   /** The other 64 bits. */
-  long second() {
+  public long second() {
     return second;
   }
 }

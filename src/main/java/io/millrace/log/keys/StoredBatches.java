@@ -1,0 +1,37 @@
+package io.millrace.log.keys;
+
+import io.millrace.log.ReadOutcome;
+import io.millrace.model.AbortedTransaction;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The batches of a read, copied to the heap.
+ *
+ * @param bytes whole batches, back to back; none if the log had nothing at the offset
+ * @param aborted the aborted transactions among them, for a read of committed records
+ */
+public record StoredBatches(ByteBuffer bytes, List<AbortedTransaction> aborted) {
+  /**
+   * Completes a read; blocks, and releases its slice.
+   *
+   * @throws IOException if the log is damaged or cannot be read
+   */
+  public static StoredBatches load(ReadOutcome outcome) throws IOException {
+    if (outcome instanceof ReadOutcome.Cold cold) {
+      return load(cold.task().run());
+    } else if (outcome instanceof ReadOutcome.Damaged damaged) {
+      throw new IOException(damaged.reason());
+    } else if (outcome instanceof ReadOutcome.Batches batches) {
+      try {
+        ByteBuffer bytes = ByteBuffer.allocate(batches.slice().sizeBytes());
+        batches.slice().readFully(bytes, 0);
+        return new StoredBatches(bytes.flip(), batches.aborted());
+      } finally {
+        batches.slice().release();
+      }
+    }
+    return new StoredBatches(ByteBuffer.allocate(0), List.of());
+  }
+}

@@ -1,0 +1,28 @@
+package io.millrace.model;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The result of looking up keys in one partition; see {@link KeyOffsets}.
+ *
+ * @param reason what was wrong and what was expected; empty if nothing was
+ * @param batch if it was asked for and the first key is present, a batch with only that key's
+ *     latest record; otherwise no bytes
+ */
+public record KeyResult(
+    ErrorCode error, String reason, long indexedEndOffset, List<Long> offsets, ByteBuffer batch) {
+  private static final ByteBuffer NO_BATCH = ByteBuffer.allocate(0);
+
+  public static KeyResult found(long indexedEndOffset, List<Long> offsets) {
+    return new KeyResult(ErrorCode.NONE, "", indexedEndOffset, offsets, NO_BATCH);
+  }
+
+  public static KeyResult failed(ErrorCode error, String reason) {
+    return new KeyResult(error, reason, -1, List.of(), NO_BATCH);
+  }
+
+  public KeyResult withBatch(ByteBuffer record) {
+    return new KeyResult(error, reason, indexedEndOffset, offsets, record);
+  }
+}

@@ -1,0 +1,73 @@
+package io.millrace.partition;
+
+import io.millrace.log.AppendOutcome;
+import io.millrace.log.PartitionLog;
+import io.millrace.model.ClientCondition;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.RecordReader;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The check of a client's condition. The log makes it after that of the producer's sequence, so a
+ * batch that is sent again is answered as a duplicate, not as a conflict with itself.
+ *
+ * <p>Threading: the partition's owner thread.
+ */
+record ConditionCheck(Partition partition, ClientCondition condition)
+    implements PartitionLog.Precondition {
+  @Override
+  public @Nullable AppendOutcome check(ByteBuffer batch) {
+    if (BatchHeader.isTransactional(batch, batch.position())) {
+      return invalid("the records of a transaction cannot have a condition");
+    } else if (!partition.hasLease()) {
+      // Another leader may have written since, so not even a conflict is certain.
+      return new AppendOutcome.Refused(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER, PartitionReader.NOT_LEADING);
+    }
+    return condition instanceof ClientCondition.KeyOffset ? checkKey(batch) : checkEnd();
+  }
+
+  private @Nullable AppendOutcome checkEnd() {
+    long endOffset = partition.log().endOffset();
+    return endOffset == condition.offset()
+        ? null
+        : new AppendOutcome.Conflict(
+            "the partition was expected to end at offset %s, but ends at %s; nothing was written"
+                .formatted(condition.offset(), endOffset),
+            endOffset);
+  }
+
+  private @Nullable AppendOutcome checkKey(ByteBuffer batch) {
+    KeyIndex index = partition.keyIndex();
+    if (index == null) {
+      return invalid(TopicSettings.withoutKeyIndex(partition.name().topic()));
+    }
+    ByteBuffer key = sharedKey(batch);
+    return key == null
+        ? invalid("with ifKeyOffset all records need a key, and the same one")
+        : index.check(key, condition.offset());
+  }
+
+  /** The key of all records, or null. The log of an indexed topic has validated them. */
+  private static @Nullable ByteBuffer sharedKey(ByteBuffer batch) {
+    ByteBuffer shared = null;
+    try (RecordReader record = RecordReader.of(batch, batch.position(), Long.MAX_VALUE)) {
+      while (record.advance()) {
+        ByteBuffer key = record.key();
+        if (key == null || (shared != null && !shared.equals(key))) {
+          return null;
+        } else if (shared == null) {
+          shared = ByteBuffer.allocate(key.remaining()).put(key).flip();
+        }
+      }
+    }
+    return shared;
+  }
+
+  private static AppendOutcome invalid(String reason) {
+    return new AppendOutcome.Refused(ErrorCode.INVALID_REQUEST, reason);
+  }
+}
