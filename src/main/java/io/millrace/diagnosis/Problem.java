@@ -65,6 +65,8 @@ public record Problem(
     DISK_FAILED("a disk failed", "disks failed"),
     DISK_FULL("a disk fills up", "disks fill up"),
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
+    KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),
+    KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),
     MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
     OUT_OF_SYNC("a partition lacks a replica", "partitions lack replicas"),
     SOURCE_STILL_WRITTEN("an old cluster is still written to", "old clusters are still written to"),

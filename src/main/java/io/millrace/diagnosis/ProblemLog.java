@@ -31,7 +31,7 @@ public final class ProblemLog {
   private record Sighting(long firstMs, long lastMs) {}
 
   /**
-   * @param delayMs how long rebalances and missing replicas are nothing to report
+   * @param delayMs how long rebalances, missing replicas and index builds are nothing to report
    */
   public ProblemLog(long delayMs) {
     this.delayMs = delayMs;
@@ -51,7 +51,10 @@ public final class ProblemLog {
               ? problem.sinceMs()
               : sightings.getOrDefault(problem.id(), new Sighting(nowMs, nowMs)).firstMs();
       sightings.put(problem.id(), new Sighting(firstMs, nowMs));
-      boolean passes = problem.kind() == Kind.REBALANCE || problem.kind() == Kind.OUT_OF_SYNC;
+      boolean passes =
+          problem.kind() == Kind.REBALANCE
+              || problem.kind() == Kind.OUT_OF_SYNC
+              || problem.kind() == Kind.KEY_INDEX_BUILDING;
       if (subject.isEmpty() ? !passes || nowMs - firstMs >= delayMs : problem.isAbout(subject)) {
         lasting.add(problem.since(firstMs));
       }

@@ -6,6 +6,7 @@ import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
+import io.millrace.diagnosis.KeyIndexProblems;
 import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
@@ -19,6 +20,7 @@ import io.millrace.endpoint.NodeState;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.tcp.TcpEndpoint;
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
@@ -300,7 +302,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 access.quotas()::pauses,
                 shards.topicMeters(),
                 shards.unserved()::offline,
-                problemSources(),
+                problemSources(shards.keyIndexes()),
                 data.directory().path(),
                 TimeSource.SYSTEM));
     diagnosis.measure(loops.metrics(), replication().lease());
@@ -319,13 +321,14 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         List.copyOf(logLevels.all().keySet()));
   }
 
-  private List<ProblemSource> problemSources() {
+  private List<ProblemSource> problemSources(NodeKeyIndexes keys) {
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
     sources.add(new RetentionProblems());
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
+    sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));
     sources.add(links.problems());
     return sources;
   }

@@ -84,6 +84,22 @@ class LinkRulesTest {
   }
 
   @Test
+  void shouldKeepAMirrorsOwnKeyIndexAndAddPartitionsOnlyForItsSource() {
+    // given
+    change(source(ORDERS, 0));
+    rules.take(rules.controller.alterTopic(ORDERS, Map.of("key.index.enable", "true")));
+
+    // when
+    change(source(ORDERS, 0, 0));
+    change(new SwitchLink(MirrorState.PROMOTING, List.of()));
+    change(promotionOf(ORDERS));
+
+    // then
+    assertThat(refusal(rules.controller.createPartitions(ORDERS, 3)))
+        .contains("keeps its 2 partitions while it has key.index.enable");
+  }
+
+  @Test
   void shouldLearnTheIdThatATopicGetsWhenItsSourceIsUpgraded() {
     // given
     change(new FollowSource(ORDERS, "", "", List.of(0), Map.of(), 1));

@@ -175,6 +175,18 @@ final class TopicSettingRulesTest {
         .isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void shouldWriteTheSettingOfTheKeyIndexOnceAllNodesKnowIt(String value) {
+    // given
+    Map<String, String> changes = Map.of("key.index.enable", value);
+
+    // then
+    assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET, changes)).isEqualTo(changes);
+    assertThatThrownBy(() -> rules.changes(version(6), FLIGHTS, NOTHING_SET, changes))
+        .hasMessageContaining("upgrade them first");
+  }
+
   private static MetadataState version(int metadataVersion) {
     return new MetadataState(ClusterImage.empty().withMetadataVersion(metadataVersion), 1, 0, 0);
   }

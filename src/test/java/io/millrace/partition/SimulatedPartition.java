@@ -139,6 +139,11 @@ public final class SimulatedPartition {
             settings);
   }
 
+  /** Gives it a key index. */
+  public SimulatedKeys indexKeys() {
+    return new SimulatedKeys(partition, node);
+  }
+
   public void follow(PartitionImage image) {
     partition.follow(image, settings);
     fetch();
@@ -239,7 +244,7 @@ public final class SimulatedPartition {
     disk.highWatermark = partition.progress().highWatermark();
   }
 
-  private static <T> T run(LogTask<T> task) {
+  static <T> T run(LogTask<T> task) {
     try {
       return task.run();
     } catch (IOException e) {

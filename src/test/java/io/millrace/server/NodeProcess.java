@@ -21,6 +21,7 @@ import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.keys.NodeKeyIndexes;
+import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.LogMembers;
@@ -72,7 +73,6 @@ import io.millrace.verticle.shard.NoQueues;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ReplicationVerticle;
 import io.millrace.verticle.shard.ShardEnvironment;
-import io.millrace.verticle.shard.TestNode;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -383,7 +383,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     TopicMeters meters = new TopicMeters(Metrics.NONE);
     NodeCompaction compaction =
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
-    NodeKeyIndexes keyIndexes = TestNode.keyIndexes(settings);
+    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(

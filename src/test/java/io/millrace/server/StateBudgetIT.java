@@ -7,6 +7,7 @@ import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Await;
 import io.millrace.testing.SettingPairs;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -47,6 +50,35 @@ class StateBudgetIT {
   private Map<String, String> bootstrap(Listener listener, String... more) {
     return SettingPairs.over(
         Map.of("bootstrap.servers", "127.0.0.1:" + server.port(listener)), more);
+  }
+
+  @Test
+  void shouldSayWhichKeyIndexIsOutOfMemory(@TempDir Path data) throws Exception {
+    Map<String, String> settings = SettingPairs.ofBroker(data, "key.index.memory.bytes", "20000");
+    try (Server opened = Server.open(BrokerSettings.of(settings))) {
+      // given
+      server = opened;
+      ask("POST", "/v1/topics/prices", "{'partitions':1,'settings':{'key.index.enable':'true'}}");
+
+      // when
+      String records =
+          IntStream.range(0, 1_000)
+              .mapToObj(key -> "{'key':'" + key + "','value':'v'}")
+              .collect(Collectors.joining(",", "[", "]"));
+      assertThat(ask("POST", "/v1/topics/prices/records", records)).contains("baseOffset");
+
+      // then
+      Await.until(
+          () -> {
+            String why = ask("GET", "/v1/why?about=topic+prices", "");
+            Await.require(why.contains("key-index-full:partition prices 0"), why);
+            return why;
+          });
+      assertThat(ask("GET", "/metrics", ""))
+          .contains(
+              "millrace_key_index_partitions{state=\"full\"} 1",
+              "millrace_state_memory_bytes{kind=\"keys\"} 0");
+    }
   }
 
   @Test

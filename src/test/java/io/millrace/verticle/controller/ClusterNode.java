@@ -29,6 +29,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.model.transaction.TransactionReply;
 import io.millrace.model.transaction.TransactionRequest;
+import io.millrace.partition.SimulatedKeys;
 import io.millrace.partition.SimulatedPartition;
 import io.millrace.partition.SimulatedTime;
 import io.millrace.partition.TransactionHistory;
@@ -65,6 +66,7 @@ final class ClusterNode {
       new TreeMap<>(
           Comparator.comparing((PartitionId id) -> id.topicId().toString())
               .thenComparing(PartitionId::partition));
+  private final Map<PartitionId, SimulatedKeys> keys = new HashMap<>();
   private @Nullable Life current;
   private int lives;
   private long pausedUntilNanos;
@@ -115,6 +117,7 @@ final class ClusterNode {
     world.log().close(self.value());
     partitions.values().forEach(SimulatedPartition::close);
     partitions.clear();
+    keys.clear();
   }
 
   void losePower() {
@@ -227,6 +230,11 @@ final class ClusterNode {
           Optional.empty(),
           produced -> onAnswer.accept(produced.error()));
     }
+  }
+
+  /** The key index of a partition; empty until it is open. */
+  Optional<SimulatedKeys> keys(PartitionId id) {
+    return Optional.ofNullable(keys.get(id));
   }
 
   /** Asks the transaction coordinator on this node. */
@@ -407,6 +415,9 @@ final class ClusterNode {
         for (PartitionImage partition : topic.partitions()) {
           PartitionId id = topic.partitionId(partition.partition());
           partitions.computeIfAbsent(id, none -> open(id, topic.name())).follow(partition);
+          if (world.counter() != null && !topic.isInternal()) {
+            keys.computeIfAbsent(id, none -> partitions.get(id).indexKeys());
+          }
         }
       }
       if (coordinators != null) {

@@ -86,6 +86,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private final List<SimulatedProducer> producers = new ArrayList<>();
   private final Set<Long> producerIds = new HashSet<>();
   private final @Nullable ClusterTransactions transactions;
+  private @Nullable ClusterCounter counter;
   private int down;
   private boolean vulnerable;
   private boolean healing;
@@ -178,6 +179,17 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   /** Null in a world without transactions. */
   @Nullable ClusterTransactions transactions() {
     return transactions;
+  }
+
+  /** Adds writers that count one key up; before it runs. */
+  ClusterCounter addCounter() {
+    counter = new ClusterCounter(this);
+    return counter;
+  }
+
+  /** Null in a world without one. */
+  @Nullable ClusterCounter counter() {
+    return counter;
   }
 
   long acknowledged() {
@@ -353,12 +365,18 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
       createTopic(InternalTopics.TRANSACTIONS, 1);
       transactions.begin(List.of(topic.partitionId(0), topic.partitionId(1)));
     }
+    if (counter != null) {
+      counter.begin(topic.partitionId(0));
+    }
     every(50, this::readSomewhere);
     time.after(time.between(500, 3_000), this::nextFault);
     time.run(FAULTS_MS * SimulatedTime.MS);
     heal();
     runUntilWhole();
     producers.forEach(SimulatedProducer::stop);
+    if (counter != null) {
+      counter.stop();
+    }
     if (transactions != null) {
       transactions.stop();
       time.run(TRANSACTIONS_END_MS * SimulatedTime.MS);

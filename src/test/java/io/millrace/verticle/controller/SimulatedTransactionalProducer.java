@@ -12,6 +12,7 @@ import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.model.transaction.TransactionVersion;
 import io.millrace.partition.SimulatedTime;
 import io.millrace.partition.TestBatches;
+import io.millrace.record.RecordBatchBuilder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,10 +90,14 @@ final class SimulatedTransactionalProducer {
   private void write() {
     PartitionId partition = partitions.get(random.nextInt(partitions.size()));
     int sequence = sequences.getOrDefault(partition, 0);
+    RecordBatchBuilder builder =
+        TestBatches.from(session.id(), session.epoch(), sequence).transactional();
     send(
         partition,
         ClusterTransactions.bytes(
-            TestBatches.transactional(1, session.id(), session.epoch(), sequence)));
+            world.counter() != null && random.nextInt(4) == 0
+                ? TestBatches.keyed(builder, ClusterCounter.RESET)
+                : TestBatches.transactional(1, session.id(), session.epoch(), sequence)));
   }
 
   private void send(PartitionId partition, byte[] batch) {

@@ -9,6 +9,7 @@ import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.OpenFilesException;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.Metrics;
@@ -70,7 +71,7 @@ class ShardMaintenanceTest {
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(BrokerSettings.of(Map.of()), Metrics.NONE, () -> 1),
-            TestNode.keyIndexes(BrokerSettings.of(Map.of())),
+            TestKeyIndexes.roomy(),
             ReplicationEnvironment.ALONE,
             SlowTransactions::new,
             BatchCheck.NONE,

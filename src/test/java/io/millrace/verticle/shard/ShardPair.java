@@ -14,6 +14,7 @@ import io.millrace.bus.request.ShardRequest;
 import io.millrace.link.Mirrors;
 import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
@@ -100,7 +101,7 @@ final class ShardPair implements AutoCloseable {
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(settings, Metrics.NONE, () -> 1),
-            TestNode.keyIndexes(settings),
+            TestKeyIndexes.roomy(),
             new ReplicationEnvironment(
                 () -> true,
                 () -> ReplicaNode.BROKER_EPOCH,

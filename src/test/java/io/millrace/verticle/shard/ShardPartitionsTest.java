@@ -7,6 +7,7 @@ import io.millrace.link.Mirrors;
 import io.millrace.log.DiskFullException;
 import io.millrace.log.ManualTime;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -55,7 +56,7 @@ class ShardPartitionsTest {
         Metrics.NONE,
         new TopicMeters(Metrics.NONE),
         new NodeCompaction(BrokerSettings.of(Map.of()), Metrics.NONE, () -> 1),
-        TestNode.keyIndexes(BrokerSettings.of(Map.of())),
+        TestKeyIndexes.roomy(),
         ReplicationEnvironment.ALONE,
         SlowTransactions::new,
         BatchCheck.NONE,

@@ -12,6 +12,7 @@ import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
+import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.SegmentFiles;
@@ -104,7 +105,7 @@ final class ShardStorageTest {
             Metrics.NONE,
             new TopicMeters(Metrics.NONE),
             new NodeCompaction(settings, Metrics.NONE, () -> 1),
-            TestNode.keyIndexes(settings),
+            TestKeyIndexes.roomy(),
             ReplicationEnvironment.ALONE,
             SlowTransactions::new,
             BatchCheck.NONE,

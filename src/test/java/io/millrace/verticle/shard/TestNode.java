@@ -19,6 +19,7 @@ import io.millrace.bus.request.ProduceRequest;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.keys.NodeKeyIndexes;
+import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendCondition;
 import io.millrace.model.AppendOrigin;
@@ -29,7 +30,6 @@ import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -149,7 +149,7 @@ public final class TestNode implements AutoCloseable {
       TransactionClient transactions) {
     TopicMeters meters = new TopicMeters(metrics);
     NodeCompaction compaction = new NodeCompaction(settings, metrics, () -> 1);
-    NodeKeyIndexes keyIndexes = keyIndexes(settings);
+    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
     return IntStream.range(0, count)
         .mapToObj(
             shard ->
@@ -179,10 +179,6 @@ public final class TestNode implements AutoCloseable {
     return settings.get(TopicSettings.VALUE_SCHEMA_VALIDATION)
         ? BatchResult.failed(ErrorCode.INVALID_RECORD, "no schema")
         : null;
-  }
-
-  public static NodeKeyIndexes keyIndexes(SettingValues settings) {
-    return new NodeKeyIndexes(settings, new StateMemory(0), Metrics.NONE, () -> 1);
   }
 
   public static <T> T get(Future<T> future) {

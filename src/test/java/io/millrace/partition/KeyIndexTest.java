@@ -1,0 +1,285 @@
+package io.millrace.partition;
+
+import static io.millrace.partition.IndexedReplica.OTHER;
+import static io.millrace.partition.IndexedReplica.SELF;
+import static io.millrace.partition.TestBatches.keyed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.keys.TestKeyIndexes;
+import io.millrace.model.AppendOrigin;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyIndexStatus;
+import io.millrace.model.KeyIndexStatus.State;
+import io.millrace.model.KeyResult;
+import io.millrace.model.StateMemory;
+import io.millrace.record.BatchHeader;
+import io.millrace.replication.ReplicaFetch;
+import io.millrace.replication.ReplicaReply;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyIndexTest {
+  private IndexedReplica replica = new IndexedReplica(TestKeyIndexes.roomy());
+
+  @Test
+  void shouldLetALookupWaitForTheRecordsThatWereStableWhenItCame() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append("a=1");
+    Runnable earlier = replica.beginRead().orElseThrow();
+    replica.append("a=2");
+
+    // when
+    List<KeyResult> results = replica.find("a");
+    earlier.run();
+    boolean hasWaited = results.isEmpty();
+    replica.readAll();
+
+    // then
+    assertThat(hasWaited).isTrue();
+    assertThat(results).containsExactly(KeyResult.found(2, List.of(1L)));
+  }
+
+  @Test
+  void shouldNotAnswerAsANewLeaderFromItsOlderHighWatermark() {
+    // given: the old leader may have acknowledged the second record
+    replica.follow(OTHER, 1, SELF, OTHER);
+    replicate("a=1", 1);
+    replicate("a=2", 1);
+    replica.follow(SELF, 2, SELF, OTHER);
+
+    // when
+    String early = replica.lookUp("a");
+    BatchResult earlyAppend = replica.appendIf(0, keyed("a=3"));
+    fetch(2, 1);
+
+    // then
+    assertThat(early).isEqualTo("KEY_INDEX_BEHIND");
+    assertThat(earlyAppend.error()).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
+    assertThat(replica.lookUp("a")).isEqualTo("[1]");
+    assertThat(replica.appendIf(0, keyed("a=3")).actualOffset()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldAnswerOnlyAsTheLeaderAndUnderItsLease() {
+    // given
+    replica.follow(OTHER, 1, SELF, OTHER);
+    String asFollower = replica.lookUp("a");
+    replica.follow(SELF, 2, SELF, OTHER);
+
+    // when
+    replica.isLeased = false;
+
+    // then
+    assertThat(List.of(asFollower, replica.lookUp("a"))).containsOnly("NOT_LEADER_OR_FOLLOWER");
+    assertThat(replica.appendIf(7, keyed("a=1")).error())
+        .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  }
+
+  @Test
+  void shouldNameARecordInAConflictOnlyOnceItIsCommitted() {
+    // given
+    replica.follow(SELF, 1, SELF, OTHER);
+    replica.appendIf(-1, keyed("a=1"));
+
+    // when
+    BatchResult early = replica.appendIf(-1, keyed("a=2"));
+    replica.appendIf(-1, keyed("b=1"));
+    fetch(1, 1);
+
+    // then
+    assertThat(early.error()).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
+    assertThat(replica.log.endOffset()).as("other keys do not wait").isEqualTo(2);
+    assertThat(replica.appendIf(-1, keyed("a=2")))
+        .isEqualTo(
+            BatchResult.conflict(
+                "the key was expected to be absent, but is at offset 0; nothing was written", 0));
+  }
+
+  @Test
+  void shouldRefuseAConditionInATransaction() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append(TestBatches.transactional(1, 9, 0, 0), AppendOrigin.VERIFIED_CLIENT);
+
+    // when
+    BatchResult result =
+        replica.appendIf(-1, keyed(TestBatches.from(9, 0, 1).transactional(), "a=1"));
+
+    // then
+    assertThat(result.error()).isEqualTo(ErrorCode.INVALID_REQUEST);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldForgetWhatIsTruncatedAfterAnUncleanElection(boolean isStillReading) {
+    // given
+    replica.follow(OTHER, 1, SELF, OTHER);
+    replicate("a=1", 1);
+    replica.readAll();
+    replicate("a=2", 2);
+    Runnable read = replica.beginRead().orElseThrow();
+    if (!isStillReading) {
+      read.run();
+    }
+
+    // when
+    SimulatedPartition.run(replica.log.truncateTo(1));
+    replica.partition.replication().onTruncated();
+    if (isStillReading) {
+      read.run();
+    }
+    replica.follow(SELF, 2, SELF);
+    replica.append("b=1");
+
+    // then
+    assertThat(replica.lookUp("a", "b")).isEqualTo("[0, 1]");
+  }
+
+  @Test
+  void shouldHoldCompactionBackUntilItHasReadTheRecords() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append(manyKeys(40_000));
+    replica.reopenIndex();
+
+    // when
+    replica.beginRead().orElseThrow().run();
+    long whileBuilding = replica.index.compactionLimit();
+    KeyIndexStatus building = replica.status();
+    ErrorCode lookup = replica.find("k1").get(0).error();
+    replica.readAll();
+    replica.append("k1");
+
+    // then
+    assertThat(whileBuilding).isZero();
+    assertThat(building).isEqualTo(new KeyIndexStatus(State.BUILDING, 32_768, 0, 7_232));
+    assertThat(lookup).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
+    assertThat(replica.index.compactionLimit()).isEqualTo(40_000);
+  }
+
+  @Test
+  void shouldNotDecideAboutKeysOfABatchThatIsTooLargeToRemember() {
+    // given
+    replica.follow(SELF, 1, SELF);
+
+    // when
+    replica.append(manyKeys(40_000));
+
+    // then
+    assertThat(replica.appendIf(-1, keyed("k39999=")).error())
+        .isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100000, 1000000000", "1000000000, 100000"})
+  void shouldReleaseItsMemoryWhenItCannotGrowAndLetWritesGoOn(long limitBytes, long stateBytes) {
+    // given
+    StateMemory memory = new StateMemory(stateBytes);
+    replica = new IndexedReplica(TestKeyIndexes.of(limitBytes, memory));
+    replica.follow(SELF, 1, SELF);
+
+    // when
+    replica.append(manyKeys(4_000));
+    String lookup = replica.lookUp("k1");
+    replica.append("late=1");
+
+    // then
+    assertThat(lookup).isEqualTo("KEY_INDEX_FULL");
+    assertThat(replica.appendIf(-1, keyed("a=1")).error()).isEqualTo(ErrorCode.KEY_INDEX_FULL);
+    assertThat(memory.usedBytes()).isZero();
+    assertThat(replica.index.compactionLimit()).isEqualTo(Long.MAX_VALUE);
+    replica.partition.deleteRecords(3_999);
+    assertThat(replica.lookUp("k1", "k3999", "late")).isEqualTo("[-1, 3999, 4000]");
+  }
+
+  @Test
+  void shouldBeBuiltAgainOnceOthersHaveReleasedMemory() {
+    // given
+    StateMemory memory = new StateMemory(1_000_000);
+    memory.set(StateMemory.Kind.GROUPS, 1_000_000);
+    replica = new IndexedReplica(TestKeyIndexes.of(0, memory));
+    replica.follow(SELF, 1, SELF);
+    replica.append(manyKeys(4_000));
+    String before = replica.lookUp("k1");
+
+    // when
+    memory.set(StateMemory.Kind.GROUPS, 0);
+
+    // then
+    assertThat(before).isEqualTo("KEY_INDEX_FULL");
+    assertThat(replica.lookUp("k1")).isEqualTo("[1]");
+  }
+
+  @Test
+  void shouldReleaseTheMemoryOfKeysThatRetentionHasDeleted() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append(manyKeys(4_000));
+    replica.readAll();
+
+    // when
+    replica.partition.deleteRecords(3_000);
+    replica.readAll();
+
+    // then
+    assertThat(replica.status().keys()).isEqualTo(1_000);
+  }
+
+  @Test
+  void shouldTellLookupsOfAFailedReadAndTryAgainLater() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append("a=1");
+    List<KeyResult> waiting = replica.find("a");
+    replica.beginRead();
+
+    // when
+    replica.index.onReadFailed(new IOException("too many open files"));
+    Optional<Runnable> atOnce = replica.beginRead();
+    replica.time.advanceMs(1_000);
+
+    // then
+    assertThat(atOnce).isEmpty();
+    assertThat(waiting).map(KeyResult::error).containsExactly(ErrorCode.KEY_INDEX_BEHIND);
+    assertThat(replica.lookUp("a")).isEqualTo("[0]");
+  }
+
+  private static String[] manyKeys(int count) {
+    return IntStream.range(0, count).mapToObj(i -> "k" + i + "=").toArray(String[]::new);
+  }
+
+  /** Takes a record from the leader of epoch 1. */
+  private void replicate(String record, long highWatermark) {
+    long offset = replica.log.endOffset();
+    ByteBuffer batch = keyed(record);
+    BatchHeader.setBaseOffset(batch, 0, offset);
+    BatchHeader.setLeaderEpoch(batch, 0, 1);
+    ReplicaReply reply =
+        new ReplicaReply(
+            ErrorCode.NONE,
+            "",
+            1,
+            offset,
+            replica.log.latestEpoch(),
+            highWatermark,
+            0,
+            Optional.empty());
+    replica.partition.replication().onReplicaAnswer(reply, batch);
+  }
+
+  /** The other replica says that it has all records. */
+  private void fetch(int leaderEpoch, int lastEpoch) {
+    long end = replica.log.endOffset();
+    ReplicaFetch fetch = new ReplicaFetch(leaderEpoch, end, end, lastEpoch, 0);
+    replica.partition.replication().onReplicaFetch(OTHER, 1, fetch, 0);
+  }
+}
