@@ -161,7 +161,8 @@ public enum ErrorCode {
       103, true, "The state of the queue was reset, deleted, or taken over by another leader."),
   KEY_INDEX_BEHIND(
       104, true, "The key index is being built, or the key's latest record is not committed yet."),
-  KEY_INDEX_FULL(105, false, "The partition's key index did not fit into key.index.memory.bytes.");
+  KEY_INDEX_FULL(105, false, "The partition's key index did not fit into key.index.memory.bytes."),
+  KEY_IN_SEVERAL_PARTITIONS(106, false, "Several partitions have the key; name one of them.");
 
   private final int id;
   private final boolean retriable;

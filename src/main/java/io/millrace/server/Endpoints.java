@@ -192,7 +192,9 @@ final class Endpoints {
         this::nodeId,
         kafkaListener,
         version(),
-        own.shares());
+        own.shares(),
+        own.keys(),
+        delayMs -> loops.vertx().timer(delayMs).map(delayMs));
   }
 
   /** The dependencies of the schema registry's routes on the present event loop. */

@@ -111,6 +111,8 @@ public abstract class EndpointFixture implements AutoCloseable {
         () -> 0,
         Optional::empty,
         "test",
+        null,
+        null,
         null);
   }
 

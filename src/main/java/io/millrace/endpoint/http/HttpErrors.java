@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,31 @@ final class HttpErrors {
   private static final long LINGER_MS = 200;
   private static final String EVENT_STREAM = "text/event-stream";
   private static final int EVENTS_RETRY_MS = 1_000;
+
+  /** Errors with the status 409. */
+  private static final Set<ErrorCode> CONFLICTS =
+      EnumSet.of(
+          ErrorCode.TOPIC_ALREADY_EXISTS,
+          ErrorCode.CLUSTER_ID_MISMATCH,
+          ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+          ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
+          ErrorCode.INVALID_PRODUCER_EPOCH,
+          ErrorCode.UNKNOWN_PRODUCER_ID,
+          ErrorCode.FENCED_LEADER_EPOCH,
+          ErrorCode.UNKNOWN_LEADER_EPOCH,
+          ErrorCode.OFFSET_NOT_AVAILABLE,
+          ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+          ErrorCode.ELECTION_NOT_NEEDED,
+          ErrorCode.UNKNOWN_MEMBER_ID,
+          ErrorCode.ILLEGAL_GENERATION,
+          ErrorCode.FENCED_MEMBER_EPOCH,
+          ErrorCode.NON_EMPTY_GROUP,
+          ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
+          ErrorCode.INVALID_PRODUCER_ID_MAPPING,
+          ErrorCode.PRODUCER_FENCED,
+          ErrorCode.INVALID_TXN_STATE,
+          ErrorCode.APPEND_CONDITION_FAILED,
+          ErrorCode.TRANSACTION_ABORTABLE);
 
   /** Statuses of errors that are temporary. */
   private static final Set<Integer> TEMPORARY = Set.of(429, 503, 504);
@@ -158,7 +184,8 @@ final class HttpErrors {
     return isShort;
   }
 
-  private static JsonObject body(StreamException error) {
+  /** The usual body of an error. */
+  static JsonObject body(StreamException error) {
     ErrorCode code = error.code();
     JsonObject body =
         new JsonObject()
@@ -240,27 +267,6 @@ final class HttpErrors {
           TRANSACTIONAL_ID_NOT_FOUND ->
           404;
       case IDLE_TIMEOUT -> 408;
-      case TOPIC_ALREADY_EXISTS,
-          CLUSTER_ID_MISMATCH,
-          OUT_OF_ORDER_SEQUENCE_NUMBER,
-          DUPLICATE_SEQUENCE_NUMBER,
-          INVALID_PRODUCER_EPOCH,
-          UNKNOWN_PRODUCER_ID,
-          FENCED_LEADER_EPOCH,
-          UNKNOWN_LEADER_EPOCH,
-          OFFSET_NOT_AVAILABLE,
-          NO_REASSIGNMENT_IN_PROGRESS,
-          ELECTION_NOT_NEEDED,
-          UNKNOWN_MEMBER_ID,
-          ILLEGAL_GENERATION,
-          FENCED_MEMBER_EPOCH,
-          NON_EMPTY_GROUP,
-          INVALID_PRODUCER_ID_MAPPING,
-          PRODUCER_FENCED,
-          INVALID_TXN_STATE,
-          APPEND_CONDITION_FAILED,
-          TRANSACTION_ABORTABLE ->
-          409;
       case MESSAGE_TOO_LARGE, FRAME_TOO_LARGE -> 413;
       case UNSUPPORTED_MEDIA_TYPE -> 415;
       case OFFSET_OUT_OF_RANGE -> 416;
@@ -268,7 +274,7 @@ final class HttpErrors {
       case REQUEST_TIMED_OUT, UNKNOWN_OUTCOME -> 504;
       case DISK_FULL, KEY_INDEX_FULL -> 507;
       case CLOSED -> 503;
-      default -> code.retriable() ? 503 : 500;
+      default -> CONFLICTS.contains(code) ? 409 : code.retriable() ? 503 : 500;
     };
   }
 }

@@ -45,7 +45,7 @@ final class RecordRoutes implements HttpRoutes {
         .on(HttpMethod.GET, Needs.to(READ, TOPIC), reads::handle)
         .on(
             HttpMethod.POST,
-            Needs.to(WRITE, TOPIC),
+            Needs.to(WRITE, TOPIC).and(READ, TOPIC),
             bodies.reader(List.of(MediaTypes.JSON, MediaTypes.BYTES), limit),
             writes::handle)
         .on(HttpMethod.DELETE, Needs.to(DELETE, TOPIC), deletions::handle)

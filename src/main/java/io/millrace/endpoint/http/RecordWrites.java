@@ -6,12 +6,14 @@ import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -30,14 +32,15 @@ import org.jspecify.annotations.Nullable;
  * The handler of record writes: {@code POST /v1/topics/{topic}/records?acks=all&timeoutMs=0}. A
  * JSON body is one record or an array of records, in the form of {@code produceRecords} in the
  * stream protocol. A binary body is the value of one record, with {@code key} and {@code partition}
- * in the query, or the key in a header. The body of {@code POST /v1/transactions} is a {@code
- * produceTransaction}. Each request runs as a session with one message, so it has the same
- * batching, order and safe resends as in the stream protocol.
+ * in the query, or the key in a header. {@code ifKeyOffset} or {@code ifEndOffset} make it a {@code
+ * produceIf}. The body of {@code POST /v1/transactions} is a {@code produceTransaction}. Each
+ * request runs as a session with one message, so it has the same batching, order and safe resends
+ * as in the stream protocol.
  *
  * <p>Threading: one event loop.
  */
 final class RecordWrites {
-  private static final int MAX_TIMEOUT_MS = 600_000;
+  static final int MAX_TIMEOUT_MS = 600_000;
 
   /** The character that a decoder inserts for invalid bytes. */
   private static final char REPLACEMENT = '\uFFFD';
@@ -54,6 +57,9 @@ final class RecordWrites {
   void handle(RoutingContext context, ClientAccess access) {
     HttpServerRequest request = context.request();
     String topic = TopicRoutes.topic(context, Operation.WRITE, access).name().value();
+    if (request.getParam("ifKeyOffset") != null) {
+      access.filteringKeys().require(Operation.READ, ResourceType.TOPIC, topic);
+    }
     int acks = acks(request.getParam("acks", "all"));
     int timeoutMs = ReadQuery.number(request, "timeoutMs", 0, MAX_TIMEOUT_MS);
     ByteBuf bytes = BodyReader.bytes(context);
@@ -71,11 +77,33 @@ final class RecordWrites {
         return;
       }
     }
-    SingleReplyTransport answer = write(context, access, message, bytes);
+    SingleReplyTransport answer = write(context, access, underCondition(request, message), bytes);
     if (acks == 0 && !answer.isDone()) {
       // Nothing reports the result, as the client asked with acks=0.
       answer.end();
       JsonReply.send(context, 202, new JsonObject().put("results", List.of()));
+    }
+  }
+
+  /** The same records under the condition that the query has, if any. */
+  private static SpecificRecord underCondition(HttpServerRequest request, ProduceRecords message) {
+    Long keyOffset = offset(request, "ifKeyOffset");
+    Long endOffset = offset(request, "ifEndOffset");
+    if (keyOffset == null && endOffset == null) {
+      return message;
+    } else if (message.getAcks() != -1) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "a conditional write needs acks=all");
+    }
+    return new ProduceIf(
+        0L, message.getTopic(), message.getRecords(), keyOffset, endOffset, message.getTimeoutMs());
+  }
+
+  private static @Nullable Long offset(HttpServerRequest request, String name) {
+    String text = request.getParam(name);
+    try {
+      return text == null ? null : Long.valueOf(text);
+    } catch (NumberFormatException e) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, name + " is not a whole number", e);
     }
   }
 
@@ -148,11 +176,19 @@ final class RecordWrites {
       RoutingContext context, ClientAccess access, SpecificRecord message, ByteBuf bytes) {
     access.quotas().require(QuotaKey.PRODUCER_BYTE_RATE);
     Promise<JsonObject> stored = Promise.promise();
-    stored
-        .future()
-        .onSuccess(reply -> JsonReply.send(context, 200, reply))
-        .onFailure(context::fail);
+    stored.future().onSuccess(reply -> answer(context, reply)).onFailure(context::fail);
     return requests.send(context, access, message, bytes.retain(), stored);
+  }
+
+  /** A conflict is a reply in the stream protocol, and here an error with the reply's members. */
+  private static void answer(RoutingContext context, JsonObject reply) {
+    if (!reply.containsKey("actualOffset")) {
+      JsonReply.send(context, 200, reply);
+      return;
+    }
+    JsonObject body = HttpErrors.body(new StreamException(ErrorCode.APPEND_CONDITION_FAILED));
+    body.getJsonObject("error").mergeIn(reply);
+    JsonReply.send(context, 409, body);
   }
 
   private static ProduceRecords oneValue(

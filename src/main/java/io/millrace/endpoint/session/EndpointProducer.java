@@ -8,6 +8,7 @@ import io.millrace.model.StreamException;
 import io.millrace.record.BatchHeader;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * An idempotent producer that writes the plain records of all clients to one partition: one batch
  * is in flight, and records that arrive meanwhile are collected for the next. So records keep the
  * order in which they arrived, and a batch whose result is unknown can be resent without being
- * written twice.
+ * written twice. Records with a condition are a batch of their own; while the leader cannot decide
+ * it, they step aside and others pass them.
  *
  * <pre>
  *   IDLE -- records --> NEEDS_ID -- allocated --> SENDING -- answered --> IDLE or SENDING
@@ -36,6 +38,7 @@ final class EndpointProducer {
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
           ErrorCode.LEADER_NOT_AVAILABLE,
           ErrorCode.NOT_ENOUGH_REPLICAS,
+          ErrorCode.KEY_INDEX_BEHIND,
           ErrorCode.THROTTLED);
 
   /**
@@ -59,6 +62,7 @@ final class EndpointProducer {
   private final PartitionId partition;
   private final Pump pump = new Pump(this::step);
   private final ArrayDeque<PlainPart> queue = new ArrayDeque<>();
+  private final Set<PlainPart> deferred = new HashSet<>();
   private long producerId = BatchHeader.NO_PRODUCER_ID;
   private int nextSequence;
   private long queuedBytes;
@@ -79,7 +83,7 @@ final class EndpointProducer {
     producers.opened(part);
     int lingerMs = loop.limits().batchLingerMs();
     queuedBytes += part.sizeBytes();
-    if (lingerMs == 0 || queuedBytes >= loop.limits().batchBytes()) {
+    if (lingerMs == 0 || part.condition() != null || queuedBytes >= loop.limits().batchBytes()) {
       pump.run();
     } else if (!lingering) {
       lingering = true;
@@ -94,7 +98,7 @@ final class EndpointProducer {
 
   /** Whether it has nothing to write and nothing in flight. */
   boolean isIdle() {
-    return !busy && queue.isEmpty();
+    return !busy && queue.isEmpty() && deferred.isEmpty();
   }
 
   private void step() {
@@ -160,7 +164,7 @@ final class EndpointProducer {
   private void send(PlainBatch batch) {
     ProduceRequest request =
         new ProduceRequest(
-            List.of(new ProduceRequest.Entry(partition, batch.copy())),
+            List.of(batch.entry(partition)),
             batch.acks(),
             loop.image().version(),
             batch.deadlineNanos());
@@ -170,6 +174,8 @@ final class EndpointProducer {
   private void onReply(PlainBatch batch, BatchResult result) {
     ErrorCode error = result.error();
     boolean timeLeft = batch.deadlineNanos() - loop.inMs(RESEND_MS) > 0 && !closed;
+    // After an unclear attempt nothing but success is certain: that one may still be appended.
+    PlainPart conditional = batch.mayBeWritten() ? null : batch.conditionalPart();
     if (error == ErrorCode.NONE) {
       nextSequence = BatchHeader.sequenceAfter(nextSequence, batch.recordCount());
       settle(() -> batch.appended(result));
@@ -180,6 +186,11 @@ final class EndpointProducer {
       } else {
         giveUp(batch, result);
       }
+    } else if (error == ErrorCode.APPEND_CONDITION_FAILED && conditional != null) {
+      settle(() -> conditional.conflicted(result));
+    } else if (error == ErrorCode.KEY_INDEX_BEHIND && conditional != null && timeLeft) {
+      conditional.giveBack(batch.recordCount());
+      settle(() -> defer(conditional));
     } else if (RESENT.contains(error) && timeLeft) {
       resendLater(batch);
     } else if (ID_LOST.contains(error) && !batch.mayBeWritten() && timeLeft) {
@@ -197,6 +208,22 @@ final class EndpointProducer {
     } else {
       giveUp(batch, result);
     }
+  }
+
+  /** The index is mostly behind by one round of replication, so the pauses begin at 1 ms. */
+  private void defer(PlainPart part) {
+    deferred.add(part);
+    long pauseMs = Math.min(RESEND_MS, 1L << Math.min(part.onDeferred(), Byte.SIZE));
+    loop.services()
+        .later()
+        .apply(pauseMs)
+        .onComplete(
+            over -> {
+              if (deferred.remove(part)) {
+                queue.add(part);
+                pump.run();
+              }
+            });
   }
 
   private void resendLater(PlainBatch batch) {
@@ -218,7 +245,7 @@ final class EndpointProducer {
     busy = false;
     answer.run();
     pump.run();
-    if (!busy && loop.image().topic(partition.topicId()).isEmpty()) {
+    if (isIdle() && loop.image().topic(partition.topicId()).isEmpty()) {
       producers.forget(partition);
     }
   }
@@ -226,6 +253,8 @@ final class EndpointProducer {
   /** Answers all waiting requests. */
   void close() {
     closed = true;
+    queue.addAll(deferred);
+    deferred.clear();
     List<PlainPart> waiting = List.copyOf(queue);
     queue.clear();
     waiting.forEach(

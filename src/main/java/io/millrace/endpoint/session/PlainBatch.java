@@ -1,8 +1,10 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.TopicSettings;
@@ -18,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A batch built from the plain records of one or more requests, kept until its result is known so
@@ -56,7 +59,7 @@ final class PlainBatch {
 
   /**
    * Takes as many records from the queue as fit, at least one; parts without remaining records are
-   * removed.
+   * removed. A part with a condition is a batch by itself, whatever its size.
    *
    * @param nowMs the timestamp for records that have none
    * @param ofOneRequest whether it takes the records of the first request only
@@ -69,7 +72,11 @@ final class PlainBatch {
     try (RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 1_024)) {
       while (!queue.isEmpty()) {
         PlainPart part = queue.getFirst();
-        int count = takeFrom(part, builder, maxBytes, nowMs);
+        boolean isConditional = part.condition() != null;
+        if (isConditional && !runs.isEmpty()) {
+          break;
+        }
+        int count = takeFrom(part, builder, isConditional ? Integer.MAX_VALUE : maxBytes, nowMs);
         if (count > 0) {
           runs.add(new Run(part, count));
           acks = part.acks == Acks.ALL ? Acks.ALL : acks;
@@ -80,7 +87,7 @@ final class PlainBatch {
           break;
         }
         queue.removeFirst();
-        if (ofOneRequest && count > 0) {
+        if ((ofOneRequest || isConditional) && count > 0) {
           break;
         }
       }
@@ -120,6 +127,20 @@ final class PlainBatch {
         : headers.stream()
             .map(header -> new RecordHeader(header.getName(), header.getValue()))
             .toList();
+  }
+
+  /** The only part of a conditional batch; null for other batches. */
+  @Nullable PlainPart conditionalPart() {
+    PlainPart first = runs.get(0).part;
+    return first.condition() == null ? null : first;
+  }
+
+  /** The entry of a produce request, with a {@link #copy}. */
+  ProduceRequest.Entry entry(PartitionId partition) {
+    ClientCondition condition = runs.get(0).part.condition();
+    return condition == null
+        ? new ProduceRequest.Entry(partition, copy())
+        : new ProduceRequest.Entry(partition, copy(), condition);
   }
 
   /** The number of requests with records in the batch. */

@@ -1,6 +1,8 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProducedRange;
@@ -32,6 +34,9 @@ final class PlainPart {
   private int settled;
   private boolean done;
   private boolean isKeptTogether;
+  private @Nullable ClientCondition condition;
+  private int deferrals;
+  private long actualOffset = -1;
   private ErrorCode error = ErrorCode.NONE;
   private String reason = "";
 
@@ -69,6 +74,31 @@ final class PlainPart {
 
   boolean isKeptTogether() {
     return isKeptTogether;
+  }
+
+  /** Makes the records a batch of their own, which is appended only under this condition. */
+  void require(ClientCondition required) {
+    condition = required;
+  }
+
+  @Nullable ClientCondition condition() {
+    return condition;
+  }
+
+  /** The leader cannot decide the condition yet; returns how often that was so before. */
+  int onDeferred() {
+    return deferrals++;
+  }
+
+  /** The condition does not hold. */
+  void conflicted(BatchResult result) {
+    actualOffset = result.actualOffset();
+    failed(result.error(), result.reason());
+  }
+
+  /** The offset that the leader found in place of the condition's. */
+  long actualOffset() {
+    return actualOffset;
   }
 
   /** Whether there are records that are not in a batch yet. */

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session;
 import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
@@ -19,11 +20,13 @@ import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.quota.NodeQuotas;
+import io.vertx.core.Future;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -49,6 +52,8 @@ import java.util.function.Supplier;
  * @param kafkaListener this node's, while it is open
  * @param serverVersion the release, for display
  * @param shares this loop's client
+ * @param keys this loop's client
+ * @param later returns a future that completes after this many milliseconds, finer than the tick
  */
 public record SessionServices(
     SettingValues settings,
@@ -72,7 +77,9 @@ public record SessionServices(
     IntSupplier nodeId,
     Supplier<Optional<BrokerEndpoint>> kafkaListener,
     String serverVersion,
-    ShareClient shares) {
+    ShareClient shares,
+    KeyClient keys,
+    LongFunction<Future<Long>> later) {
   /**
    * The host and port of a broker's listeners, by their names. A single node registers none, and
    * tells only that of its Kafka listener.

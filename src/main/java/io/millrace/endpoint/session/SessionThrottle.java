@@ -5,6 +5,7 @@ import static io.millrace.model.quota.QuotaKey.PRODUCER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Throttle;
@@ -38,6 +39,7 @@ final class SessionThrottle {
     boolean isWrite =
         message instanceof Produce
             || message instanceof ProduceRecords
+            || message instanceof ProduceIf
             || message instanceof ProduceTransaction;
     if (isWrite) {
       quotas.use(PRODUCER_BYTE_RATE, sizeBytes);

@@ -177,6 +177,12 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     publish();
   }
 
+  /** Upgrades the cluster. */
+  void offer(Feature feature) {
+    metadataVersion = feature.version();
+    image = image(image.version() + 1);
+  }
+
   private ClusterImage image(long version) {
     return TestImage.of(version, CLUSTER, List.of(), topics)
         .withMetadataVersion(metadataVersion)

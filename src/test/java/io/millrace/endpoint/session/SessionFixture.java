@@ -121,10 +121,18 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 () -> 5,
                 Optional::empty,
                 "1.0",
-                shares),
+                shares,
+                null,
+                this::later),
             new MessageHandlers(),
             new RequestMeters(Metrics.NONE, Listener.TCP));
     this.session = loop.open(transport, format, access(), "test");
+  }
+
+  private Future<Long> later(long delayMs) {
+    Promise<Long> over = Promise.promise();
+    loop.after(delayMs, () -> over.complete(delayMs));
+    return over.future();
   }
 
   private Future<String> parseLater(Supplier<String> parse) {

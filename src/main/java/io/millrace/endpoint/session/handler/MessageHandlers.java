@@ -59,6 +59,7 @@ import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.Hello;
@@ -71,6 +72,7 @@ import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Produce;
+import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.PurgeQueue;
@@ -102,6 +104,7 @@ public final class MessageHandlers implements MessageDispatcher {
 
   public MessageHandlers() {
     addTopics();
+    addKeys();
     add(
         Authenticate.class,
         Needs.NOTHING,
@@ -170,6 +173,11 @@ public final class MessageHandlers implements MessageDispatcher {
         TopicHandlers::createReplicatedTopic);
     add(CreateTopic.class, Needs.to(CREATE, TOPIC).or(CREATE, CLUSTER), TopicHandlers::createTopic);
     add(DescribeTopicLoads.class, Needs.to(DESCRIBE, TOPIC), TopicHandlers::describeTopicLoads);
+  }
+
+  private void addKeys() {
+    add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
+    add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), KeyHandlers::produceIf);
   }
 
   private void addCluster() {

@@ -1,0 +1,131 @@
+package io.millrace.endpoint.http;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.endpoint.HttpRoutes;
+import io.millrace.endpoint.OutgoingMemory;
+import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.KeyLookup;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.JsonRecordWriter;
+import io.millrace.record.RecordReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.ext.web.RoutingContext;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The route to the latest record of a key, {@code GET /v1/topics/{topic}/keys/{key}}.
+ *
+ * <p>Threading: one event loop.
+ */
+final class KeyRoutes implements HttpRoutes {
+  private static final Pattern PATH = Pattern.compile("/v1/topics/[^/]+/keys/(.*)");
+
+  private final SessionLoop sessions;
+  private final OutgoingMemory memory;
+
+  KeyRoutes(SessionLoop sessions, OutgoingMemory memory) {
+    this.sessions = sessions;
+    this.memory = memory;
+  }
+
+  @Override
+  public void mount(Resources resources) {
+    resources
+        .at("/v1/topics/:topic/keys/*")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest)
+        .end();
+  }
+
+  private void latest(RoutingContext context, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    HttpServerRequest request = context.request();
+    TopicImage topic = TopicRoutes.topic(context, READ, access);
+    int partition = ReadQuery.number(request, "partition", -1, Integer.MAX_VALUE);
+    int timeoutMs = ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS);
+    boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
+    new KeyLookup(sessions, access, topic, request.getParam("select"), timeoutMs)
+        .find(
+            key(request.path(), request.getParam("encoding", "none")),
+            partition < 0 ? null : partition)
+        .map(
+            found ->
+                found.orElseThrow(
+                    () ->
+                        new StreamException(
+                            ErrorCode.NOT_FOUND,
+                            "the key is not in '" + topic.name() + "', or is deleted")))
+        .compose(found -> json(found, topic, decodes ? access : null))
+        .onSuccess(json -> JsonReply.send(context, 200, json))
+        .onFailure(context::fail);
+  }
+
+  /**
+   * The key of a path as it was sent: the router's form has lost empty segments, and bytes that are
+   * not UTF-8.
+   */
+  static ByteBuffer key(String path, String encoding) {
+    Matcher parts = PATH.matcher(path);
+    if (!parts.matches()) {
+      throw new StreamException(ErrorCode.NOT_FOUND, "expected /v1/topics/TOPIC/keys/KEY");
+    }
+    try {
+      // Each character is one byte. A plus sign means a space only in queries.
+      String key =
+          URLDecoder.decode(parts.group(1).replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+      return ByteBuffer.wrap(
+          switch (encoding) {
+            case "none" -> key.getBytes(StandardCharsets.ISO_8859_1);
+            case "base64" -> Base64.getDecoder().decode(key.replace('-', '+').replace('_', '/'));
+            default ->
+                throw new StreamException(
+                    ErrorCode.INVALID_REQUEST, "encoding must be none or base64");
+          });
+    } catch (IllegalArgumentException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "the key in the path cannot be decoded: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * @param decoding the client whose schemas decode the record; null to leave it as it is
+   */
+  private Future<Buffer> json(Found found, TopicImage topic, @Nullable ClientAccess decoding) {
+    memory.requireRoom();
+    ContentDecoder decoder =
+        decoding == null ? null : sessions.schemas().view(decoding).of(topic.name());
+    try (RecordReader record = KeyLookup.read(found)) {
+      ByteBuf json = Unpooled.buffer();
+      ByteBufUtil.writeAscii(json, "{\"partition\":" + found.partition() + ",");
+      new JsonRecordWriter(decoder, Integer.MAX_VALUE).writeMembers(record, json);
+      return Future.succeededFuture(BufferInternal.buffer(json.writeByte('}')));
+    } catch (UnparsedSchemaException e) {
+      Promise<Void> parsed = Promise.promise();
+      e.whenParsed(parsed::complete);
+      return parsed.future().compose(now -> json(found, topic, decoding));
+    }
+  }
+}

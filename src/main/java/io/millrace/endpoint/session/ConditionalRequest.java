@@ -1,0 +1,162 @@
+package io.millrace.endpoint.session;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.bus.client.KeyClient;
+import io.millrace.bus.client.LatestRecord;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.Acks;
+import io.millrace.model.ClientCondition;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.ConditionFailed;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.protocol.stream.message.Produced;
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/**
+ * One produceIf request. A conflict tells a key's offset, so that condition needs the right to
+ * read, and a key that the client's ticket hides is reported as absent.
+ *
+ * <p>Threading: its session's.
+ */
+public final class ConditionalRequest {
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final ClientAccess access;
+  private final ProduceIf message;
+  private final TopicImage topic;
+
+  /**
+   * @throws StreamException if the client lacks a right, or there is no such topic
+   */
+  public ConditionalRequest(StreamSession session, ProduceIf message, ClientAccess access) {
+    this.session = session;
+    this.loop = session.loop();
+    this.access = access.filteringKeys();
+    this.message = message;
+    this.topic = access.requireTopic(WRITE, message.getTopic());
+    if (message.getIfKeyOffset() != null) {
+      this.access.require(READ, TOPIC, message.getTopic());
+    }
+  }
+
+  /**
+   * Passes the records on; the frame that they are views of is kept until they have a result.
+   *
+   * @throws StreamException if the request is invalid
+   */
+  public void begin(ByteBuf frame) {
+    loop.image().require(Feature.KEY_INDEX, "write under a condition");
+    session.requireNotDraining();
+    Promise<PlainPart> done = Promise.promise();
+    PlainPart part = onlyPart(condition(), done);
+    long costBytes = PlainRequest.costBytes(frame.readableBytes(), message.getRecords().size());
+    loop.producers().reserve(costBytes);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    frame.retain();
+    Runnable release =
+        () -> {
+          loop.producers().giveBack(costBytes);
+          frame.release();
+        };
+    done.future().onSuccess(settled -> answer(settled, request, release));
+    loop.producers().of(topic.partitionId(part.partition)).add(part);
+  }
+
+  private ClientCondition condition() {
+    Long keyOffset = message.getIfKeyOffset();
+    Long endOffset = message.getIfEndOffset();
+    List<PlainRecord> records = message.getRecords();
+    if (records.isEmpty()) {
+      throw invalid("a conditional write has no records");
+    } else if (keyOffset != null && endOffset == null) {
+      KeyClient.requireIndex(topic);
+      ByteBuffer key = records.get(0).getKey();
+      if (key == null || !records.stream().allMatch(record -> key.equals(record.getKey()))) {
+        throw invalid("with ifKeyOffset, all records need one and the same key");
+      }
+      return new ClientCondition.KeyOffset(keyOffset);
+    } else if (keyOffset == null && endOffset != null) {
+      if (topic.partitions().size() > 1
+          && records.stream().anyMatch(record -> record.getPartition() == null)) {
+        throw invalid("with ifEndOffset, each record has to name its partition");
+      }
+      return new ClientCondition.EndOffset(endOffset);
+    }
+    throw invalid("expected either ifKeyOffset or ifEndOffset");
+  }
+
+  private PlainPart onlyPart(ClientCondition condition, Promise<PlainPart> done) {
+    long deadlineNanos = Request.deadline(loop, message.getTimeoutMs());
+    Map<Integer, PlainPart> parts =
+        PlainRequest.split(
+            loop,
+            topic,
+            message.getRecords(),
+            partition -> new PlainPart(partition, Acks.ALL, deadlineNanos, done::complete));
+    if (parts.size() > 1) {
+      throw invalid("the records are for the partitions " + parts.keySet() + ", expected one");
+    }
+    PlainPart part = parts.values().iterator().next();
+    part.require(condition);
+    return part;
+  }
+
+  private static StreamException invalid(String text) {
+    return new StreamException(ErrorCode.INVALID_REQUEST, text);
+  }
+
+  private void answer(PlainPart part, Request request, Runnable release) {
+    loop.producers().settled(part);
+    if (part.error() == ErrorCode.APPEND_CONDITION_FAILED) {
+      request.answer(
+          Future.succeededFuture().compose(begun -> shownOffset(part)),
+          offset -> conflict(part, offset),
+          release);
+      return;
+    }
+    release.run();
+    if (part.error() == ErrorCode.NONE) {
+      request.succeed(new Produced(message.getRequestId(), PlainRequest.ranges(List.of(part))));
+    } else {
+      request.refuseRecords(
+          topic.name().value(), new StreamException(part.error(), at(part) + part.reason()));
+    }
+  }
+
+  private Future<Long> shownOffset(PlainPart part) {
+    if (message.getIfKeyOffset() == null) {
+      return Future.succeededFuture(part.actualOffset());
+    }
+    access.requireStill(READ, TOPIC, message.getTopic());
+    return access.identity().scope() != null
+        ? new KeyLookup(loop, access, topic, null, message.getTimeoutMs())
+            .visible(message.getRecords().get(0).getKey(), OptionalInt.of(part.partition))
+            .map(found -> found.map(LatestRecord.Found::offset).orElse(-1L))
+        : Future.succeededFuture(part.actualOffset());
+  }
+
+  private ConditionFailed conflict(PlainPart part, long offset) {
+    String reason =
+        message.getIfKeyOffset() != null && access.identity().scope() != null
+            ? "the key's latest offset is not " + message.getIfKeyOffset() + "; nothing was written"
+            : part.reason();
+    return new ConditionFailed(message.getRequestId(), part.partition, offset, at(part) + reason);
+  }
+
+  private String at(PlainPart part) {
+    return "partition " + part.partition + " of '" + topic.name() + "': ";
+  }
+}

@@ -1,0 +1,107 @@
+package io.millrace.endpoint.session;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.bus.client.LatestRecord;
+import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.quota.QuotaKey;
+import io.millrace.record.RecordReader;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's lookup of the latest record of a key. A record that its ticket hides is absent.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class KeyLookup {
+  private final SessionLoop loop;
+  private final ClientAccess access;
+  private final TopicImage topic;
+  private final long deadlineNanos;
+
+  /**
+   * @param access of a client that may read the topic, {@link ClientAccess#filteringKeys}
+   * @param select paths to which the value is reduced; null for all of it
+   * @param timeoutMs 0 for the default
+   * @throws StreamException INVALID_REQUEST if {@code select} is invalid
+   */
+  public KeyLookup(
+      SessionLoop loop,
+      ClientAccess access,
+      TopicImage topic,
+      @Nullable String select,
+      int timeoutMs) {
+    this.loop = loop;
+    this.access = access;
+    this.topic = topic;
+    if (select != null || access.identity().scope() != null) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "lookups take neither select nor tickets");
+    }
+    this.deadlineNanos = Request.deadline(loop, timeoutMs);
+  }
+
+  /**
+   * Finds the record, and counts it for the client's quota.
+   *
+   * @param key must not change until the future completes
+   * @param partition null for all
+   * @return empty if the key is absent or deleted; fails with KEY_IN_SEVERAL_PARTITIONS, or as
+   *     {@link KeyClient#latest} does
+   * @throws StreamException QUOTA_EXCEEDED
+   */
+  public Future<Optional<Found>> find(ByteBuffer key, @Nullable Integer partition) {
+    access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
+    return visible(key, partition == null ? OptionalInt.empty() : OptionalInt.of(partition))
+        .map(
+            found -> {
+              access.requireStill(READ, TOPIC, topic.name().value());
+              found.ifPresent(
+                  one -> access.quotas().use(QuotaKey.CONSUMER_BYTE_RATE, one.batch().remaining()));
+              return found;
+            });
+  }
+
+  /** As {@link #find}, without its checks. */
+  Future<Optional<Found>> visible(ByteBuffer key, OptionalInt partition) {
+    return loop.services()
+        .keys()
+        .latest(topic, partition, key, deadlineNanos)
+        .compose(
+            latest -> {
+              if (latest instanceof Found found) {
+                return Future.succeededFuture(Optional.of(found));
+              } else if (latest instanceof LatestRecord.Ambiguous several) {
+                return Future.failedFuture(inSeveral(several.partitions()));
+              }
+              return Future.succeededFuture(Optional.empty());
+            });
+  }
+
+  private StreamException inSeveral(List<Integer> partitions) {
+    return new StreamException(
+        ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
+        "the key is in the partitions %s of '%s', since its writers chose them differently; name one"
+            .formatted(partitions, topic.name()));
+  }
+
+  /** A reader at the record that was found; the caller closes it. */
+  public static RecordReader read(Found found) {
+    RecordReader record = RecordReader.of(found.batch(), 0, Long.MAX_VALUE);
+    if (!record.advance()) {
+      record.close();
+      throw new IllegalStateException("the batch of offset " + found.offset() + " is empty");
+    }
+    return record;
+  }
+}

@@ -1,0 +1,68 @@
+package io.millrace.endpoint.session.handler;
+
+import static io.millrace.model.access.Operation.READ;
+
+import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.ConditionalRequest;
+import io.millrace.endpoint.session.KeyLookup;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.GetLatest;
+import io.millrace.protocol.stream.message.LatestReply;
+import io.millrace.protocol.stream.message.PlainHeader;
+import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.record.RecordReader;
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
+import java.util.List;
+
+/** The handlers of lookups by key and of conditional writes. */
+final class KeyHandlers {
+  private KeyHandlers() {}
+
+  static void produceIf(
+      StreamSession session, ProduceIf message, ByteBuf frame, ClientAccess access) {
+    new ConditionalRequest(session, message, access).begin(frame);
+  }
+
+  static void getLatest(
+      StreamSession session, GetLatest message, ByteBuf frame, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    SessionLoop loop = session.loop();
+    TopicImage topic = access.requireTopic(READ, message.getTopic());
+    KeyLookup lookup =
+        new KeyLookup(loop, access, topic, message.getSelect(), message.getTimeoutMs());
+    // The answer counts as if it had the largest size, so that few large ones are under way.
+    long sizeBytes =
+        (long) frame.readableBytes()
+            + loop.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
+    Request request = Request.begin(session, message, (int) Math.min(Integer.MAX_VALUE, sizeBytes));
+    frame.retain();
+    request.answer(
+        Future.succeededFuture()
+            .compose(begun -> lookup.find(message.getKey(), message.getPartition())),
+        found ->
+            found.isEmpty()
+                ? new LatestReply(message.getRequestId(), -1, -1L, -1L, null, List.of())
+                : reply(message.getRequestId(), found.get()),
+        frame::release);
+  }
+
+  private static LatestReply reply(long requestId, Found found) {
+    try (RecordReader record = KeyLookup.read(found)) {
+      return new LatestReply(
+          requestId,
+          found.partition(),
+          found.offset(),
+          record.timestampMs(),
+          record.value(),
+          record.headers().stream()
+              .map(header -> new PlainHeader(header.key(), header.value()))
+              .toList());
+    }
+  }
+}
