@@ -88,10 +88,7 @@ final class AdminRequests {
               supported ->
                   supported
                       ? AdminRequests.this.ask(message, repeatable, expected, read)
-                      : Future.failedFuture(
-                          new StreamException(
-                              ErrorCode.UNSUPPORTED_VERSION,
-                              "the broker runs a release without " + what + "; upgrade it")));
+                      : Future.failedFuture(ClientExceptions.unsupported(what)));
     }
   }
 

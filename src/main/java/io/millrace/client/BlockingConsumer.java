@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -191,6 +192,46 @@ public final class BlockingConsumer implements AutoCloseable {
    */
   public void rebalanceListener(RebalanceListener told) {
     listener = told;
+  }
+
+  /**
+   * As {@link Consumer#tableListener}. It is called during {@link #poll}, which throws what the
+   * listener throws. Set it before {@link #subscribe}.
+   */
+  public void tableListener(TableListener told) {
+    consumer.tableListener(
+        new TableListener() {
+          @Override
+          public void onComplete() {
+            queue.callAfterRecords(told::onComplete);
+          }
+
+          @Override
+          public void onReset() {
+            drop(partition -> true);
+            queue.call(
+                () -> {
+                  positions.clear();
+                  told.onReset();
+                });
+          }
+        });
+  }
+
+  /** Waits for {@link Consumer#latest(String, String)}. */
+  public Optional<ConsumerRecord> latest(String topic, String key) throws InterruptedException {
+    return latest(LatestQuery.of(topic, key));
+  }
+
+  /** Waits for {@link Consumer#latest(LatestQuery)}. */
+  public Optional<ConsumerRecord> latest(LatestQuery query) throws InterruptedException {
+    BlockingCalls.requireMayBlock(consumer.isOnLoop());
+    return BlockingCalls.await(consumer.latest(query));
+  }
+
+  /** As {@link Consumer#undecodableRecords()}. */
+  public long undecodableRecords() {
+    return consumer.undecodableRecords();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,28 @@ public final class BlockingProducer implements AutoCloseable {
   public List<RecordMetadata> sendTransaction(Transaction transaction) throws InterruptedException {
     BlockingCalls.requireMayBlock(producer.isOnLoop());
     return BlockingCalls.await(producer.sendTransaction(transaction));
+  }
+
+  /**
+   * Writes records if the condition holds, and waits for the outcome.
+   *
+   * @throws StreamException as {@link Producer#sendIf} fails
+   */
+  public SendOutcome sendIf(SendCondition condition, List<ProducerRecord> records)
+      throws InterruptedException {
+    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    return BlockingCalls.await(producer.sendIf(condition, records));
+  }
+
+  /** Waits for {@link Producer#latest(String, String)}. */
+  public Optional<ConsumerRecord> latest(String topic, String key) throws InterruptedException {
+    return latest(LatestQuery.of(topic, key));
+  }
+
+  /** Waits for {@link Producer#latest(LatestQuery)}. */
+  public Optional<ConsumerRecord> latest(LatestQuery query) throws InterruptedException {
+    BlockingCalls.requireMayBlock(producer.isOnLoop());
+    return BlockingCalls.await(producer.latest(query));
   }
 
   /** Waits until every record that was sent before is acknowledged or failed. */

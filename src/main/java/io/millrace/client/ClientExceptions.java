@@ -36,6 +36,13 @@ final class ClientExceptions {
             + " bytes of buffer.memory: wait for some to be acknowledged");
   }
 
+  /** The broker lacks an optional feature. */
+  static StreamException unsupported(String feature) {
+    return new StreamException(
+        ErrorCode.UNSUPPORTED_VERSION,
+        "the broker runs a release without " + feature + "; upgrade it");
+  }
+
   static StreamException closed(String what) {
     return new StreamException(ErrorCode.CLOSED, "the " + what + " is closed");
   }

@@ -127,8 +127,9 @@ final class Connection {
 
   private void sendPending() {
     Wire wire = readyWire();
-    if (wire != null) {
-      pending.toSent().forEach(wire::send);
+    Welcome broker = link.welcome();
+    if (wire != null && broker != null) {
+      pending.send(wire, broker);
     }
   }
 

@@ -10,6 +10,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.streams.ReadStream;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -36,6 +37,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
   private final EventLoop loop;
   private final ConsumerDelivery delivery;
   private final ConsumerStream stream;
+  private final KeyRequests keys;
   private final SettingValues settings;
 
   Consumer(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
@@ -43,6 +45,7 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
     this.loop = loop;
     this.stream = new ConsumerStream(settings, loop, opener, random);
     this.delivery = stream.delivery();
+    this.keys = new KeyRequests(settings, loop, stream.connection());
     run(stream.connection()::start);
   }
 
@@ -110,6 +113,38 @@ public final class Consumer implements ReadStream<ConsumerRecord> {
             done.fail(ClientExceptions.closed("subscription"));
           }
         });
+  }
+
+  /** As {@link #latest(LatestQuery)}, with the key as UTF-8, in all partitions. */
+  public Future<Optional<ConsumerRecord>> latest(String topic, String key) {
+    return latest(LatestQuery.of(topic, key));
+  }
+
+  /**
+   * Looks up the latest committed record of a key, whatever is subscribed.
+   *
+   * @return empty if the key is absent or deleted; fails with INVALID_REQUEST if the topic has no
+   *     index, with KEY_IN_SEVERAL_PARTITIONS if the query has to name one
+   */
+  public Future<Optional<ConsumerRecord>> latest(LatestQuery query) {
+    return onLoop((Promise<Optional<ConsumerRecord>> done) -> keys.latest(query, done));
+  }
+
+  /**
+   * The number of records so far whose fields a {@code where} or {@code select} needed, and that
+   * the broker could not decode. It reports them every few seconds.
+   */
+  public long undecodableRecords() {
+    return stream.receiver().undecodableRecords();
+  }
+
+  /**
+   * Sets the listener for tables. Without one, a table that has to begin afresh ends with
+   * OFFSET_OUT_OF_RANGE.
+   */
+  public Consumer tableListener(@Nullable TableListener listener) {
+    run(() -> delivery.handlers().onTable(listener));
+    return this;
   }
 
   /**

@@ -7,6 +7,8 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Position;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -208,6 +210,24 @@ final class ConsumerDelivery {
   /** Takes the next event, in the order of delivery. */
   void onEvent(ConsumerEvent event) {
     queue.add(event);
+    proceed();
+  }
+
+  /**
+   * Moves positions past skipped records, once everything before is delivered. These chunks use no
+   * credit, so each replaces the one that waits for its partition behind the last records.
+   */
+  void onProgress(Map<TopicPartition, RecordChunk> moves) {
+    for (Iterator<ConsumerEvent> newest = queue.descendingIterator(); newest.hasNext(); ) {
+      if (newest.next() instanceof RecordChunk chunk) {
+        if (chunk.sizeBytes() > 0 || chunk.creditRecords() > 0) {
+          break;
+        } else if (moves.containsKey(chunk.topicPartition())) {
+          newest.remove();
+        }
+      }
+    }
+    queue.addAll(moves.values());
     proceed();
   }
 

@@ -22,6 +22,8 @@ final class ConsumerHandlers {
   private @Nullable Handler<ConsumerCaughtUp> onCaughtUp;
   private @Nullable Handler<Void> onEnd;
   private @Nullable Handler<Throwable> onException;
+  private @Nullable TableListener table;
+  private boolean isTableLoading;
 
   ConsumerHandlers(EventLoop loop) {
     this.loop = loop;
@@ -49,6 +51,28 @@ final class ConsumerHandlers {
 
   void onException(@Nullable Handler<Throwable> handler) {
     onException = handler;
+  }
+
+  void onTable(@Nullable TableListener listener) {
+    table = listener;
+  }
+
+  /** A subscription begins. */
+  void begin(boolean isTable) {
+    isTableLoading = isTable;
+  }
+
+  boolean hasTableListener() {
+    return table != null;
+  }
+
+  /** Tells the application that its table begins afresh. */
+  void resetTable() {
+    isTableLoading = true;
+    TableListener listener = table;
+    if (listener != null) {
+      call(nothing -> listener.onReset(), null);
+    }
   }
 
   /** Whether there is a handler for records one by one. */
@@ -81,6 +105,11 @@ final class ConsumerHandlers {
           gap.cause());
       call(onGap, gap);
     } else if (event instanceof ConsumerCaughtUp caughtUp) {
+      TableListener listener = isTableLoading ? table : null;
+      isTableLoading = false;
+      if (listener != null) {
+        call(nothing -> listener.onComplete(), null);
+      }
       call(onCaughtUp, caughtUp);
     } else if (event instanceof StreamEnd) {
       call(onEnd, null);

@@ -5,8 +5,10 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
+import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
+import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -118,6 +120,7 @@ final class ConsumerStream implements Connection.Listener {
     unsubscribe();
     wanted = subscription.from(start);
     opening = whenOpen;
+    delivery.handlers().begin(wanted.isTable());
     if (group != null) {
       group.begin();
     }
@@ -158,19 +161,33 @@ final class ConsumerStream implements Connection.Listener {
 
   private void open() {
     Subscription subscription = wanted;
-    if (subscription == null || !connection.isReady()) {
+    Welcome broker = connection.link().welcome();
+    if (subscription == null || broker == null || !connection.isReady()) {
       return;
     }
+    if (subscription.isFiltered() && !broker.getFeatures().contains(Features.FILTERS)) {
+      giveUp(ClientExceptions.unsupported("filters and tables"));
+      return;
+    }
+    receiver.onNewStream();
     phase = Phase.OPENING;
     streamId++;
     StartPosition start = subscription.start();
-    if (established && group == null) {
-      start = StartPosition.resume(receiver.positions().resumeToken(clusterId));
-    }
     StartFields fields = StartFields.of(start == null ? StartPosition.latest() : start);
+    if (established && group == null) {
+      String token = receiver.positions().resumeToken(clusterId);
+      fields =
+          subscription.isTable()
+              ? StartFields.ofTable(token)
+              : StartFields.of(StartPosition.resume(token));
+    }
     Subscribe message =
         fields.subscribe(streamId, subscription, reset, delivery.creditOfNewStream());
-    connection.send(group == null ? message : group.join(message));
+    if (group != null) {
+      message = group.join(message);
+    }
+    connection.send(
+        subscription.isFiltered() ? StartFields.filtered(message, subscription) : message);
   }
 
   /** Opens another stream, which begins after what was delivered. */
@@ -240,11 +257,32 @@ final class ConsumerStream implements Connection.Listener {
       end(unsubscribed.getReason());
     } else if (message instanceof Error error) {
       onError(ReplyMessages.exception(error));
+    } else if (message instanceof Gap gap && wanted.isTable()) {
+      resetTable(gap);
     } else {
       receiver.onMessage(message);
       if (group != null) {
         group.onMessage(message);
       }
+    }
+  }
+
+  /** Reads a table anew: the records in a gap may have deleted some of its rows. */
+  private void resetTable(Gap gap) {
+    connection.send(new Unsubscribe(streamId));
+    phase = Phase.NONE;
+    established = false;
+    delivery.delivered().clear();
+    receiver.rewind();
+    if (delivery.handlers().hasTableListener()) {
+      open();
+      delivery.handlers().resetTable();
+    } else {
+      giveUp(
+          new StreamException(
+              ErrorCode.OFFSET_OUT_OF_RANGE,
+              "the table of '%s' may have missed deletions (%s): forget its rows and subscribe again, or set a TableListener"
+                  .formatted(gap.getTopic(), gap.getCause())));
     }
   }
 

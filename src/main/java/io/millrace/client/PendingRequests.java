@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.message.Welcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +23,15 @@ final class PendingRequests {
    * request is forgotten.
    */
   interface Reply {
+    /**
+     * Called right before the request is sent, to the broker that has sent this welcome.
+     *
+     * @return why the request fails instead; null to send it
+     */
+    default @Nullable StreamException beforeSend(Welcome broker) {
+      return null;
+    }
+
     /** The message's {@code bytes} fields are valid during the call only. */
     void onAnswer(SpecificRecord answer);
 
@@ -103,19 +113,27 @@ final class PendingRequests {
     return expired;
   }
 
-  /** The messages that were not sent yet; they count as sent from now on. */
-  List<SpecificRecord> toSent() {
+  /** Sends the requests that were not sent yet, and fails those that this broker cannot take. */
+  void send(Wire wire, Welcome broker) {
     List<SpecificRecord> messages = new ArrayList<>();
+    Map<Pending, StreamException> refused = new LinkedHashMap<>();
     byId.replaceAll(
         (id, pending) -> {
           SpecificRecord message = pending.message();
           if (message == null) {
             return pending;
           }
-          messages.add(message);
+          StreamException refusal = pending.reply().beforeSend(broker);
+          if (refusal == null) {
+            messages.add(message);
+          } else {
+            refused.put(pending.sent(), refusal);
+          }
           return pending.sent();
         });
-    return messages;
+    refused.keySet().forEach(pending -> byId.remove(pending.id()));
+    messages.forEach(wire::send);
+    refused.forEach((pending, refusal) -> pending.reply().onFailure(refusal));
   }
 
   /** Fails those that were sent, or those that were not. */

@@ -25,6 +25,8 @@ final class PollQueue<T> {
   // Guarded by lock.
   private final ArrayDeque<T> records = new ArrayDeque<>();
   private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
+  private @Nullable Runnable deferred;
+  private int recordsBeforeDeferred;
   private @Nullable Throwable failure;
   private boolean ended;
   private boolean woken;
@@ -65,6 +67,18 @@ final class PollQueue<T> {
     change(() -> callbacks.add(callback));
   }
 
+  /**
+   * Has a callback run by the poll after the one that takes the last of the present records; that
+   * poll returns empty. It is forgotten if records are dropped first.
+   */
+  void callAfterRecords(Runnable callback) {
+    change(
+        () -> {
+          deferred = callback;
+          recordsBeforeDeferred = records.size();
+        });
+  }
+
   void clearCallbacks() {
     change(callbacks::clear);
   }
@@ -82,6 +96,7 @@ final class PollQueue<T> {
   List<T> drop(Predicate<T> test) {
     lock.lock();
     try {
+      deferred = null;
       List<T> dropped = new ArrayList<>(0);
       records.removeIf(record -> test.test(record) && dropped.add(record));
       return dropped;
@@ -101,6 +116,11 @@ final class PollQueue<T> {
     lock.lockInterruptibly();
     try {
       while (true) {
+        if (deferred != null && recordsBeforeDeferred == 0) {
+          callbacks.add(deferred);
+          deferred = null;
+          woken = true;
+        }
         runCallbacks();
         if (!records.isEmpty() || failure != null || ended || woken || leftNanos <= 0) {
           return take(maxRecords);
@@ -137,10 +157,12 @@ final class PollQueue<T> {
     if (records.isEmpty() && ended) {
       throw new StreamException(ErrorCode.CLOSED, "the subscription has ended");
     }
-    List<T> taken = new ArrayList<>(Math.min(records.size(), maxRecords));
-    while (!records.isEmpty() && taken.size() < maxRecords) {
+    int count = Math.min(deferred == null ? records.size() : recordsBeforeDeferred, maxRecords);
+    List<T> taken = new ArrayList<>(count);
+    while (taken.size() < count) {
       taken.add(records.remove());
     }
+    recordsBeforeDeferred -= deferred == null ? 0 : count;
     return taken;
   }
 }

@@ -1,5 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.PlainHeader;
 import io.millrace.protocol.stream.message.PlainRecord;
@@ -7,12 +10,13 @@ import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.protocol.stream.message.TopicProduced;
 import io.millrace.protocol.stream.message.TopicRecords;
-import io.millrace.protocol.stream.message.TransactionProduced;
+import io.millrace.protocol.stream.message.Welcome;
 import io.millrace.record.RecordBatchBuilder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +65,28 @@ final class PreparedTransaction {
     return bytes;
   }
 
+  /**
+   * Why a broker would close the connection over the message; null if it takes it.
+   *
+   * @param what the message, for the error
+   */
+  @Nullable StreamException tooLarge(String what, long sizeBytes, Welcome broker) {
+    if (sizeBytes > broker.getMaxFrameBytes()) {
+      return new StreamException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "the %s has up to %d bytes, the broker accepts %d in one"
+              .formatted(what, sizeBytes, broker.getMaxFrameBytes()));
+    } else if (listEntries() > DecodeLimits.DEFAULT.maxItems()) {
+      return new StreamException(
+          ErrorCode.LIMIT_EXCEEDED,
+          "the %s has %d records, headers and positions, a broker accepts %d in one"
+              .formatted(what, listEntries(), DecodeLimits.DEFAULT.maxItems()));
+    }
+    return null;
+  }
+
   /** The entries of all lists in the message, of which brokers accept a limited number. */
-  int listEntries() {
+  private int listEntries() {
     GroupPositions positions = transaction.positions();
     return indexes.size()
         + transaction.records().stream().mapToInt(record -> 1 + record.headers().size()).sum()
@@ -96,6 +120,11 @@ final class PreparedTransaction {
         offsets);
   }
 
+  /** All records, whatever their topics. */
+  List<PlainRecord> records() {
+    return IntStream.range(0, transaction.records().size()).mapToObj(this::plain).toList();
+  }
+
   private PlainRecord plain(int index) {
     ProducerRecord record = transaction.records().get(index);
     return new PlainRecord(
@@ -113,7 +142,7 @@ final class PreparedTransaction {
   }
 
   /** The metadata of each record; without offsets if an earlier attempt had written them. */
-  List<RecordMetadata> metadata(TransactionProduced reply) {
+  List<RecordMetadata> metadata(List<TopicProduced> produced) {
     List<RecordMetadata> all = new ArrayList<>();
     for (ProducerRecord record : transaction.records()) {
       all.add(
@@ -123,7 +152,7 @@ final class PreparedTransaction {
               RecordMetadata.UNKNOWN_OFFSET,
               timestampMs(record)));
     }
-    for (TopicProduced topic : reply.getTopics()) {
+    for (TopicProduced topic : produced) {
       List<Integer> ofTopic = indexes.getOrDefault(topic.getTopic(), List.of());
       for (ProducedRange range : topic.getResults()) {
         for (int i = 0; i < range.getCount(); i++) {

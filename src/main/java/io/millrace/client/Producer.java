@@ -11,8 +11,10 @@ import io.vertx.core.streams.WriteStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +51,7 @@ public final class Producer {
   private final RecordSender sender;
   private final ProducerTopics topics;
   private final TransactionSender transactions;
+  private final KeyRequests keys;
   private final boolean hasOwnPartitioner;
   private final PendingFlushes flushes;
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -81,6 +84,7 @@ public final class Producer {
             settings, partitioner, memory, loop, sender, retryBackoff, flushes::onTopicsChanged);
     this.transactions =
         new TransactionSender(settings, loop, sender.connection(), random, retryBackoff);
+    this.keys = new KeyRequests(settings, loop, sender.connection());
     this.hasOwnPartitioner = partitioner != Partitioners.BY_KEY;
     this.forgotten =
         (metadata, failure) -> {
@@ -181,28 +185,79 @@ public final class Producer {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.ILLEGAL_GENERATION, "the consumer has lost the partitions of the records"));
-    } else if (hasOwnPartitioner
-        && transaction.records().stream()
+    }
+    return sendTogether(
+        transaction,
+        "transactions",
+        (sizeBytes, promise) -> transactions.send(transaction, sizeBytes, promise));
+  }
+
+  /**
+   * Writes records for one partition as one batch with {@code acks=all}, if the condition holds.
+   * They are independent of the records of {@link #send}, and are sent once at most.
+   *
+   * @return whether they were written. Fails with UNKNOWN_OUTCOME if they may be: read to learn
+   *     whether they are there. After any other error they are not.
+   */
+  public Future<SendOutcome> sendIf(SendCondition condition, List<ProducerRecord> records) {
+    if (closing.get()) {
+      return Future.failedFuture(ClientExceptions.closed("producer"));
+    } else if (records.stream().map(ProducerRecord::topic).distinct().count() != 1) {
+      return Future.failedFuture(
+          new StreamException(
+              ErrorCode.INVALID_REQUEST, "a conditional write needs records, all for one topic"));
+    }
+    Transaction batch = Transaction.of(records);
+    String topic = records.get(0).topic();
+    return sendTogether(
+        batch,
+        "conditional writes",
+        (sizeBytes, promise) ->
+            keys.sendIf(
+                condition,
+                topic,
+                new PreparedTransaction(batch, loop.wallClockMs()),
+                sizeBytes,
+                promise));
+  }
+
+  /** Reserves memory for records that the broker puts into batches, and sends them on the loop. */
+  private <T> Future<T> sendTogether(
+      Transaction records, String what, BiConsumer<Long, Promise<T>> send) {
+    if (hasOwnPartitioner
+        && records.records().stream()
             .anyMatch(record -> record.partition() == ProducerRecord.ANY_PARTITION)) {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.INVALID_REQUEST,
-              "the producer's partitioner is not asked for transactions: name the partitions"));
+              "the producer's partitioner is not asked for " + what + ": name the partitions"));
     }
-    long sizeBytes = PreparedTransaction.sizeBoundBytes(transaction);
+    long sizeBytes = PreparedTransaction.sizeBoundBytes(records);
     if (!memory.tryReserve(sizeBytes)) {
       return Future.failedFuture(ClientExceptions.exhausted(memory));
     }
-    Promise<List<RecordMetadata>> promise = Promise.promise();
+    Promise<T> promise = Promise.promise();
     loop.execute(
         () -> {
           if (ended) {
             promise.fail(ClientExceptions.closed("producer"));
           } else {
-            transactions.send(transaction, sizeBytes, promise);
+            send.accept(sizeBytes, promise);
           }
         });
     return promise.future().onComplete(done -> memory.release(sizeBytes));
+  }
+
+  /** As {@link Consumer#latest(String, String)}: the record to base a {@link #sendIf} on. */
+  public Future<Optional<ConsumerRecord>> latest(String topic, String key) {
+    return latest(LatestQuery.of(topic, key));
+  }
+
+  /** As {@link Consumer#latest(LatestQuery)}. */
+  public Future<Optional<ConsumerRecord>> latest(LatestQuery query) {
+    Promise<Optional<ConsumerRecord>> promise = Promise.promise();
+    loop.execute(() -> keys.latest(query, promise));
+    return promise.future();
   }
 
   /**
@@ -247,12 +302,12 @@ public final class Producer {
     loop.execute(
         () -> {
           sender.beginHurry();
-          Future<?> transactionsSettled = transactions.settled();
+          Future<?> others = Future.join(transactions.settled(), keys.settled());
           flushes.add(
               topics.withParked(),
               () -> {
                 sender.endHurry();
-                transactionsSettled.onComplete(settled -> done.complete());
+                others.onComplete(settled -> done.complete());
               });
         });
     return done.future();

@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.message.Position;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
@@ -48,6 +49,20 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
     this.decompressionMaxBytes = decompressionMaxBytes;
   }
 
+  /** A chunk without records, which only moves the position. */
+  static RecordChunk movingTo(Position position) {
+    return new RecordChunk(
+        position.getTopic(),
+        position.getTopicId(),
+        position.getPartition(),
+        position.getNextOffset(),
+        position.getNextOffset(),
+        position.getLeaderEpoch(),
+        ByteBuffer.allocate(0),
+        0,
+        0);
+  }
+
   public String topic() {
     return topic;
   }
@@ -89,7 +104,11 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
 
   /** An upper bound for the number of records. */
   public long recordCountBound() {
-    return nextOffset - firstOffset;
+    long records = 0;
+    for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
+      records += Math.max(0, BatchHeader.recordCount(batches, at));
+    }
+    return Math.min(records, nextOffset - firstOffset);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.millrace.client.ConsumerSettings.OffsetReset;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeFiltered;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -36,8 +37,16 @@ record StartFields(
     if (position instanceof StartPosition.Last last) {
       return new StartFields("last", List.of(), null, null, last.records());
     }
+    if (position instanceof StartPosition.Table) {
+      return new StartFields("table", List.of(), null, null, null);
+    }
     String word = position instanceof StartPosition.Earliest ? "earliest" : "latest";
     return new StartFields(word, List.of(), null, null, null);
+  }
+
+  /** Continues a table: the broker sends a gap if it may have missed a deletion. */
+  static StartFields ofTable(String resumeToken) {
+    return new StartFields("table", List.of(), null, resumeToken, null);
   }
 
   Subscribe subscribe(
@@ -58,6 +67,18 @@ record StartFields(
         .setOnOutOfRange(
             reset == OffsetReset.NONE ? "error" : reset.name().toLowerCase(Locale.ROOT))
         .build();
+  }
+
+  /** The same message, with the subscription's condition and paths. */
+  static SubscribeFiltered filtered(Subscribe message, Subscription wanted) {
+    SubscribeFiltered filtered = new SubscribeFiltered();
+    message
+        .getSchema()
+        .getFields()
+        .forEach(field -> filtered.put(field.name(), message.get(field.pos())));
+    filtered.put("where", wanted.where());
+    filtered.put("select", wanted.select());
+    return filtered;
   }
 
   Seek seek(long requestId, int streamId) {

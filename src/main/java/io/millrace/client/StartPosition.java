@@ -50,6 +50,17 @@ public sealed interface StartPosition {
     }
   }
 
+  /**
+   * Begins with the latest record of each key, in topics with {@code key.index.enable}. Once the
+   * consumer has caught up, that table is complete; all changes follow, deletions as tombstones.
+   * See also {@link TableListener}. Not for seeks or groups.
+   */
+  record Table() implements StartPosition {}
+
+  static StartPosition table() {
+    return new Table();
+  }
+
   static StartPosition earliest() {
     return new Earliest();
   }

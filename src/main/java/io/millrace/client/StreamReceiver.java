@@ -6,8 +6,12 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.Records;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
@@ -24,6 +28,9 @@ final class StreamReceiver {
   private final ConsumerSeeks seeks;
   private final ChunkJoiner joiner;
   private final ConsumerPositions positions = new ConsumerPositions();
+  private final boolean isMember;
+  private long undecodableOfStream;
+  private final AtomicLong undecodable = new AtomicLong();
 
   StreamReceiver(
       SettingValues settings,
@@ -33,6 +40,7 @@ final class StreamReceiver {
     this.connection = connection;
     this.delivery = delivery;
     this.seeks = seeks;
+    this.isMember = !settings.get(ConsumerSettings.GROUP_ID).isEmpty();
     this.joiner =
         new ChunkJoiner(
             settings.get(ConsumerSettings.DECOMPRESSION_MAX_BYTES),
@@ -69,9 +77,21 @@ final class StreamReceiver {
     joiner.clear();
   }
 
+  /** A stream begins, for which the broker counts anew. */
+  void onNewStream() {
+    undecodableOfStream = 0;
+  }
+
+  /** Of all streams; for any thread. */
+  long undecodableRecords() {
+    return undecodable.get();
+  }
+
   void onMessage(SpecificRecord message) {
     if (message instanceof Records records) {
       onRecords(records);
+    } else if (message instanceof Progress progress) {
+      onProgress(progress);
     } else if (message instanceof Gap gap) {
       onGap(gap);
     } else if (message instanceof CaughtUp caughtUp && !seeks.isUnderWay()) {
@@ -96,6 +116,24 @@ final class StreamReceiver {
       positions.set(chunk, chunk.nextOffset());
       delivery.onEvent(chunk);
     }
+  }
+
+  private void onProgress(Progress message) {
+    undecodable.addAndGet(message.getUndecodableRecords() - undecodableOfStream);
+    undecodableOfStream = message.getUndecodableRecords();
+    Map<TopicPartition, RecordChunk> moves = new LinkedHashMap<>();
+    for (Position position : message.getPositions()) {
+      RecordChunk move = RecordChunk.movingTo(position);
+      TopicPartition partition = move.topicPartition();
+      ConsumerPositions.Place reached = positions.place(partition);
+      // A member has lost a partition that it does not know; for others it is new.
+      boolean isAhead = reached == null ? !isMember : move.nextOffset() > reached.nextOffset();
+      if (isAhead && !seeks.moves(partition)) {
+        positions.set(position);
+        moves.put(partition, move);
+      }
+    }
+    delivery.onProgress(moves);
   }
 
   private void onGap(Gap message) {

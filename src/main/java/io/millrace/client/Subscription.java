@@ -18,13 +18,17 @@ import org.jspecify.annotations.Nullable;
  * @param start where to begin; null for what {@code auto.offset.reset} says
  * @param skipsWhenSlow whether a consumer that falls behind skips to the newest records; it is told
  *     of what it skips as a {@link ConsumerGap}
+ * @param where the condition that records must meet; null for all records
+ * @param select paths, separated by commas, to which values are reduced; null for whole values
  */
 public record Subscription(
     List<String> topics,
     @Nullable String pattern,
     List<Integer> partitions,
     @Nullable StartPosition start,
-    boolean skipsWhenSlow) {
+    boolean skipsWhenSlow,
+    @Nullable String where,
+    @Nullable String select) {
   public Subscription {
     topics = List.copyOf(topics);
     partitions = List.copyOf(partitions);
@@ -35,6 +39,16 @@ public record Subscription(
     if (!partitions.isEmpty() && topics.size() != 1) {
       throw invalid("partitions can be chosen of one topic only");
     }
+  }
+
+  /** A subscription to all records, with their whole values. */
+  public Subscription(
+      List<String> topics,
+      @Nullable String pattern,
+      List<Integer> partitions,
+      @Nullable StartPosition start,
+      boolean skipsWhenSlow) {
+    this(topics, pattern, partitions, start, skipsWhenSlow, null, null);
   }
 
   public static Subscription topics(String... topics) {
@@ -55,11 +69,33 @@ public record Subscription(
   }
 
   public Subscription from(StartPosition position) {
-    return new Subscription(topics, pattern, partitions, position, skipsWhenSlow);
+    return new Subscription(topics, pattern, partitions, position, skipsWhenSlow, where, select);
   }
 
   public Subscription skippingWhenSlow() {
-    return new Subscription(topics, pattern, partitions, start, true);
+    return new Subscription(topics, pattern, partitions, start, true, where, select);
+  }
+
+  /**
+   * Only the records that meet a condition, such as {@code key = 'ATL' AND value.delay > 15}. A
+   * group commits the others as processed, so all its members need the same condition.
+   */
+  public Subscription where(@Nullable String condition) {
+    return new Subscription(topics, pattern, partitions, start, skipsWhenSlow, condition, select);
+  }
+
+  /** Each value as a JSON object with only these paths, such as {@code delay,gate.name}. */
+  public Subscription select(@Nullable String paths) {
+    return new Subscription(topics, pattern, partitions, start, skipsWhenSlow, where, paths);
+  }
+
+  boolean isTable() {
+    return start instanceof StartPosition.Table;
+  }
+
+  /** Whether it needs a broker with the feature {@code filters}. */
+  boolean isFiltered() {
+    return where != null || select != null || isTable();
   }
 
   private static StreamException invalid(String message) {

@@ -4,7 +4,6 @@ import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
-import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.TransactionProduced;
@@ -128,22 +127,11 @@ final class TransactionSender {
     if (next == null || busy || welcome == null || !connection.isReady()) {
       return;
     }
+    StreamException tooLarge = next.transaction.tooLarge("transaction", next.sizeBytes, welcome);
     if (!welcome.getFeatures().contains(Features.TRANSACTIONS)) {
       fail(next, new StreamException(ErrorCode.UNSUPPORTED_VERSION, "the broker is too old"));
-    } else if (next.sizeBytes > connection.maxFrameBytes()) {
-      fail(
-          next,
-          new StreamException(
-              ErrorCode.MESSAGE_TOO_LARGE,
-              "the transaction has up to %d bytes, the broker accepts %d in one"
-                  .formatted(next.sizeBytes, connection.maxFrameBytes())));
-    } else if (next.transaction.listEntries() > DecodeLimits.DEFAULT.maxItems()) {
-      fail(
-          next,
-          new StreamException(
-              ErrorCode.LIMIT_EXCEEDED,
-              "the transaction has %d records, headers and positions, a broker accepts %d in one"
-                  .formatted(next.transaction.listEntries(), DecodeLimits.DEFAULT.maxItems())));
+    } else if (tooLarge != null) {
+      fail(next, tooLarge);
     } else if (lastCommitId == null || unclearCommitId != null) {
       ask(next, this::beginning, reply -> onLastCommitId(reply.getLastCommitId()));
     } else {
@@ -156,7 +144,7 @@ final class TransactionSender {
             lastCommitId = next.commitId;
             lastPositions = next.transaction.positions();
             queue.remove(next);
-            next.promise.complete(next.transaction.metadata(reply));
+            next.promise.complete(next.transaction.metadata(reply.getTopics()));
           });
     }
   }

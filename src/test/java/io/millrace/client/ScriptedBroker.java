@@ -18,6 +18,9 @@ final class ScriptedBroker implements Wire.Opener {
   private final List<SpecificRecord> received = new ArrayList<>();
   private ScriptedWire current;
 
+  /** Those that its next welcome names. */
+  List<String> features = List.of(Features.TRANSACTIONS, Features.FILTERS, Features.KEYS);
+
   ScriptedBroker(EventLoop loop, Function<SpecificRecord, List<? extends SpecificRecord>> script) {
     this.loop = loop;
     this.script = script;
@@ -76,7 +79,7 @@ final class ScriptedBroker implements Wire.Opener {
         return;
       }
       if (message instanceof Hello) {
-        toClient(new Welcome(1, "scripted", 0, "test", 1 << 20, List.of(Features.TRANSACTIONS)));
+        toClient(new Welcome(1, "scripted", 0, "test", 1 << 20, features));
       } else if (message instanceof Ping ping) {
         toClient(new Pong(ping.getNonce()));
       } else {

@@ -1,0 +1,31 @@
+package io.millrace.client;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A question for the latest record of a key, in a topic with {@code key.index.enable}.
+ *
+ * @param key its remaining bytes, which must not change until the answer
+ * @param partition where to look; {@link ProducerRecord#ANY_PARTITION} for all partitions
+ * @param select as in a {@link Subscription}
+ */
+public record LatestQuery(String topic, ByteBuffer key, int partition, @Nullable String select) {
+  public static LatestQuery of(String topic, ByteBuffer key) {
+    return new LatestQuery(topic, key, ProducerRecord.ANY_PARTITION, null);
+  }
+
+  /** The key as UTF-8. */
+  public static LatestQuery of(String topic, String key) {
+    return of(topic, ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  public LatestQuery withPartition(int chosen) {
+    return new LatestQuery(topic, key, chosen, select);
+  }
+
+  public LatestQuery select(@Nullable String paths) {
+    return new LatestQuery(topic, key, partition, paths);
+  }
+}
