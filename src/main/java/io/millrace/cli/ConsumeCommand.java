@@ -46,6 +46,9 @@ import picocli.CommandLine.Spec;
       "  millrace consume flights --max 3",
       "  millrace consume flights --from latest --follow --format json",
       "  millrace consume flights --via websocket --from last:10",
+      "  millrace consume flights --where \"key = 'ATL' AND value.delay > 15\"",
+      "  millrace consume flights --select delay,destination",
+      "  millrace consume prices --from table --follow",
       "  millrace consume flights --group delays --follow",
       "  millrace consume mails --queue senders --follow",
       "  millrace consume orders --decode",
@@ -80,9 +83,23 @@ final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "WHERE",
       defaultValue = "earliest",
       description =
-          "earliest, latest, an offset (with --partition), last:N, timestamp:T or resume:TOKEN"
-              + " (default: ${DEFAULT-VALUE}).")
+          "earliest, latest, an offset (with --partition), last:N, timestamp:T, resume:TOKEN, or"
+              + " table for the latest record of each key (default: ${DEFAULT-VALUE}).")
   private String from;
+
+  @Option(
+      names = "--where",
+      paramLabel = "CONDITION",
+      description =
+          "Only records that meet it. It compares key, value, their fields, header.NAME or"
+              + " timestamp by = != < <= > >=, IN, STARTS WITH and IS NULL, with AND, OR and NOT.")
+  private @Nullable String where;
+
+  @Option(
+      names = "--select",
+      paramLabel = "PATHS",
+      description = "Only these fields of each value, separated by commas.")
+  private @Nullable String select;
 
   @Option(
       names = "--partition",
@@ -128,28 +145,7 @@ final class ConsumeCommand implements Callable<Integer> {
       description = "At the end wait for more, until --max or Ctrl-C.")
   private boolean follow;
 
-  @Option(
-      names = "--format",
-      paramLabel = "FORM",
-      defaultValue = "text",
-      description =
-          "text (partition@offset, key, value), json, or raw (values only) (default:"
-              + " ${DEFAULT-VALUE}).")
-  private RecordFormat form;
-
-  @Option(
-      names = "--template",
-      paramLabel = "TEXT",
-      converter = RecordTemplate.Parser.class,
-      description =
-          "The form of each record, with kcat's letters: %%t topic, %%p partition, %%o offset, %%k"
-              + " key, %%s value, %%h headers, %%T timestamp, %%K and %%S sizes; \\n ends a line.")
-  private @Nullable RecordTemplate template;
-
-  @Option(
-      names = "--headers",
-      description = "Show headers in text, between the offset and the key; json always has them.")
-  private boolean headers;
+  @Mixin private RecordOutput shown;
 
   @Option(
       names = "--via",
@@ -158,33 +154,18 @@ final class ConsumeCommand implements Callable<Integer> {
       defaultValue = "tcp")
   private String via;
 
-  @Option(
-      names = "--decode",
-      description = "Show keys and values that name a schema of the registry as JSON.")
-  private boolean decodes;
-
-  @Option(
-      names = "--registry",
-      paramLabel = "URL",
-      description =
-          "The schema registry (default: $${MILLRACE_REGISTRY}, or else that of the broker).")
-  private @Nullable String registry;
-
   /**
    * Where the records go. Standard output, but not as a PrintStream, which keeps errors to itself.
    */
   OutputStream output = new FileOutputStream(FileDescriptor.out);
 
   private @Nullable ConsumeEnds ends;
-  private @Nullable RegistrySchemas schemas;
-  private RecordFormat.View view = new RecordFormat.View(false, false, false);
   private final AtomicBoolean caughtUp = new AtomicBoolean();
   private long written;
 
   @Override
   public Integer call() throws InterruptedException {
     Subscription subscription = subscription();
-    view = new RecordFormat.View(topics.size() != 1, headers, Terminal.showsOutput());
     // Who follows waits for a broker that is away for a while; who reads to the end wants to know.
     String reconnectTimeoutMs = follow ? "0" : NO_BROKER_MS;
     Map<String, String> chosen = new HashMap<>();
@@ -200,7 +181,7 @@ final class ConsumeCommand implements Callable<Integer> {
     Map<String, String> settings = client.settings(chosen);
     ConsumerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
-      schemas = decodes ? client.schemas(registry, settings, session.admin()) : null;
+      shown.begin(topics.size() != 1, client, settings, session.admin());
       settings.putIfAbsent("auto.offset.reset", reset(subscription.start(), session.admin()));
       ends = until == null ? null : ConsumeEnds.find(session.admin(), until, topics, partitions);
     }
@@ -210,8 +191,15 @@ final class ConsumeCommand implements Callable<Integer> {
     try {
       Consumer reader = reader(vertx, settings);
       try (BlockingConsumer consumer = BlockingConsumer.of(reader)) {
+        consumer.tableListener(
+            () -> shown.note("deletions may have been missed, so the whole table follows again"));
         consumer.subscribe(subscription);
         copy(reader, consumer, out);
+        if (consumer.undecodableRecords() > 0) {
+          shown.note(
+              "records that are neither JSON nor of a known schema, and so have no fields: "
+                  + consumer.undecodableRecords());
+        }
       }
     } finally {
       vertx.close();
@@ -225,6 +213,10 @@ final class ConsumeCommand implements Callable<Integer> {
           spec.commandLine(),
           "--queue reads whole topics: leave --group, --pattern, --partition and --until out");
     }
+    if (where != null || select != null) {
+      throw new ParameterException(
+          spec.commandLine(), "--queue reads whole records: leave --where and --select out");
+    }
     if (!from.equals("earliest") && !from.equals("latest")) {
       throw new ParameterException(
           spec.commandLine(), "with --queue, --from is earliest or latest");
@@ -234,12 +226,12 @@ final class ConsumeCommand implements Callable<Integer> {
     Map<String, String> settings = client.settings(chosen);
     QueueWorkerSettings.of(settings);
     try (AdminSession session = AdminSession.of(settings)) {
-      schemas = decodes ? client.schemas(registry, settings, session.admin()) : null;
+      shown.begin(topics.size() != 1, client, settings, session.admin());
     }
     Vertx vertx = CommandVertx.open();
     OutputStream out = new BufferedOutputStream(output, OUTPUT_BUFFER_BYTES);
     try {
-      new QueueCopy(records -> write(records, out), this::note)
+      new QueueCopy(records -> write(records, out), shown::note)
           .run(vertx, settings, topics, max, follow);
     } finally {
       vertx.close();
@@ -288,7 +280,7 @@ final class ConsumeCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "--partition is for one named topic");
     }
     String topic = topics.isEmpty() ? "" : topics.get(0);
-    return new Subscription(topics, pattern, partitions, null, false)
+    return new Subscription(topics, pattern, partitions, null, false, where, select)
         .from(StartOption.parse(from, topic, partitions));
   }
 
@@ -335,7 +327,7 @@ final class ConsumeCommand implements Callable<Integer> {
     try {
       for (ConsumerRecord record : records) {
         if (ends == null || ends.include(record)) {
-          write(schemas == null ? record : schemas.decoded(record, this::note), out);
+          shown.write(record, out);
           written++;
         }
       }
@@ -347,18 +339,6 @@ final class ConsumeCommand implements Callable<Integer> {
       }
       throw new StreamException(
           ErrorCode.STORAGE_ERROR, "standard output cannot be written: " + e.getMessage(), e);
-    }
-  }
-
-  private void note(String text) {
-    spec.commandLine().getErr().println("millrace: " + text);
-  }
-
-  private void write(ConsumerRecord record, OutputStream out) throws IOException {
-    if (template == null) {
-      form.write(record, out, view);
-    } else {
-      template.write(record, out, view);
     }
   }
 }

@@ -125,6 +125,7 @@ public final class MillraceCommand {
     commands.put("link", LinkCommand::new);
     commands.put("produce", ProduceCommand::new);
     commands.put("consume", ConsumeCommand::new);
+    commands.put("latest", LatestCommand::new);
     commands.put("bench", BenchCommand::new);
     commands.put("log", LogCommand::new);
     commands.put("verify", VerifyCommand::new);

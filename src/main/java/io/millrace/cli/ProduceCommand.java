@@ -8,8 +8,11 @@ import io.millrace.cli.input.RecordReader;
 import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.ProducerSettings;
+import io.millrace.client.RecordMetadata;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
 import io.millrace.record.RecordHeader;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -39,6 +42,7 @@ import picocli.CommandLine.Spec;
       "  millrace produce orders --input csv --key-field id orders.csv",
       "  echo 'ATL:delayed' | millrace produce notices --key-separator :",
       "  echo 'ATL:' | millrace produce notices --key-separator : --tombstones",
+      "  echo '17:paid' | millrace produce orders --key-separator : --if-key-offset 41",
       "  millrace consume flights --format json | gzip > flights.gz",
       "  millrace produce copy --input records flights.gz"
     })
@@ -89,6 +93,8 @@ final class ProduceCommand implements Callable<Integer> {
       description = "Send to this partition, whatever the key.")
   private int partition = ProducerRecord.ANY_PARTITION;
 
+  @Mixin private ConditionOptions condition;
+
   @Option(
       names = "--acks",
       paramLabel = "0|1|all",
@@ -132,14 +138,18 @@ final class ProduceCommand implements Callable<Integer> {
   private @Nullable RegistrySchemas schemas;
   private long sent;
 
+  /** The last record of a conditional write, whose offset the next condition needs. */
+  private @Nullable RecordMetadata last;
+
   /** Of keys and values. */
   private long bytes;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     Map<String, String> settings = settings();
-    InputFormat format =
-        input.format(spec, ProducerSettings.of(settings).get(ProducerSettings.MAX_REQUEST_SIZE));
+    SettingValues values = ProducerSettings.of(settings);
+    InputFormat format = input.format(spec, values.get(ProducerSettings.MAX_REQUEST_SIZE));
+    condition.begin(values, isAcksAll());
     List<RecordHeader> each = headers.stream().map(this::header).toList();
     List<InputFile> inputs =
         files.isEmpty() ? List.of(InputFile.STANDARD) : files.stream().map(InputFile::of).toList();
@@ -160,6 +170,12 @@ final class ProduceCommand implements Callable<Integer> {
       for (int at = 0; at < inputs.size() && !results.hasFailure(); at++) {
         send(new Cursor(inputs.get(at), at == 0), format, each, producer, progress);
       }
+      if (condition.areGiven() && !results.hasFailure()) {
+        for (RecordMetadata stored : condition.send(producer)) {
+          results.stored();
+          last = stored;
+        }
+      }
       producer.flush();
     }
     results.throwFailure();
@@ -176,11 +192,15 @@ final class ProduceCommand implements Callable<Integer> {
     return RecordHeader.ofText(text.substring(0, equals), text.substring(equals + 1));
   }
 
+  private boolean isAcksAll() {
+    return acks.equals("all") || acks.equals("-1");
+  }
+
   private Map<String, String> settings() {
     Map<String, String> chosen =
         new LinkedHashMap<>(
             Map.of("acks", acks, "compression.type", compression, "linger.ms", "5"));
-    if (!acks.equals("all") && !acks.equals("-1")) {
+    if (!isAcksAll()) {
       chosen.put("enable.idempotence", "false");
     }
     return client.settings(chosen);
@@ -234,11 +254,15 @@ final class ProduceCommand implements Callable<Integer> {
       while (records != null && record != null && !results.hasFailure()) {
         Place place = cursor.place(record.line());
         sent++;
-        // Its outcome, also a failure, is seen by the results.
-        var unused =
-            producer
-                .send(toSend(record, each))
-                .whenComplete((metadata, cause) -> settle(place, cause));
+        if (condition.areGiven()) {
+          condition.add(toSend(record, each));
+        } else {
+          // Its outcome, also a failure, is seen by the results.
+          var unused =
+              producer
+                  .send(toSend(record, each))
+                  .whenComplete((metadata, cause) -> settle(place, cause));
+        }
         cursor.pass(record);
         record = read(records, cursor, format);
       }
@@ -330,22 +354,26 @@ final class ProduceCommand implements Callable<Integer> {
     double seconds = nanos / 1e9;
     long stored = results.count();
     if (output == OutputFormat.JSON) {
-      out.println(
-          new io.vertx.core.json.JsonObject()
+      JsonObject summary =
+          new JsonObject()
               .put("topic", topic)
               .put("records", stored)
               .put("bytes", bytes)
-              .put("seconds", seconds)
-              .encode());
+              .put("seconds", seconds);
+      if (last != null) {
+        summary.put("partition", last.partition()).put("lastOffset", last.offset());
+      }
+      out.println(summary.encode());
     } else {
       out.printf(
-          "%,d %s, %,d bytes, to '%s' in %.1f s%s%n",
+          "%,d %s, %,d bytes, to '%s' in %.1f s%s%s%n",
           stored,
           stored == 1 ? "record" : "records",
           bytes,
           topic,
           seconds,
-          acks.equals("0") ? " (not acknowledged: acks=0)" : ", all acknowledged");
+          acks.equals("0") ? " (not acknowledged: acks=0)" : ", all acknowledged",
+          last == null ? "" : ", up to " + last.partition() + "@" + last.offset());
     }
   }
 }

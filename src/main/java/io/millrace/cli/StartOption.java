@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parser of the {@code --from} option: earliest, latest, an offset, last:N, timestamp:T or
+ * Parser of the {@code --from} option: earliest, latest, table, an offset, last:N, timestamp:T or
  * resume:TOKEN.
  */
 final class StartOption {
@@ -32,6 +32,8 @@ final class StartOption {
         return StartPosition.earliest();
       } else if (text.equals("latest")) {
         return StartPosition.latest();
+      } else if (text.equals("table")) {
+        return StartPosition.table();
       } else if (text.startsWith(LAST)) {
         return StartPosition.last(Long.parseLong(text.substring(LAST.length())));
       } else if (text.startsWith(RESUME)) {
@@ -45,7 +47,7 @@ final class StartOption {
           ErrorCode.INVALID_START_OFFSET,
           "--from is '"
               + text
-              + "', expected earliest, latest, an offset, last:N, timestamp:MILLISECONDS, "
+              + "', expected earliest, latest, table, an offset, last:N, timestamp:MILLISECONDS, "
               + "timestamp:2026-01-31T12:00:00Z or resume:TOKEN",
           e);
     }

@@ -37,6 +37,10 @@ public final class TerminalRun {
     if (consume != null) {
       consume.<ConsumeCommand>getCommand().output = out;
     }
+    CommandLine latest = line.getSubcommands().get("latest");
+    if (latest != null) {
+      latest.<LatestCommand>getCommand().output = out;
+    }
     CommandLine log = line.getSubcommands().get("log");
     if (log != null) {
       log.getSubcommands().get("export").<LogExportCommand>getCommand().output = out;

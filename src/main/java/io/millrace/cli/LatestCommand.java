@@ -1,0 +1,96 @@
+package io.millrace.cli;
+
+import io.millrace.client.BlockingConsumer;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.LatestQuery;
+import io.millrace.client.ProducerRecord;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code latest} command: writes the latest record of a key to standard output. */
+@Command(
+    name = "latest",
+    description = "Show the latest record of a key, in a topic with key.index.enable=true.",
+    sortOptions = false,
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  millrace latest prices ACME",
+      "  millrace latest orders 17 --select state --format raw",
+      "",
+      "It fails if the key is absent or deleted."
+    })
+final class LatestCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Mixin private ClientOptions client;
+
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "Where to look.")
+  private String topic;
+
+  @Parameters(index = "1", paramLabel = "KEY", description = "The key.")
+  private String key;
+
+  @Option(names = "--base64", description = "KEY is in Base64.")
+  private boolean isBase64;
+
+  @Option(names = "--partition", paramLabel = "N", description = "Only in this partition.")
+  private int partition = ProducerRecord.ANY_PARTITION;
+
+  @Option(
+      names = "--select",
+      paramLabel = "PATHS",
+      description = "Only these fields of the value, separated by commas.")
+  private @Nullable String select;
+
+  @Mixin private RecordOutput records;
+
+  /** Where the record goes, as in {@link ConsumeCommand}. */
+  OutputStream output = new FileOutputStream(FileDescriptor.out);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    LatestQuery query = new LatestQuery(topic, ByteBuffer.wrap(keyBytes()), partition, select);
+    Map<String, String> settings = client.settings(Map.of());
+    try (AdminSession session = AdminSession.of(settings)) {
+      records.begin(false, client, settings, session.admin());
+    }
+    try (BlockingConsumer consumer = BlockingConsumer.open(AdminSession.common(settings))) {
+      ConsumerRecord record =
+          consumer
+              .latest(query)
+              .orElseThrow(
+                  () ->
+                      new StreamException(
+                          ErrorCode.NOT_FOUND, "'" + topic + "' has no key '" + key + "'"));
+      records.write(record, output);
+      output.flush();
+    }
+    return ExitCode.OK;
+  }
+
+  private byte[] keyBytes() {
+    try {
+      return isBase64 ? Base64.getDecoder().decode(key) : key.getBytes(StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(
+          spec.commandLine(), "the key is not Base64: " + e.getMessage(), e);
+    }
+  }
+}
