@@ -62,14 +62,21 @@ export interface Options {
   WebSocket?: unknown;
 }
 
-/** What to read; each field is one of the message subscribe in docs/reference/stream-protocol.md, which has them all. */
+/** What to read; each field is one of the message subscribeFiltered in docs/reference/stream-protocol.md, which has them all. */
 export interface Subscription {
   topics?: string[];
   /** Instead of topics: a regular expression for their names. */
   pattern?: string;
   partitions?: number[];
-  /** By default latest; continue goes on at the offsets, and reads other partitions from their beginning. */
-  start?: 'earliest' | 'latest' | 'continue' | 'offsets' | 'timestamp' | 'last';
+  /** A condition that records must meet: key = 'ATL' AND value.delay > 15. All members of a group need the same one. */
+  where?: string;
+  /** Paths such as gate.name: each value is a JSON object with only these. */
+  select?: string | string[];
+  /**
+   * By default latest; continue goes on at the offsets, and reads other partitions from their beginning. With table, the latest record of
+   * each key comes first, then onCaughtUp, then every change; the topics need key.index.enable.
+   */
+  start?: 'earliest' | 'latest' | 'continue' | 'offsets' | 'timestamp' | 'last' | 'table';
   offsets?: Position[];
   timestampMs?: bigint | number;
   lastRecords?: bigint | number;
@@ -84,7 +91,27 @@ export interface Subscription {
   creditRecords?: number;
   creditBytes?: number;
   onGap?: (gap: Gap) => void;
+  /** Called when the loop has processed all that there was; the first time, a table is complete. */
+  onCaughtUp?: () => void;
+  /**
+   * Called when a table begins afresh, because deletions may have been missed: forget all rows. They come again, and onCaughtUp follows.
+   * Without it, the loop ends with the error OFFSET_OUT_OF_RANGE.
+   */
+  onReset?: () => void;
 }
+
+export interface LatestOptions {
+  /** By default all are asked; if several have the key, the error is KEY_IN_SEVERAL_PARTITIONS. */
+  partition?: number;
+  /** As in a Subscription. */
+  select?: string | string[];
+}
+
+/**
+ * ifKeyOffset is the offset of the latest record of the one key that the records have, or -1 if the key must be absent. ifEndOffset is where
+ * the partition that they name must end.
+ */
+export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint | number };
 
 /**
  * A stream of records, for one loop. A record counts as processed when the loop asks for the next one, and the server sends no faster than that.
@@ -95,6 +122,8 @@ export interface Subscription {
 export interface Reader extends AsyncIterable<ReceivedRecord> {
   /** Behind the records that the loop got: store them with its results to go on there with start continue. */
   readonly positions: Position[];
+  /** How many records had no fields for where or select, being neither JSON nor of a known schema. */
+  readonly undecodableRecords: number;
   /** Ends the loop; leaving the loop does the same. */
   close(): void;
 }
@@ -141,6 +170,9 @@ export class MillraceError extends Error {
   /** A name from the table of errors in docs/reference/stream-protocol.md. */
   name: string;
   retriable: boolean;
+  /** With APPEND_CONDITION_FAILED: the key's latest offset or -1, or the end of the partition. */
+  actualOffset?: bigint;
+  partition?: number;
 }
 
 /** A connection to a broker or cluster, which is made again whenever it ends. */
@@ -153,11 +185,15 @@ export class Millrace {
   /** Works on a queue, whose workers share its records one by one. */
   work(subscription: QueueSubscription): QueueWorker;
 
+  /** The latest record of a key, in a topic with key.index.enable; null if the key is absent or deleted. */
+  latest(topic: string, key: string | Uint8Array, options?: LatestOptions): Promise<ReceivedRecord | null>;
+
   /**
    * Writes records; resolves when all in-sync replicas have them, with the place of each. If the connection ends before the reply, the error is
-   * UNKNOWN_OUTCOME: the records may have been written.
+   * UNKNOWN_OUTCOME: the records may have been written. With a condition all are written or none, and a conflict is the error
+   * APPEND_CONDITION_FAILED.
    */
-  send(topic: string, records: NewRecord[]): Promise<{ partition: number; offset: bigint }[]>;
+  send(topic: string, records: NewRecord[], condition?: Condition): Promise<{ partition: number; offset: bigint }[]>;
 
   /** Writes records so that readers see all or none of them, and exactly once: a lost connection only delays it. */
   sendTransaction(recordsByTopic: Record<string, NewRecord[]>): Promise<void>;

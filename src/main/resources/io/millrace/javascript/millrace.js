@@ -16,6 +16,10 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
 const EXPIRED = 4014;
 
+const CONDITIONS = ['ifKeyOffset', 'ifEndOffset'];
+/** Messages that only servers with the feature keys know. */
+const OF_KEYS = ['getLatest', 'produceIf'];
+
 const utf8 = new TextEncoder();
 const toJson = (message) => JSON.stringify(message, (name, value) => (typeof value === 'bigint' ? String(value) : value));
 
@@ -44,6 +48,12 @@ function toRecord(position, fields) {
   const headers = (fields.headers ?? []).map((header) => ({ name: header.name, value: read(header, 'value') }));
   return { ...position, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
 }
+
+/** @type {(what: string) => MillraceError} */
+const unsupported = (what) => new MillraceError('UNSUPPORTED_VERSION', `the broker runs a release without ${what}; upgrade it`);
+
+/** @type {(paths?: string | string[]) => string | undefined} */
+const joined = (paths) => (Array.isArray(paths) ? paths.join(',') : paths);
 
 export class MillraceError extends Error {
   constructor(name, message, retriable = false) {
@@ -89,7 +99,7 @@ export class Millrace {
   subscribe(options) {
     if (this.#closed) throw this.#closed;
     const id = ++this.#lastId;
-    const reader = new Reader(options, (message) => this.#send({ ...message, streamId: id }), () => this.#readers.delete(id));
+    const reader = new Reader(options, (message) => this.#send({ ...message, streamId: id }), () => this.#readers.delete(id), () => this.#welcomed.features.includes('filters'));
     this.#readers.set(id, reader);
     if (this.#welcomed) reader.open();
     return reader;
@@ -110,8 +120,28 @@ export class Millrace {
     return worker;
   }
 
-  async send(topic, records) {
-    const { results } = await this.#request({ type: 'produceRecords', topic, records: records.map(toPlainRecord) });
+  /**
+   * @param {string} topic
+   * @param {string | Uint8Array} key
+   * @param {import('./millrace.js').LatestOptions} options
+   */
+  async latest(topic, key, { partition, select } = {}) {
+    if (key == null) throw new TypeError('latest needs a key');
+    const reply = await this.#request({ type: 'getLatest', topic, ...write('key', key), partition, select: joined(select) }, true);
+    const offset = BigInt(reply.offset);
+    return offset < 0n ? null : { ...toRecord({ topic, partition: reply.partition, offset }, reply), key };
+  }
+
+  async send(topic, records, condition = {}) {
+    // An offset that is undefined by mistake must not make the write unconditional.
+    const names = Object.keys(condition);
+    const wrong = names.find((name) => !CONDITIONS.includes(name) || condition[name] == null);
+    if (wrong) throw new TypeError(`${wrong} is ${condition[wrong]}, expected an offset as ${CONDITIONS.join(' or ')}`);
+    const reply = await this.#request({ type: names.length ? 'produceIf' : 'produceRecords', topic, records: records.map(toPlainRecord), ...condition });
+    const { type, results, message } = reply;
+    if (type === 'conditionFailed') {
+      throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
+    }
     const written = [];
     for (const { partition, baseOffset, count, indexes } of results) {
       for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i) };
@@ -210,7 +240,7 @@ export class Millrace {
     if (isFinal) return void this.#end(error);
     for (const reader of this.#readers.values()) reader.disconnected();
     for (const request of this.#requests.values()) {
-      if (!request.isSent) {
+      if (!request.isSent || request.type === 'getLatest') {
         if (performance.now() - request.sinceMs > this.#options.maxBlockMs) this.#settle(request, error);
       } else if (!request.isRepeatable) {
         this.#settle(request, new MillraceError('UNKNOWN_OUTCOME', 'the connection ended before the reply; the records may have been written'));
@@ -240,7 +270,7 @@ export class Millrace {
     }
     this.#requestBytes += bytes;
     return new Promise((resolve, reject) => {
-      const request = { requestId, text, bytes, isRepeatable, isSent: false, sinceMs: performance.now(), retry: null, resolve, reject };
+      const request = { requestId, type: message.type, text, bytes, isRepeatable, isSent: false, sinceMs: performance.now(), retry: null, resolve, reject };
       this.#requests.set(requestId, request);
       // A server that stops refuses new requests: they wait for the next connection.
       if (this.#welcomed && !this.#isGoingAway) this.#post(request);
@@ -250,8 +280,10 @@ export class Millrace {
   #post(request) {
     clearTimeout(request.retry);
     if (!this.#welcomed) return; // sent again after the next welcome
-    const { maxFrameBytes } = this.#welcomed;
-    if (request.bytes > maxFrameBytes) {
+    const { maxFrameBytes, features } = this.#welcomed;
+    if (OF_KEYS.includes(request.type) && !features.includes('keys')) {
+      this.#settle(request, unsupported('latest values and conditional writes'));
+    } else if (request.bytes > maxFrameBytes) {
       this.#settle(request, new MillraceError('FRAME_TOO_LARGE', `the records have ${request.bytes} bytes as JSON, the server takes ${maxFrameBytes}`));
     } else {
       request.isSent = true;
@@ -291,7 +323,8 @@ export class Millrace {
 
   #reply(request, message) {
     if (message.type !== 'error') this.#settle(request, null, message);
-    else if (request.isRepeatable && (message.retriable || message.name === 'UNKNOWN_OUTCOME')) {
+    // The server has tried a lookup for its whole timeout, or does not know the topic.
+    else if (request.isRepeatable && request.type !== 'getLatest' && (message.retriable || message.name === 'UNKNOWN_OUTCOME')) {
       request.retry = setTimeout(() => this.#post(request), RETRY_MS);
     } else this.#settle(request, new MillraceError(message.name, message.message, message.retriable));
   }
@@ -313,6 +346,7 @@ class Reader {
   #options;
   #send;
   #forget;
+  #hasFilters;
   #isOpen = false;
   #wasOpen = false;
   #isEnded = false;
@@ -334,8 +368,18 @@ class Reader {
   #kept = new Map();
   #committed = new Map();
 
-  constructor(options, send, forget) {
-    this.#options = { creditRecords: 1000, creditBytes: 1 << 20, ...options };
+  /** Of a table: the ids of its topics; whether it waits for the end of its stream to begin afresh; whether the loop has to be told of that. */
+  #topicIds = new Map();
+  #isRestarting = false;
+  #isReset = false;
+
+  /** Of all streams, and of the open one. */
+  undecodableRecords = 0;
+  #undecodableOfStream = 0;
+
+  constructor(options, send, forget, hasFilters) {
+    this.#options = { creditRecords: 1000, creditBytes: 1 << 20, ...options, select: joined(options.select) };
+    this.#hasFilters = hasFilters;
     this.#send = send;
     this.#forget = forget;
     if (options.group && !options.instanceId) this.#memberId = randomId();
@@ -347,10 +391,15 @@ class Reader {
 
   open() {
     clearTimeout(this.#retry);
-    const message = { type: 'subscribe', ...this.#options };
+    const { where, select, start, ...rest } = this.#options;
+    const isFiltered = where != null || select != null || start === 'table';
+    if (isFiltered && !this.#hasFilters()) return void this.end(unsupported('filters and tables'));
+    const message = isFiltered ? { type: 'subscribeFiltered', ...this.#options } : { type: 'subscribe', start, ...rest };
+    this.#undecodableOfStream = 0;
+    this.#isRestarting = false;
     if (this.#memberId) Object.assign(message, { memberId: this.#memberId, memberEpoch: this.#memberEpoch });
     else if (!this.#options.group && this.#wasOpen) {
-      Object.assign(message, { start: 'continue', offsets: this.positions, timestampMs: null, lastRecords: null, resumeToken: null });
+      Object.assign(message, { start: start === 'table' ? start : 'continue', offsets: this.positions, timestampMs: null, lastRecords: null, resumeToken: null });
     }
     this.#send(message);
   }
@@ -367,6 +416,9 @@ class Reader {
   }
 
   receive(message) {
+    if (this.#isRestarting) return void (message.type === 'unsubscribed' && this.open());
+    const doubt = this.#options.start === 'table' && this.#doubt(message);
+    if (doubt) return void this.#restartTable(doubt);
     switch (message.type) {
       case 'subscribed':
         this.#isOpen = this.#wasOpen = true;
@@ -384,6 +436,12 @@ class Reader {
       case 'committed':
         for (const each of message.offsets) if (!each.errorCode) this.#committed.set(keyOf(each), BigInt(each.offset));
         break;
+      case 'progress':
+        this.#progress(message);
+        break;
+      case 'caughtUp':
+        if (this.#options.onCaughtUp) this.#enqueue([{ type: 'caughtUp' }], (waiting) => waiting.type === 'caughtUp');
+        break;
       case 'unsubscribed': // such as by the end of the topic: what came before it is still read
         this.#forget();
       // falls through
@@ -392,6 +450,45 @@ class Reader {
         this.#queue.push(message);
         this.#wake();
     }
+  }
+
+  /** Why a table may have rows that are deleted, if this message shows that. A damaged batch would be met again. */
+  #doubt({ type, cause, positions }) {
+    if (type === 'gap') return cause !== 'damaged' && cause;
+    if (type !== 'subscribed') return false;
+    const isReplaced = positions.some(({ topic, topicId }) => (this.#topicIds.get(topic) ?? topicId) !== topicId);
+    this.#topicIds = new Map(positions.map(({ topic, topicId }) => [topic, topicId]));
+    return isReplaced && 'deleted';
+  }
+
+  #restartTable(cause) {
+    if (!this.#options.onReset) {
+      return void this.end(new MillraceError('OFFSET_OUT_OF_RANGE', `the table may have missed deletions (${cause}): forget its rows and subscribe again, or set onReset`));
+    }
+    this.disconnected();
+    this.#positions.clear();
+    this.#topicIds.clear();
+    Object.assign(this.#options, { offsets: [], resumeToken: null });
+    this.#wasOpen = false;
+    this.#isRestarting = this.#isReset = true;
+    this.#send({ type: 'unsubscribe' });
+  }
+
+  /** Skipped records wait behind the others as messages without records, so that no position passes a record that is not processed. */
+  #progress({ positions, undecodableRecords }) {
+    this.undecodableRecords += Number(undecodableRecords) - this.#undecodableOfStream;
+    this.#undecodableOfStream = Number(undecodableRecords);
+    const releasing = this.#releasing.map(keyOf);
+    const own = positions.filter((each) => !this.#options.group || (this.#positions.has(keyOf(each)) && !releasing.includes(keyOf(each))));
+    const keys = new Set(own.map(keyOf));
+    this.#enqueue(own.map((each) => ({ ...each, type: 'progress', records: [] })), (waiting) => keys.has(keyOf(waiting)));
+  }
+
+  /** Adds messages that use no credit, in place of those behind the last records that they make needless. */
+  #enqueue(messages, isReplaced) {
+    const free = this.#queue.splice(this.#queue.findLastIndex(({ type }) => type !== 'progress' && type !== 'caughtUp') + 1);
+    this.#queue = this.#queue.concat(free.filter((waiting) => !isReplaced(waiting)), messages);
+    this.#wake();
   }
 
   /** After a lost connection the group begins at its last commit. What the loop got behind that is skipped, unless the group was reset. */
@@ -444,6 +541,7 @@ class Reader {
 
   #failed({ name, message, retriable }) {
     if (retriable && this.#isOpen) return; // the server goes on trying
+    if (name === 'UNKNOWN_STREAM' && this.#isReset) return; // the server had ended the last stream of a table by itself
     if (!retriable || name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(new MillraceError(name, message, retriable));
     else if (!this.#options.group) this.#retry = setTimeout(() => this.open(), 1000); // for a member the server goes on here, too
   }
@@ -480,11 +578,15 @@ class Reader {
       for (;;) {
         while (!this.#queue.length) await new Promise((wake) => (this.#wake = wake));
         const message = this.#queue.shift();
+        // Not earlier: the loop may still add the record that it has in hand.
+        if (this.#isReset) this.#options.onReset();
+        this.#isReset = false;
         if (message.type === 'unsubscribed') {
           if (message.error) throw message.error;
           return;
         }
         if (message.type === 'gap') this.#skip(message);
+        else if (message.type === 'caughtUp') this.#options.onCaughtUp();
         else yield* this.#records(message);
       }
     } finally {
@@ -515,7 +617,7 @@ class Reader {
     if (!message.isDropped && !this.#isBehind(message, message.nextOffset)) this.#move(message, message.nextOffset);
     this.#current = null;
     this.#release();
-    if (!message.isOfLostConnection && !this.#isEnded) this.#send({ type: 'credit', records: message.creditRecords, bytes: message.creditBytes });
+    if (message.type === 'records' && !message.isOfLostConnection && !this.#isEnded) this.#send({ type: 'credit', records: message.creditRecords, bytes: message.creditBytes });
   }
 }
 
