@@ -2,13 +2,18 @@ package io.millrace;
 
 import io.millrace.cli.MillraceCommand;
 import io.millrace.server.Server;
+import java.nio.file.Path;
 
 /** The entry point of the jar, for both the broker and the command line. */
 public final class Main {
   private Main() {}
 
-  /** Runs one command line and exits with its code. */
-  public static void main(String[] arguments) {
-    System.exit(MillraceCommand.run(Server::start, arguments));
+  /** Runs one command line and exits with its code, or the broker of a test. */
+  public static void main(String[] arguments) throws InterruptedException {
+    if (TestMain.isMeant(arguments)) {
+      new TestMain(Path.of(arguments[1])).run();
+    } else {
+      System.exit(MillraceCommand.run(Server::start, arguments));
+    }
   }
 }

@@ -4,7 +4,7 @@
  *
  * <p>May import: {@code cli}, {@code server}.
  *
- * <p>Threading: none of its own.
+ * <p>Threading: none of its own, but for one that reads the requests of a test.
  */
 @org.jspecify.annotations.NullMarked
 package io.millrace;

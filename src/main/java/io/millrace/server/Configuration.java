@@ -44,6 +44,13 @@ public record Configuration(
     return loading.finished();
   }
 
+  /** The same for settings of one source, which {@code origin} names. */
+  static Configuration of(Map<String, String> given, String origin) {
+    Loading loading = new Loading();
+    given.forEach((name, text) -> loading.give(name, text, origin));
+    return loading.finished();
+  }
+
   private static final class Loading {
     private final Map<String, String> given = new LinkedHashMap<>();
     private final Map<String, String> origins = new LinkedHashMap<>();

@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
+import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.StartReport;
@@ -41,6 +42,7 @@ import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +52,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -217,7 +220,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     return open(settings, Map.of());
   }
 
-  private static Server open(SettingValues settings, Map<String, String> origins) {
+  static Server open(SettingValues settings, Map<String, String> origins) {
     Server server = new Server(settings, origins);
     server.startParts();
     return server;
@@ -231,6 +234,14 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       case KAFKA -> kafka.port();
       case SCHEMA_REGISTRY -> schemaRegistry.port();
     };
+  }
+
+  /** Runs a command with the controller's interface, past access control. */
+  <T> Future<T> command(Function<CommandClient, Future<T>> command) {
+    Promise<CommandClient> onLoop = Promise.promise();
+    Future<T> result = onLoop.future().compose(command);
+    loops.vertx().runOnContext(now -> onLoop.complete(clients().metadata()));
+    return result;
   }
 
   /** Stops the broker as SIGTERM does; returns when its data is synced and closed. */

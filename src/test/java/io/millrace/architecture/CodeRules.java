@@ -174,6 +174,7 @@ final class CodeRules {
             root + ".server",
             root + ".client",
             root + ".cli",
+            root + ".test",
             // Raft and its files have a thread of their own, which each of its logs opens and ends.
             root + ".metadata.raft")
         .should(accessTargetWhere(isOneOf(THREAD_MAKERS)))

@@ -10,6 +10,7 @@ enum Library {
   JOSE("jose4j", "org.jose4j"),
   JSON("Jackson core", "com.fasterxml.jackson.core"),
   JSON_BINDING("Jackson databind", "com.fasterxml.jackson"),
+  JUNIT("JUnit", "org.junit.jupiter.api"),
   KAFKA_CLIENTS("kafka-clients", "org.apache.kafka"),
   KAFKA_COMMON("`org.apache.kafka.common`", "org.apache.kafka.common"),
   MICROMETER("Micrometer", "io.micrometer", "io.prometheus"),
@@ -17,6 +18,7 @@ enum Library {
   JSON_SCHEMA("json-schema-validator", "com.networknt.schema"),
   PROTOBUF("Protobuf", "com.google.protobuf", "com.squareup.wire", "okio"),
   RE2J("RE2/J", "com.google.re2j"),
+  SPRING("Spring", "org.springframework"),
   TERMINAL("picocli, progress bar, HdrHistogram", "picocli", "me.tongfei", "org.HdrHistogram"),
   NETTY_BUFFER("Netty's buffers", "io.netty.buffer"),
   // Netty is what Vert.x is made of: whoever may use the one may use the other.

@@ -158,7 +158,9 @@ class ManualTest {
 
     // when // then
     assertThat(CHANGELOG).content().contains("\n## " + version + "\n");
-    assertThat(CLONE.resolve("docs/clients.md")).content().contains(">" + version + "<");
+    for (String page : List.of("docs/clients.md", "docs/reference/test-broker.md")) {
+      assertThat(CLONE.resolve(page)).content().contains(">" + version + "<");
+    }
     assertThat(CLONE.resolve("src/main/resources/io/millrace/javascript/package.json"))
         .content()
         .contains("\"version\": \"" + version + "\"");

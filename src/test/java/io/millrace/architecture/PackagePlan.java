@@ -7,6 +7,7 @@ import static io.millrace.architecture.Library.JOSE;
 import static io.millrace.architecture.Library.JSON;
 import static io.millrace.architecture.Library.JSON_BINDING;
 import static io.millrace.architecture.Library.JSON_SCHEMA;
+import static io.millrace.architecture.Library.JUNIT;
 import static io.millrace.architecture.Library.KAFKA_CLIENTS;
 import static io.millrace.architecture.Library.KAFKA_COMMON;
 import static io.millrace.architecture.Library.MICROMETER;
@@ -14,6 +15,7 @@ import static io.millrace.architecture.Library.MICRORAFT;
 import static io.millrace.architecture.Library.NETTY_BUFFER;
 import static io.millrace.architecture.Library.PROTOBUF;
 import static io.millrace.architecture.Library.RE2J;
+import static io.millrace.architecture.Library.SPRING;
 import static io.millrace.architecture.Library.TERMINAL;
 import static io.millrace.architecture.Library.VERTX;
 import static io.millrace.architecture.Library.VERTX_CORE;
@@ -409,6 +411,8 @@ final class PackagePlan {
                   "schema.format",
                   "model.*")
               .using(TERMINAL, VERTX_CORE),
+          row("test", "a broker for applications' tests: the artifact `millrace-test`")
+              .using(JUNIT, SPRING),
           row("server", "composition root, configuration").importing("*"),
           row("", "the main class").importing("cli", "server"));
 
