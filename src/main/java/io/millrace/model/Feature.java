@@ -35,6 +35,8 @@ public enum Feature {
 
   /** ACLs, tickets and group members have the groups that tokens name. */
   GROUP_PRINCIPALS(7),
+  /** Tickets may have a condition on records. */
+  TICKET_CONDITIONS(7),
   /** Links copy the topics of other clusters. */
   LINKS(7),
   /** Share groups (KIP-932) read topics as queues. */

@@ -90,8 +90,13 @@ public final class ClientQuotas {
       part.run();
     } finally {
       isTiming = false;
-      use(QuotaKey.REQUEST_PERCENTAGE, (node.nowNanos() - beganNanos) * 1e-7);
+      useTime(node.nowNanos() - beganNanos);
     }
+  }
+
+  /** Counts time that the server has worked for the client. */
+  public void useTime(long nanos) {
+    use(QuotaKey.REQUEST_PERCENTAGE, nanos * 1e-7);
   }
 
   /** Whether the client must pause before it uses more. */

@@ -14,9 +14,11 @@ public final class BufferSlice implements RecordSlice {
   private final ByteBuffer bytes;
   private final long baseOffset;
   private final long nextOffset;
+  private final long offsetCount;
   private final ReferenceCount references = new ReferenceCount();
 
-  private BufferSlice(ByteBuffer bytes, long baseOffset, long nextOffset) {
+  private BufferSlice(ByteBuffer bytes, long baseOffset, long nextOffset, long offsetCount) {
+    this.offsetCount = offsetCount;
     this.bytes = bytes;
     this.baseOffset = baseOffset;
     this.nextOffset = nextOffset;
@@ -36,10 +38,24 @@ public final class BufferSlice implements RecordSlice {
       last = at;
       at += BatchHeader.sizeBytes(batches, at);
     } while (at < batches.limit());
-    return new BufferSlice(
-        batches.slice().asReadOnlyBuffer(),
-        BatchHeader.baseOffset(batches, batches.position()),
-        BatchHeader.nextOffset(batches, last));
+    long baseOffset = BatchHeader.baseOffset(batches, batches.position());
+    long nextOffset = BatchHeader.nextOffset(batches, last);
+    return covering(batches, baseOffset, nextOffset, nextOffset - baseOffset);
+  }
+
+  /**
+   * Creates a slice for a range of offsets, of whose records the batches have only some, or none.
+   *
+   * @param offsetCount see {@link #offsetCount}
+   */
+  public static BufferSlice covering(
+      ByteBuffer batches, long baseOffset, long nextOffset, long offsetCount) {
+    return new BufferSlice(batches.slice().asReadOnlyBuffer(), baseOffset, nextOffset, offsetCount);
+  }
+
+  @Override
+  public long offsetCount() {
+    return offsetCount;
   }
 
   @Override

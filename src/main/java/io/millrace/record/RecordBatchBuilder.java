@@ -26,6 +26,8 @@ public final class RecordBatchBuilder implements AutoCloseable {
   private final CompressionType compression;
   private final RecordOutput output;
   private int recordCount;
+  private long baseOffset;
+  private int lastOffsetDelta = -1;
   private long baseTimestampMs;
   private long maxTimestampMs = -1;
   private long producerId = BatchHeader.NO_PRODUCER_ID;
@@ -87,29 +89,46 @@ public final class RecordBatchBuilder implements AutoCloseable {
       @Nullable ByteBuffer key,
       @Nullable ByteBuffer value,
       List<RecordHeader> headers) {
-    requireOpen();
     if (timestampMs < 0) {
       throw new StreamException(
           ErrorCode.INVALID_TIMESTAMP,
           "a record's timestamp is " + timestampMs + ", expected 0 or later (ms since 1970)");
     }
+    appendAt(baseOffset + lastOffsetDelta + 1, timestampMs, key, value, headers);
+  }
+
+  /**
+   * Adds a stored record, which keeps its offset.
+   *
+   * @param offset above that of the record before, and one that the batch {@link #reaches}
+   */
+  public void appendAt(
+      long offset,
+      long timestampMs,
+      @Nullable ByteBuffer key,
+      @Nullable ByteBuffer value,
+      List<RecordHeader> headers) {
+    requireOpen();
     if (recordCount == 0) {
+      baseOffset = offset;
       baseTimestampMs = timestampMs;
     }
+    int offsetDelta = Math.toIntExact(offset - baseOffset);
     long delta = timestampMs - baseTimestampMs;
     int headersSize = headers.isEmpty() ? 1 : headersSize(headers);
     int body =
-        1 + Varints.sizeOf(delta) + Varints.sizeOf(recordCount) + fieldSize(key) + fieldSize(value);
+        1 + Varints.sizeOf(delta) + Varints.sizeOf(offsetDelta) + fieldSize(key) + fieldSize(value);
     body = Math.addExact(body, headersSize);
     byte[] bytes = output.reserve(Math.addExact(body, Varints.MAX_INT_BYTES));
     int next = Varints.write(bytes, output.position(), body);
     bytes[next++] = 0;
     next = Varints.write(bytes, next, delta);
-    next = Varints.write(bytes, next, recordCount);
+    next = Varints.write(bytes, next, offsetDelta);
     next = writeField(bytes, next, key);
     next = writeField(bytes, next, value);
     next = headers.isEmpty() ? Varints.write(bytes, next, 0) : writeHeaders(bytes, next, headers);
     recordCount++;
+    lastOffsetDelta = offsetDelta;
     maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
     output.wrote(next);
   }
@@ -125,6 +144,11 @@ public final class RecordBatchBuilder implements AutoCloseable {
         key == null ? null : ByteBuffer.wrap(key),
         value == null ? null : ByteBuffer.wrap(value),
         headers);
+  }
+
+  /** Whether a record with this offset can be in the batch. */
+  public boolean reaches(long offset) {
+    return recordCount == 0 || offset - baseOffset < Integer.MAX_VALUE;
   }
 
   public int recordCount() {
@@ -171,12 +195,12 @@ public final class RecordBatchBuilder implements AutoCloseable {
   }
 
   private void writeHeader(ByteBuffer batch) {
-    batch.putLong(0, 0L);
+    batch.putLong(0, baseOffset);
     batch.putInt(BatchHeader.BATCH_LENGTH, batch.limit() - BatchHeader.LENGTH_PREFIX_BYTES);
     batch.putInt(BatchHeader.LEADER_EPOCH, -1);
     batch.put(BatchHeader.MAGIC_AT, BatchHeader.MAGIC);
     batch.putShort(BatchHeader.ATTRIBUTES, (short) (compression.id() | kind));
-    batch.putInt(BatchHeader.LAST_OFFSET_DELTA, recordCount - 1);
+    batch.putInt(BatchHeader.LAST_OFFSET_DELTA, lastOffsetDelta);
     batch.putLong(BatchHeader.BASE_TIMESTAMP, baseTimestampMs);
     batch.putLong(BatchHeader.MAX_TIMESTAMP, maxTimestampMs);
     batch.putInt(BatchHeader.RECORD_COUNT, recordCount);

@@ -16,6 +16,7 @@ import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
+import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.MemberClaims;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
@@ -194,7 +195,8 @@ final class Endpoints {
         version(),
         own.shares(),
         own.keys(),
-        delayMs -> loops.vertx().timer(delayMs).map(delayMs));
+        delayMs -> loops.vertx().timer(delayMs).map(delayMs),
+        LoopTasks.of(loops.vertx().getOrCreateContext()));
   }
 
   /** The dependencies of the schema registry's routes on the present event loop. */

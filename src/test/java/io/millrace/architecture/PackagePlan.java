@@ -255,6 +255,9 @@ final class PackagePlan {
           row("protocol.stream", "the stream protocol: bytes to messages and back")
               .importing("avro", "protocol.stream.message", "record", "model.*")
               .using(AVRO, JSON, NETTY_BUFFER),
+          row("filter", "the queries of readers: conditions on records, parts of values")
+              .importing("protocol.stream", "schema.format", "record", "model.*")
+              .using(JSON),
           row("protocol.kafka", "the Kafka protocol: bytes to messages and back")
               .importing("record", "model.*")
               .using(KAFKA_COMMON, NETTY_BUFFER),
@@ -283,6 +286,7 @@ final class PackagePlan {
               .using(VERTX_CORE),
           row("endpoint.session", "a stream session, whatever carries it")
               .importing(
+                  "filter",
                   "endpoint",
                   "endpoint.access",
                   "endpoint.admin",
@@ -299,6 +303,7 @@ final class PackagePlan {
               .using(AVRO, VERTX_CORE),
           row("endpoint.session.handler", "the handlers of the stream protocol's messages")
               .importing(
+                  "filter",
                   "endpoint.access",
                   "endpoint.admin",
                   "endpoint.session",
@@ -313,6 +318,7 @@ final class PackagePlan {
               .using(AVRO, VERTX_CORE),
           row("endpoint.http", "REST, server-sent events, health and metrics")
               .importing(
+                  "filter",
                   "endpoint",
                   "endpoint.access",
                   "endpoint.admin",
@@ -338,6 +344,7 @@ final class PackagePlan {
               .using(JSON_BINDING, VERTX),
           row("endpoint.websocket", "stream sessions over WebSocket")
               .importing(
+                  "filter",
                   "endpoint",
                   "endpoint.access",
                   "endpoint.session",

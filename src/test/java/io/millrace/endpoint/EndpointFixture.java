@@ -11,6 +11,7 @@ import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.MemberClaims;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
@@ -113,7 +114,8 @@ public abstract class EndpointFixture implements AutoCloseable {
         "test",
         null,
         null,
-        null);
+        null,
+        LoopTasks.of(vertx.getOrCreateContext()));
   }
 
   protected final void deploy(ListenerVerticle endpoint) {

@@ -38,6 +38,7 @@ class RowsTest {
               TopicSettings.KEY_SUBJECT_NAME_STRATEGY,
               TopicSettings.VALUE_SUBJECT_NAME_STRATEGY,
               Feature.ADDRESS_RANGES,
+              Feature.TICKET_CONDITIONS,
               Feature.GROUP_PRINCIPALS),
           "it acts only when a node fails, which the simulations test",
           List.of(

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -47,6 +48,7 @@ public final class Tickets {
   private static final String TOPICS = "topics";
   private static final String OPERATIONS = "operations";
   private static final String KEYS = "keys";
+  private static final String WHERE = "where";
   private static final String STORED = "stored";
   private static final String PASSWORD = "password";
   private static final String LABEL = "label";
@@ -85,6 +87,9 @@ public final class Tickets {
     claims.setStringListClaim(TOPICS, List.copyOf(scope.topics()));
     claims.setStringListClaim(OPERATIONS, scope.operations().stream().map(Enum::name).toList());
     claims.setStringListClaim(KEYS, List.copyOf(scope.keyPrefixes()));
+    if (!scope.where().isEmpty()) {
+      claims.setClaim(WHERE, scope.where());
+    }
     claims.setClaim(LABEL, label);
     // Without the claim the groups are unknown. Who has logged in with a password has none.
     if (readsGroups || issuer.user() != null) {
@@ -188,7 +193,8 @@ public final class Tickets {
             claims.getStringListClaimValue(OPERATIONS).stream()
                 .map(Operation::valueOf)
                 .collect(Collectors.toSet()),
-            Set.copyOf(claims.getStringListClaimValue(KEYS)));
+            Set.copyOf(claims.getStringListClaimValue(KEYS)),
+            Objects.requireNonNullElse(claims.getStringClaimValue(WHERE), ""));
     return new Identity(
         new Principal(name),
         claims.getExpirationTime().getValueInMillis(),

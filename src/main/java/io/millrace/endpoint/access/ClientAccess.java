@@ -21,6 +21,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.access.Scope;
 import io.millrace.model.group.Reader;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.TopicImage;
@@ -93,8 +94,8 @@ public final class ClientAccess {
   }
 
   /**
-   * The same access for a caller that shows the client only records whose keys it {@link
-   * Identity#maySee}. Others cannot read for a client that is limited to some keys.
+   * The same access for a caller that shows the client only the records that its ticket allows.
+   * Others cannot read for a client that {@link Identity#isLimitedToRecords}.
    */
   public ClientAccess filteringKeys() {
     return new ClientAccess(control, client, needs, quotas, request, true);
@@ -156,10 +157,13 @@ public final class ClientAccess {
   }
 
   /**
-   * @throws StreamException UNSUPPORTED_VERSION if the client has groups, which some nodes would
-   *     not see in its ticket
+   * @throws StreamException UNSUPPORTED_VERSION if some nodes would not see the client's groups or
+   *     the condition in its ticket
    */
-  void requireTicketsWithGroups() {
+  void requireTicketsWith(Scope scope) {
+    if (!scope.where().isEmpty()) {
+      control.image().require(Feature.TICKET_CONDITIONS, "issue tickets with a condition");
+    }
     if (!client.groups().isEmpty()) {
       control.image().require(Feature.GROUP_PRINCIPALS, "issue tickets to users with groups");
     }
@@ -225,7 +229,7 @@ public final class ClientAccess {
   /** Whether the client may do this if ACLs allow it: tickets allow less than their issuers may. */
   private boolean isInScope(Operation operation, ResourceType type, String name) {
     return identity().mayDo(operation, type, name)
-        && (operation != READ || filtersKeys || !identity().isLimitedToKeys());
+        && (operation != READ || filtersKeys || !identity().isLimitedToRecords());
   }
 
   private String reason(Operation operation, ResourceType type, String name) {

@@ -151,7 +151,7 @@ public final class ClientLogins {
           ErrorCode.POLICY_VIOLATION,
           "tickets are issued by users who have logged in, and not by other tickets");
     }
-    access.requireTicketsWithGroups();
+    access.requireTicketsWith(scope);
     String ticket =
         authenticator
             .tickets()

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.filter.RecordFields;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.JsonRecordWriter;
@@ -32,6 +34,7 @@ final class BlockSearch {
   private final SearchQuery query;
   private final int partition;
   private final @Nullable ContentDecoder decoder;
+  private final ContentDecoder filterDecoder;
   private final JsonRecordWriter writer;
   private final Deque<Hit> hits = new ArrayDeque<>();
   private long furthest = Long.MIN_VALUE;
@@ -66,12 +69,13 @@ final class BlockSearch {
       String problem) {}
 
   /**
-   * @param decoder shows content that names its schema; null for none
+   * @param schemas that the client may see; all that the block's records can name have arrived
    */
-  BlockSearch(SearchQuery query, int partition, @Nullable ContentDecoder decoder) {
+  BlockSearch(SearchQuery query, int partition, RecordSchemas.View schemas) {
     this.query = query;
     this.partition = partition;
-    this.decoder = decoder;
+    this.decoder = query.decodesSchemas() ? schemas.of(query.topic().name()) : null;
+    this.filterDecoder = schemas.forFilter(query.topic().name(), true);
     this.writer = new JsonRecordWriter(decoder, MAX_CONTENT_BYTES);
   }
 
@@ -93,7 +97,7 @@ final class BlockSearch {
     }
     // The whole batch was read: to read it again for the records before would cost as much.
     long first =
-        query.match().isEmpty() ? readFrom : Math.max(from, Math.min(readFrom, slice.baseOffset()));
+        query.findsAll() ? readFrom : Math.max(from, Math.min(readFrom, slice.baseOffset()));
     long end = Math.min(to, slice.nextOffset());
     RecordSlice visible = CommittedSlice.of(read, slice);
     ByteBuffer batches = ByteBuffer.allocate(visible.sizeBytes());
@@ -136,9 +140,16 @@ final class BlockSearch {
     records++;
     long order = query.order(record.timestampMs());
     furthest = Math.max(furthest, order);
-    if (!matches(record)) {
-      return;
+    RecordFields fields = query.filter().fieldsOf(record, filterDecoder);
+    if (query.filter().matches(fields) && matches(record)) {
+      try (RecordReader selected = RecordReader.of(query.filter().batchOf(fields), 0, 0)) {
+        var unused = selected.advance();
+        addHit(selected, order);
+      }
     }
+  }
+
+  private void addHit(RecordReader record, long order) {
     ByteBuf json = Unpooled.buffer();
     ByteBufUtil.writeAscii(json, "{\"partition\":" + partition + ",");
     writer.writeMembers(record, json);

@@ -3,11 +3,11 @@ package io.millrace.endpoint.http;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
-import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
@@ -16,7 +16,7 @@ import io.vertx.ext.web.RoutingContext;
 
 /**
  * The parameters of a read: {@code
- * ?partition=0&offset=earliest&max=100&waitMs=0&isolation=committed&decode=none}.
+ * ?partition=0&offset=earliest&max=100&waitMs=0&isolation=committed&decode=none&where=&select=}.
  *
  * @param offset 0 or more, or {@link OffsetsRequest#EARLIEST} or {@link OffsetsRequest#LATEST}
  */
@@ -28,7 +28,7 @@ record ReadQuery(
     int waitMs,
     Isolation isolation,
     boolean decodesSchemas,
-    Identity reader) {
+    Query filter) {
   static final int MAX_WAIT_MS = 30_000;
   private static final int DEFAULT_RECORDS = 100;
   private static final int MAX_RECORDS = 10_000;
@@ -47,7 +47,13 @@ record ReadQuery(
         number(request, "waitMs", 0, MAX_WAIT_MS),
         Isolation.parse(request.getParam("isolation", "committed")),
         ContentDecoder.isAsked("decode", request.getParam("decode")),
-        access.identity());
+        filter(request, access));
+  }
+
+  /** The parameters {@code where} and {@code select}, within the limits of the client's ticket. */
+  static Query filter(HttpServerRequest request, ClientAccess access) {
+    return Query.of(request.getParam("where"), request.getParam("select"))
+        .within(access.identity().scope());
   }
 
   private static long offset(String text) {

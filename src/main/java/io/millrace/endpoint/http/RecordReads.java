@@ -6,6 +6,7 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
@@ -30,9 +31,11 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -138,11 +141,17 @@ final class RecordReads {
     private long deadlineNanos;
     private PartitionClient.@Nullable Waiting fetch;
     private Isolation readAs;
+    private final @Nullable FilteredRead filtered;
+    private boolean isScanning;
 
     Reading(ReadQuery query, ClientAccess access, long offset, int waitMs) {
       this.access = access;
       this.query = query;
       this.offset = offset;
+      this.filtered =
+          query.filter().isEverything()
+              ? null
+              : new FilteredRead(sessions, query, access, offset, maxBytes);
       this.waits = waitMs > 0;
       this.readAs = query.isolation();
       this.deadlineNanos = deadline(Math.max(waitMs, 1));
@@ -150,52 +159,54 @@ final class RecordReads {
 
     void fetch() {
       readAs = sessions.readIsolation(query.isolation());
+      int readBytes = filtered == null ? maxBytes : Scan.BLOCK_BYTES;
       FetchRequest request =
           new FetchRequest(
-              List.of(new FetchRequest.Entry(query.partition(), offset, -1, maxBytes, readAs)),
+              List.of(new FetchRequest.Entry(query.partition(), offset, -1, readBytes, readAs)),
               waits ? 1 : 0,
-              maxBytes,
+              readBytes,
               metadata.image().version(),
               deadlineNanos);
       fetch = partitions.fetch(request, reply -> onResult(reply.results().get(0)));
     }
 
+    private void fetchAgain() {
+      deadlineNanos = Math.max(deadlineNanos, deadline(1));
+      fetch();
+    }
+
     void end() {
-      if (fetch != null) {
-        fetch.cancel();
-      }
       waits = false;
       deadlineNanos = deadline(1);
-      fetch();
+      if (!isScanning) {
+        if (fetch != null) {
+          fetch.cancel();
+        }
+        fetch();
+      }
     }
 
     private void onResult(ReadResult result) {
       if (readAs != sessions.readIsolation(query.isolation())) {
         // Transactions have been offered since it began to wait, and the records may be of one.
         result.releaseRecords();
-        deadlineNanos = Math.max(deadlineNanos, deadline(1));
-        fetch();
+        fetchAgain();
         return;
       }
       try {
+        requireNone(result.error(), result.reason());
         RecordSlice slice = result.slice().orElse(null);
         RecordSlice visible =
             slice == null ? null : sessions.visible(query.isolation(), result, slice);
-        if (visible != null && visible.sizeBytes() == 0) {
-          offset = Math.max(offset, visible.nextOffset());
-          if (waits || offset < result.lastStableOffset()) {
-            deadlineNanos = Math.max(deadlineNanos, deadline(1));
-            fetch();
-            return;
-          }
+        if (filtered == null) {
+          onRecords(result, visible);
+        } else if (visible == null) {
+          answer(filtered, result);
+        } else {
+          scan(filtered, result, visible.retain());
         }
-        answer.complete(json(query, access, offset, result, visible));
       } catch (UnparsedSchemaException e) {
-        e.whenParsed(
-            () -> {
-              deadlineNanos = Math.max(deadlineNanos, deadline(1));
-              fetch();
-            });
+        e.whenParsed(this::fetchAgain);
       } catch (IOException e) {
         answer.fail(unreadable(e));
       } catch (RuntimeException e) {
@@ -205,18 +216,77 @@ final class RecordReads {
         result.slice().ifPresent(RecordSlice::release);
       }
     }
+
+    private void onRecords(ReadResult result, @Nullable RecordSlice visible) {
+      if (visible != null && visible.sizeBytes() == 0) {
+        offset = Math.max(offset, visible.nextOffset());
+        if (waits || offset < result.lastStableOffset()) {
+          fetchAgain();
+          return;
+        }
+      }
+      memory.requireRoom();
+      ByteBuffer batches = visible == null ? ByteBuffer.allocate(0) : bytes(visible);
+      long end = visible == null ? offset : visible.nextOffset();
+      answer.complete(json(head(result), result, batches, offset, end));
+    }
+
+    private void scan(FilteredRead read, ReadResult result, RecordSlice block) {
+      isScanning = true;
+      read.scan(block)
+          .onFailure(answer::fail)
+          .onSuccess(
+              scanned -> {
+                offset = read.nextOffset();
+                waits &= read.isEmpty() && deadlineNanos - time.monotonicNanos() > 0;
+                if (!read.isOver() && !closed && (waits || offset < result.lastStableOffset())) {
+                  isScanning = false;
+                  fetchAgain();
+                } else {
+                  answer(read, result);
+                }
+              });
+    }
+
+    private void answer(FilteredRead read, ReadResult result) {
+      isScanning = true;
+      try {
+        memory.requireRoom();
+        ByteBuf json = head(result);
+        ByteBufUtil.writeAscii(json, ",\"undecodableRecords\":\"" + read.undecodable() + "\"");
+        appendGaps(read.gaps(), json);
+        answer.complete(json(json, result, read.batches(), read.firstOffset(), offset));
+      } catch (UnparsedSchemaException e) {
+        e.whenParsed(() -> answer(read, result));
+      } catch (RuntimeException e) {
+        answer.tryFail(e);
+      }
+    }
+
+    private Buffer json(ByteBuf json, ReadResult result, ByteBuffer batches, long from, long end) {
+      ContentDecoder decoder =
+          query.decodesSchemas() ? sessions.schemas().view(access).of(query.topic().name()) : null;
+      try (JsonRecords records =
+          new JsonRecords(batches, from, end, DECOMPRESSION_BUDGET_BYTES, decoder)) {
+        List<FilteredRead.Gap> gaps = new ArrayList<>();
+        while (records.isDamaged()) {
+          gaps.add(new FilteredRead.Gap(records.nextOffset(), records.skipDamaged()));
+        }
+        appendGaps(gaps, json);
+        records.writeBody(
+            query.topic().name().value(),
+            query.topic().id().toString(),
+            query.partition().partition(),
+            result.leaderEpoch(),
+            query.maxRecords(),
+            maxBytes,
+            json);
+      }
+      return BufferInternal.buffer(json);
+    }
   }
 
-  private Buffer json(
-      ReadQuery query,
-      ClientAccess access,
-      long offset,
-      ReadResult result,
-      @Nullable RecordSlice visible) {
-    requireNone(result.error(), result.reason());
-    memory.requireRoom();
-    ByteBuffer batches = visible == null ? ByteBuffer.allocate(0) : bytes(visible);
-    long end = visible == null ? offset : visible.nextOffset();
+  private static ByteBuf head(ReadResult result) {
     ByteBuf json = Unpooled.buffer();
     ByteBufUtil.writeAscii(
         json,
@@ -225,47 +295,21 @@ final class RecordReads {
             + "\",\"endOffset\":\""
             + result.lastStableOffset()
             + "\"");
-    ContentDecoder decoder =
-        query.decodesSchemas() ? sessions.schemas().view(access).of(query.topic().name()) : null;
-    try (JsonRecords records =
-        new JsonRecords(batches, offset, end, DECOMPRESSION_BUDGET_BYTES, decoder)) {
-      if (query.reader().isLimitedToKeys()) {
-        records.showOnly(query.reader()::maySee);
-      }
-      appendGaps(records, json);
-      records.writeBody(
-          query.topic().name().value(),
-          query.topic().id().toString(),
-          query.partition().partition(),
-          result.leaderEpoch(),
-          query.maxRecords(),
-          maxBytes,
-          json);
-    }
-    return BufferInternal.buffer(json);
+    return json;
   }
 
   /**
    * Reports damaged batches as gaps in the response and continues after them: otherwise a client
    * that polls would never get past them.
    */
-  private static void appendGaps(JsonRecords records, ByteBuf json) {
-    String separator = ",\"gaps\":[";
-    while (records.isDamaged()) {
-      long from = records.nextOffset();
-      ByteBufUtil.writeAscii(
-          json,
-          separator
-              + "{\"fromOffset\":\""
-              + from
-              + "\",\"toOffset\":\""
-              + records.skipDamaged()
-              + "\",\"cause\":\"damaged\"}");
-      separator = ",";
+  private static void appendGaps(List<FilteredRead.Gap> gaps, ByteBuf json) {
+    StringJoiner all = new StringJoiner(",", ",\"gaps\":[", "]").setEmptyValue("");
+    for (FilteredRead.Gap gap : gaps) {
+      all.add(
+          "{\"fromOffset\":\"%s\",\"toOffset\":\"%s\",\"cause\":\"damaged\"}"
+              .formatted(gap.fromOffset(), gap.toOffset()));
     }
-    if (separator.equals(",")) {
-      json.writeByte(']');
-    }
+    ByteBufUtil.writeAscii(json, all.toString());
   }
 
   private static ByteBuffer bytes(RecordSlice slice) {

@@ -97,7 +97,11 @@ final class RecordSearch {
     }
     Future<OffsetsReply> end = offsets(ends);
     Future<OffsetsReply> start = offsets(starts);
+    // The schemas are read once the ends are known, so that no record names a newer one.
     Future.all(end, start)
+        .compose(
+            known ->
+                query.filter().isEverything() ? Future.succeededFuture() : sessions.readSchemas())
         .onSuccess(
             known -> {
               for (int i = 0; i < ends.size(); i++) {
@@ -202,11 +206,7 @@ final class RecordSearch {
   private void search(PartitionSearch partition, long offset, ReadResult result) {
     BlockSearch block =
         new BlockSearch(
-            query,
-            partition.id().partition(),
-            query.decodesSchemas()
-                ? sessions.schemas().viewForWorker(access).of(query.topic().name())
-                : null);
+            query, partition.id().partition(), sessions.schemas().viewForWorker(access));
     long from = partition.from();
     long to = partition.to();
     vertx

@@ -3,6 +3,7 @@ package io.millrace.endpoint.http;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -17,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The parameters of a search: {@code ?from=newest&match=&partition=&limit=50&next=&decode=none}.
+ * The parameters of a search: {@code
+ * ?from=newest&match=&partition=&limit=50&next=&decode=none&where=&select=}.
  *
  * @param isBackward whether it goes from the newest record to the oldest
  * @param fromTimestampMs where it begins, or one of the values of {@link OffsetsRequest}
@@ -33,7 +35,8 @@ record SearchQuery(
     SearchText match,
     int limit,
     Map<PartitionId, Long> positions,
-    boolean decodesSchemas) {
+    boolean decodesSchemas,
+    Query filter) {
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 1_000;
   private static final String TIMESTAMP = "timestamp:";
@@ -45,6 +48,11 @@ record SearchQuery(
    */
   long order(long timestampMs) {
     return isBackward ? -timestampMs : timestampMs;
+  }
+
+  /** Whether every record is a hit. */
+  boolean findsAll() {
+    return match.isEmpty() && filter.isEverything();
   }
 
   /**
@@ -70,7 +78,8 @@ record SearchQuery(
         SearchText.of(request.getParam("match", "")),
         Math.max(1, ReadQuery.number(request, "limit", DEFAULT_LIMIT, MAX_LIMIT)),
         positions(request.getParam("next", "")),
-        ContentDecoder.isAsked("decode", request.getParam("decode")));
+        ContentDecoder.isAsked("decode", request.getParam("decode")),
+        ReadQuery.filter(request, access));
   }
 
   private static long number(String from, String kind) {

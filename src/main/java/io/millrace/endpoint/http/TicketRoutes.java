@@ -5,6 +5,7 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Identity;
@@ -78,7 +79,8 @@ final class TicketRoutes implements HttpRoutes {
             body.list("operations").stream()
                 .map(TicketRoutes::operation)
                 .collect(Collectors.toSet()),
-            Set.copyOf(body.optionalList("keyPrefixes")));
+            Set.copyOf(body.optionalList("keyPrefixes")),
+            body.has("where") ? condition(body.text("where", "")) : "");
     int seconds = body.integer("seconds", MAX_SECONDS);
     String label = body.text("label", "");
     body.refuseOthers();
@@ -98,6 +100,15 @@ final class TicketRoutes implements HttpRoutes {
         seconds,
         label.replaceAll("[^\\x20-\\x7e]", "?"));
     JsonReply.send(context, 201, new JsonObject().put("ticket", ticket));
+  }
+
+  /** A blank condition is refused: a mistake of the issuer must not open all records. */
+  private static String condition(String where) {
+    if (Query.of(where, null).isEverything()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "where is empty; leave it out to allow all records");
+    }
+    return where;
   }
 
   private static String topic(String pattern) {

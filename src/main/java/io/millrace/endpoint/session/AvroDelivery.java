@@ -94,6 +94,8 @@ final class AvroDelivery {
         && groupEnd - groupStart + walk.sizeBytes() <= messageMaxBytes
         && stream.credit().records() > groupRecords
         && stream.credit().bytes() > groupEnd - groupStart);
+    // A filter leaves offsets without records inside a batch.
+    groupRecords = Math.min(groupRecords, slice.offsetCount());
     if (!onBatch) {
       // Nothing that the client sees comes after it.
       groupNextOffset = slice.nextOffset();

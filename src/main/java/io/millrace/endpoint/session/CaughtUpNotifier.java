@@ -40,17 +40,19 @@ final class CaughtUpNotifier {
   }
 
   private boolean isAtEnd() {
-    return cursors.all().stream()
-        .allMatch(
-            c ->
-                stream.isPaused(c)
-                    || c.state == StreamCursor.State.TAILING
-                    || c.state == StreamCursor.State.ENDED);
+    return cursors.all().stream().allMatch(c -> c.isAtEnd() || isLeftOut(c));
+  }
+
+  /** A table is complete only with all its partitions. */
+  private boolean isLeftOut(StreamCursor cursor) {
+    return cursor.table == null
+        && (stream.isPaused(cursor) || cursor.state == StreamCursor.State.ENDED);
   }
 
   /** Notifies the client unless the stream fell behind while its lag was measured. */
   private void tell(int time, Lag lag) {
     if (stream.isOpen() && !behind && time == timesAtEnd) {
+      stream.tellProgress();
       stream
           .session()
           .send(new CaughtUp(stream.id(), stream.resumeToken().toText(), lag.records(), lag.ms()));

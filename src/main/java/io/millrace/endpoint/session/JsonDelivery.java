@@ -1,7 +1,6 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.model.StreamException;
-import io.millrace.model.access.Identity;
 import io.millrace.protocol.stream.JsonRecords;
 import io.millrace.protocol.stream.RecordsEncoder;
 import io.millrace.protocol.stream.RecordsRange;
@@ -18,7 +17,7 @@ import java.nio.ByteBuffer;
 final class JsonDelivery {
   private JsonDelivery() {}
 
-  /** Delivers those records of a slice that the client may see; the slice stays the caller's. */
+  /** Delivers the records of a slice, which stays the caller's. */
   static void deliver(RecordStream stream, StreamCursor cursor, RecordSlice slice)
       throws IOException {
     SessionLoop loop = stream.session().loop();
@@ -31,10 +30,6 @@ final class JsonDelivery {
             slice.nextOffset(),
             SessionLoop.DECOMPRESSION_BUDGET_BYTES,
             schemas == null ? null : schemas.of(cursor.topic))) {
-      Identity reader = stream.session().identity();
-      if (reader.isLimitedToKeys()) {
-        records.showOnly(reader::maySee);
-      }
       while (stream.mayRead() && records.hasMore()) {
         deliverOne(stream, cursor, records, stream.session().recordsMaxBytes());
       }

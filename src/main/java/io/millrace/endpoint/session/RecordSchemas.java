@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -158,6 +159,21 @@ public final class RecordSchemas {
         (image, id, schema) -> parser.parseStored(image, id.context(), schema));
   }
 
+  /** Completes, on any thread, when this node has all schemas that are registered now. */
+  public CompletionStage<?> readToEnd() {
+    return latest.newest();
+  }
+
+  /** Whether a schema was ever registered for the keys of a topic, and is not gone. */
+  boolean hasKeySchema(TopicName topic) {
+    return !latest.get().idsOf(topic.value() + "-key").isEmpty();
+  }
+
+  /** The schemas that all readers of a topic may see. */
+  View viewOf(TopicName topic) {
+    return new View(topic.value()::equals, this::parsed);
+  }
+
   /** All schemas, for records that are decoded once for many clients. */
   View sharedView() {
     return new View(null, this::parsed);
@@ -185,11 +201,26 @@ public final class RecordSchemas {
 
     /** A decoder for the records of a topic, whose subjects tell the context of an id. */
     public ContentDecoder of(TopicName topic) {
+      return decoder(topic, Use.SHOWING);
+    }
+
+    /**
+     * A decoder for filters, which must skip no record for a reason that passes. It throws {@link
+     * UnknownSchemaException}, and THROTTLED while there is no memory for schemas.
+     *
+     * @param isCurrent whether {@link #readToEnd} was done since the records were read: an unknown
+     *     schema does not exist then
+     */
+    public ContentDecoder forFilter(TopicName topic, boolean isCurrent) {
+      return decoder(topic, isCurrent ? Use.FILTERING_CURRENT : Use.FILTERING);
+    }
+
+    private ContentDecoder decoder(TopicName topic, Use use) {
       String ofKeys = topic.value() + "-key";
       String ofValues = topic.value() + "-value";
       return (isKey, content, headers) ->
           SchemaPrefix.of(isKey, headers, content)
-              .map(prefix -> decodeIn(this, latest.get(), isKey ? ofKeys : ofValues, prefix));
+              .map(prefix -> decodeIn(this, use, isKey ? ofKeys : ofValues, prefix));
     }
 
     /** The schema that an id means in a subject's records, as for deserializers. */
@@ -221,7 +252,14 @@ public final class RecordSchemas {
         throws InvalidSchemaException;
   }
 
-  private Decoded decodeIn(View view, SchemaImage image, String subject, SchemaPrefix prefix) {
+  private enum Use {
+    SHOWING,
+    FILTERING,
+    FILTERING_CURRENT
+  }
+
+  private Decoded decodeIn(View view, Use use, String subject, SchemaPrefix prefix) {
+    SchemaImage image = latest.get();
     ContextId id = view.meant(image, subject, prefix.id());
     if (prefix.guid() != null) {
       id =
@@ -231,7 +269,9 @@ public final class RecordSchemas {
               .orElse(id);
     }
     SchemaContent schema = view.schema(image, id).orElse(null);
-    if (schema == null) {
+    if (schema == null && use == Use.FILTERING) {
+      throw new UnknownSchemaException();
+    } else if (schema == null) {
       Object named = prefix.guid() == null ? id.id() : prefix.guid();
       return failed(0, "no schema has the id " + named);
     }
@@ -249,6 +289,9 @@ public final class RecordSchemas {
       decoded.add(1);
       return new Decoded(id.id(), value.json(), value.message(), value.unknownFields(), "");
     } catch (InvalidSchemaException | IOException | SchemaMemoryException e) {
+      if (use != Use.SHOWING && e instanceof SchemaMemoryException full && full.isRetriable()) {
+        throw new StreamException(ErrorCode.THROTTLED, String.valueOf(e.getMessage()), e);
+      }
       return failed(id.id(), String.valueOf(e.getMessage()));
     }
   }

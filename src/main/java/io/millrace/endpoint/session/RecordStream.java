@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.filter.Query;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -37,6 +39,7 @@ public final class RecordStream {
   private final CaughtUpNotifier caughtUpNotifier;
   private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
   private @Nullable GroupStream member;
+  private @Nullable StreamFilter filter;
   private boolean opened;
   private boolean closed;
   private boolean paused;
@@ -55,9 +58,21 @@ public final class RecordStream {
     member = groupMember;
   }
 
+  /** Filters the records; call it before the stream opens. */
+  void filterBy(Query query, ClientAccess access, boolean tellsProgress) {
+    filter = new StreamFilter(this, cursors, query, access, tellsProgress);
+  }
+
+  @Nullable StreamFilter filter() {
+    return filter;
+  }
+
   /** Tells the client that the stream is open, and the positions that it has. */
   void open() {
     opened = true;
+    if (filter != null) {
+      session.loop().progressRounds().add(filter, session.loop().nowNanos());
+    }
     session.send(new Subscribed(id, positions()));
   }
 
@@ -91,7 +106,7 @@ public final class RecordStream {
     cursor.position = to.offset();
     cursor.leaderEpoch = to.leaderEpoch();
     cursor.proven = to.proven();
-    truncations.remove(cursor);
+    forgetUntold(cursor);
     if (to.isTruncated()) {
       truncations.put(cursor, to.commonEndOffset());
     }
@@ -106,6 +121,7 @@ public final class RecordStream {
         if (member != null) {
           member.onMoved(cursor);
         }
+        cursor.table = null;
         toBehind(cursor);
       } else {
         reader.updateQueue(cursor);
@@ -142,11 +158,32 @@ public final class RecordStream {
   }
 
   public List<Position> positions() {
+    settle();
     return cursors.positions();
   }
 
   public ResumeToken resumeToken() {
+    settle();
     return cursors.resumeToken(session.loop().image().clusterId());
+  }
+
+  private void settle() {
+    if (filter != null) {
+      filter.settle();
+    }
+  }
+
+  /** Tells the client of the records that its filter has skipped. */
+  void tellProgress() {
+    if (filter != null) {
+      filter.settle();
+      filter.tellProgress();
+    }
+  }
+
+  /** Whether the client has got only a part of a batch. */
+  boolean isInBatch() {
+    return reader.isInBatch();
   }
 
   /** Continues reading if there is something to read and credit and socket allow it. */
@@ -191,7 +228,11 @@ public final class RecordStream {
     if (member != null) {
       member.onDelivered(cursor, records);
     }
-    if (bytes == 0 && before < nextOffset && tellsOfHidden()) {
+    if (filter != null && bytes > 0) {
+      filter.onTold(cursor);
+    } else if (filter != null && before < nextOffset) {
+      filter.onUntold(cursor, before);
+    } else if (bytes == 0 && before < nextOffset) {
       tellOfHidden(cursor, before);
     }
   }
@@ -203,8 +244,11 @@ public final class RecordStream {
     return session.wantsEmptyRecords() || (member != null && member.isCommittedByClient());
   }
 
-  private void tellOfHidden(StreamCursor cursor, long before) {
-    if (session.format() == WireFormat.JSON) {
+  /** Sends a message without records for the offsets from {@code before} on, if that is wanted. */
+  void tellOfHidden(StreamCursor cursor, long before) {
+    if (!tellsOfHidden()) {
+      return;
+    } else if (session.format() == WireFormat.JSON) {
       JsonDelivery.deliverNone(this, cursor);
       return;
     }
@@ -247,6 +291,9 @@ public final class RecordStream {
     boolean back = toOffset < cursor.position;
     tellGap(cursor, toOffset, cause);
     cursor.position = toOffset;
+    if (filter != null) {
+      filter.onTold(cursor);
+    }
     if (member != null && back) {
       member.onMoved(cursor);
     } else if (member != null) {
@@ -313,11 +360,16 @@ public final class RecordStream {
     cursor.state = StreamCursor.State.ENDED;
   }
 
-  private void leaveTail(StreamCursor cursor) {
-    if (cursor.state == StreamCursor.State.TAILING) {
+  /** Takes the cursor back from its tailer, if it has one. */
+  void leaveTail(StreamCursor cursor) {
+    if (cursor.state != StreamCursor.State.TAILING) {
+      return;
+    } else if (cursor.tailer != null) {
+      cursor.tailer.remove(cursor);
+    } else {
       session.loop().tailers().leave(this, cursor);
-      toBehind(cursor);
     }
+    toBehind(cursor);
   }
 
   /** Stops reading partitions that the group takes away. */
@@ -332,7 +384,14 @@ public final class RecordStream {
     toEnded(cursor);
     reader.forget(cursor);
     cursors.remove(cursor);
+    forgetUntold(cursor);
+  }
+
+  private void forgetUntold(StreamCursor cursor) {
     truncations.remove(cursor);
+    if (filter != null) {
+      filter.onTold(cursor);
+    }
   }
 
   /** Tells the client once when nothing is left to read. */
@@ -355,6 +414,9 @@ public final class RecordStream {
   /** Stops reading. */
   void close() {
     closed = true;
+    if (filter != null) {
+      session.loop().progressRounds().remove(filter);
+    }
     reader.cancel();
     for (StreamCursor cursor : cursors.all()) {
       leaveTail(cursor);

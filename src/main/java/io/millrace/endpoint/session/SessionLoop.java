@@ -8,6 +8,7 @@ import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessControl;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
@@ -60,6 +61,9 @@ public final class SessionLoop implements AutoCloseable {
   private final RequestMeters meters;
   private final LoopTimers timers = new LoopTimers();
   private final Tailers tailers = new Tailers(this);
+  private final FilteredTailers filteredTailers = new FilteredTailers(this);
+  private final Scans scans = new Scans(this);
+  private final ProgressRounds progressRounds = new ProgressRounds();
   private final EndpointProducers producers = new EndpointProducers(this);
   private final Set<StreamSession> sessions = new LinkedHashSet<>();
   private final IsolationDetector isolation;
@@ -145,6 +149,7 @@ public final class SessionLoop implements AutoCloseable {
     long now = nowNanos();
     timers.tick(now);
     producers.tick(now);
+    progressRounds.tick(now);
     if (isolation.hasBecomeIsolated(now) && !sessions.isEmpty()) {
       sendAway();
     }
@@ -222,6 +227,22 @@ public final class SessionLoop implements AutoCloseable {
     return tailers;
   }
 
+  FilteredTailers filteredTailers() {
+    return filteredTailers;
+  }
+
+  public Scans scans() {
+    return scans;
+  }
+
+  ProgressRounds progressRounds() {
+    return progressRounds;
+  }
+
+  LoopTasks tasks() {
+    return services.tasks();
+  }
+
   public EndpointProducers producers() {
     return producers;
   }
@@ -243,6 +264,20 @@ public final class SessionLoop implements AutoCloseable {
   /** The schemas of records. */
   public RecordSchemas schemas() {
     return services.schemas();
+  }
+
+  /** Completes when this node has all schemas that are registered now; a failure is retriable. */
+  public Future<Void> readSchemas() {
+    return tasks()
+        .await(schemas().readToEnd())
+        .<Void>mapEmpty()
+        .recover(
+            cause ->
+                Future.failedFuture(
+                    new StreamException(
+                        ErrorCode.COORDINATOR_NOT_AVAILABLE,
+                        "the filter waits for the schema registry, which cannot be read",
+                        cause)));
   }
 
   public MetadataClient metadata() {

@@ -54,6 +54,7 @@ import java.util.function.Supplier;
  * @param shares this loop's client
  * @param keys this loop's client
  * @param later returns a future that completes after this many milliseconds, finer than the tick
+ * @param tasks this loop's
  */
 public record SessionServices(
     SettingValues settings,
@@ -79,7 +80,8 @@ public record SessionServices(
     String serverVersion,
     ShareClient shares,
     KeyClient keys,
-    LongFunction<Future<Long>> later) {
+    LongFunction<Future<Long>> later,
+    LoopTasks tasks) {
   /**
    * The host and port of a broker's listeners, by their names. A single node registers none, and
    * tells only that of its Kafka listener.

@@ -1,9 +1,9 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribed;
@@ -35,16 +35,19 @@ public final class SessionStreams {
   /**
    * Opens a stream. The client is told when its positions are known, or why they cannot be found.
    *
+   * @param query null if the client's message cannot have one
    * @param selfGranting whether the server renews its credit
    * @param access decides which topics and which group the stream may read, also later
    * @throws StreamException if it cannot be opened; nothing has changed then
    */
-  public void subscribe(Subscribe subscribe, boolean selfGranting, ClientAccess access) {
+  public void subscribe(
+      Subscribe subscribe, @Nullable Query query, boolean selfGranting, ClientAccess access) {
     int id = subscribe.getStreamId();
     requireRoom(id, subscribe.getGroup() != null);
-    // Batches in Avro are sent as they are.
-    ClientAccess reader = session.format() == WireFormat.JSON ? access.filteringKeys() : access;
-    start(id, subscribe, new StreamSubscription(session, subscribe, selfGranting, reader));
+    start(
+        id,
+        subscribe,
+        new StreamSubscription(session, subscribe, query, selfGranting, access.filteringKeys()));
   }
 
   /**

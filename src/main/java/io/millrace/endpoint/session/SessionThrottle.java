@@ -4,6 +4,7 @@ import static io.millrace.model.quota.QuotaKey.CONSUMER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.PRODUCER_BYTE_RATE;
 import static io.millrace.model.quota.QuotaKey.REQUEST_PERCENTAGE;
 
+import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -75,7 +76,16 @@ final class SessionThrottle {
       return;
     }
     quotas.use(CONSUMER_BYTE_RATE, (double) sizeBytes);
-    int pauseMs = isReceiving ? quotas.pauseMs(CONSUMER_BYTE_RATE) : 0;
+    pauseRecordsFor(CONSUMER_BYTE_RATE);
+  }
+
+  /** Holds records back if filtering has used up a quota. */
+  void onFiltered() {
+    pauseRecordsFor(CONSUMER_BYTE_RATE, REQUEST_PERCENTAGE);
+  }
+
+  private void pauseRecordsFor(QuotaKey... keys) {
+    int pauseMs = isReceiving ? session.quotas().pauseMs(keys) : 0;
     if (pauseMs > 0) {
       isReceiving = false;
       session

@@ -48,7 +48,7 @@ final class StartResolver {
    * @param commonEndOffset up to here the log is unchanged since then, if that is below the offset
    */
   record StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
-    private static StartPosition at(long offset) {
+    static StartPosition at(long offset) {
       return new StartPosition(offset, -1, false, Long.MAX_VALUE);
     }
 

@@ -17,6 +17,11 @@ public sealed interface StartSpec {
   /** Continues with the positions of an earlier reader. */
   String CONTINUE = "continue";
 
+  /**
+   * Starts a table: at the beginning of the log, or at the offsets or the token of an earlier one.
+   */
+  String TABLE = "table";
+
   /** Starts at the first offset in the log. */
   record Earliest() implements StartSpec {}
 
@@ -51,8 +56,14 @@ public sealed interface StartSpec {
    * @throws StreamException INVALID_START_OFFSET or INVALID_RESUME_TOKEN
    */
   static StartSpec of(Subscribe message) {
+    String start = message.getStart();
+    if (start.equals(TABLE) && message.getResumeToken() != null) {
+      start = "resume";
+    } else if (start.equals(TABLE)) {
+      start = message.getOffsets().isEmpty() ? "earliest" : CONTINUE;
+    }
     return of(
-        message.getStart(),
+        start,
         message.getOffsets(),
         message.getTimestampMs(),
         message.getResumeToken(),
@@ -63,8 +74,9 @@ public sealed interface StartSpec {
    * @throws StreamException INVALID_START_OFFSET or INVALID_RESUME_TOKEN
    */
   static StartSpec of(Seek message) {
-    if (message.getStart().equals(CONTINUE)) {
-      throw invalid("start 'continue' is for subscribe only; seek with start 'offsets'");
+    if (message.getStart().equals(CONTINUE) || message.getStart().equals(TABLE)) {
+      throw invalid(
+          "start '" + message.getStart() + "' is for subscribe only; seek with start 'offsets'");
     }
     return of(
         message.getStart(),
@@ -100,7 +112,7 @@ public sealed interface StartSpec {
           throw invalid(
               "start is '"
                   + (start.length() > 40 ? start.substring(0, 40) + "..." : start)
-                  + "', expected earliest, latest, offsets, continue, timestamp, resume or last");
+                  + "', expected earliest, latest, offsets, continue, timestamp, resume, last or table");
     };
   }
 

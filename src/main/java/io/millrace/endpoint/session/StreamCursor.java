@@ -5,6 +5,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.StreamPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream's position in one partition, and how it is read.
@@ -12,6 +13,7 @@ import io.millrace.protocol.stream.message.StreamPartition;
  * <pre>
  *   BEHIND -- nothing left below the last stable offset --> TAILING
  *   TAILING -- cannot take a delivery, is paused or moved --> BEHIND
+ *   BEHIND -- a block is filtered --> SCANNING --> BEHIND
  *   BEHIND -- read failed, retriable --> RETRYING -- after a delay --> BEHIND
  *   any -- topic deleted, or reading failed permanently --> ENDED
  * </pre>
@@ -21,6 +23,7 @@ final class StreamCursor {
   enum State {
     BEHIND,
     TAILING,
+    SCANNING,
     RETRYING,
     ENDED
   }
@@ -49,11 +52,32 @@ final class StreamCursor {
   /** The number of consecutive failed reads. */
   int failures;
 
+  /** The tailer of a filtered cursor, whose position counts if it is larger than this one. */
+  @Nullable FilteredTailer tailer;
+
+  /** The last stable offset at the last read of a filtered cursor. */
+  long endOffset;
+
+  /** Whether a filtered cursor must get past a block before a tailer reads for it again. */
+  boolean scansAlone;
+
+  @Nullable TableCursor table;
+
   StreamCursor(PartitionId partition, TopicName topic, long position) {
     this.partition = partition;
     this.topic = topic;
     this.topicIdText = partition.topicId().toString();
     this.position = position;
+  }
+
+  /** Whether it is in the first pass of a table. */
+  boolean isInFirstPass() {
+    return table != null && position < table.endOffset();
+  }
+
+  /** Whether new records are delivered to it at once. */
+  boolean isAtEnd() {
+    return state == State.TAILING && position >= endOffset;
   }
 
   TopicPartition name() {

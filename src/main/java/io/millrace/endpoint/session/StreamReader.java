@@ -3,11 +3,14 @@ package io.millrace.endpoint.session;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.filter.Filtered;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
+import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import io.vertx.core.AsyncResult;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -34,6 +37,7 @@ final class StreamReader {
   private PartitionClient.@Nullable Waiting fetch;
   private boolean fetching;
   private @Nullable AvroDelivery unfinished;
+  private int scans;
 
   StreamReader(RecordStream stream) {
     this.stream = stream;
@@ -78,6 +82,10 @@ final class StreamReader {
     }
   }
 
+  boolean isInBatch() {
+    return unfinished != null;
+  }
+
   void pump() {
     pump.run();
   }
@@ -87,7 +95,7 @@ final class StreamReader {
     if (delivery != null) {
       proceed(delivery);
     }
-    if (fetching || unfinished != null || wanting.isEmpty() || !stream.mayRead()) {
+    if (fetching || scans > 0 || unfinished != null || wanting.isEmpty() || !stream.mayRead()) {
       return;
     }
     List<StreamCursor> cursors = takeTurn();
@@ -121,9 +129,12 @@ final class StreamReader {
     return cursors;
   }
 
-  /** No more than the credit; JSON is built in memory, so at most one message. */
+  /** Without a filter, no more than the credit; JSON is built in memory, so at most one message. */
   private int maxBytes() {
     int fetchMaxBytes = loop.limits().fetchMaxBytes();
+    if (stream.filter() != null) {
+      return Math.min(Scan.BLOCK_BYTES, fetchMaxBytes);
+    }
     int most =
         stream.session().format() == WireFormat.AVRO
             ? fetchMaxBytes
@@ -136,6 +147,7 @@ final class StreamReader {
     fetching = false;
     fetch = null;
     boolean anySlice = reply.results().stream().anyMatch(result -> result.slice().isPresent());
+    boolean isCrowded = loop.scans().isCrowded();
     List<StreamCursor> served = new ArrayList<>();
     for (int i = 0; i < cursors.size(); i++) {
       StreamCursor cursor = cursors.get(i);
@@ -146,7 +158,7 @@ final class StreamReader {
               && cursor.position == before
               && !stream.isPaused(cursor);
       if (current) {
-        take(cursor, result, anySlice);
+        take(cursor, result, anySlice, isCrowded);
       } else {
         result.slice().ifPresent(RecordSlice::release);
       }
@@ -162,32 +174,48 @@ final class StreamReader {
     pump();
   }
 
-  private void take(StreamCursor cursor, ReadResult result, boolean anySlice) {
+  private void take(StreamCursor cursor, ReadResult result, boolean anySlice, boolean isCrowded) {
     if (result.error() != ErrorCode.NONE) {
       result.slice().ifPresent(RecordSlice::release);
       new ReadFailureHandler(stream, cursor).handle(result, this::retryLater);
       return;
     }
+    StreamFilter filter = stream.filter();
+    if (filter != null) {
+      cursor.endOffset = result.lastStableOffset();
+    }
     if (result.slice().isPresent()) {
-      takeRecords(cursor, result, result.slice().get());
-    } else if (cursor.position >= result.lastStableOffset()) {
-      loop.tailers().join(stream, cursor, result.lastStableOffset());
+      takeRecords(cursor, result, result.slice().get(), isCrowded);
+    } else if (cursor.position >= result.lastStableOffset() && !cursor.isInFirstPass()) {
+      if (filter == null) {
+        loop.tailers().join(stream, cursor, result.lastStableOffset());
+      } else {
+        filter.share(cursor);
+      }
     } else if (!anySlice) {
       // There should be records, but no cursor got any: wait, to avoid a busy loop.
       retryLater(cursor);
     }
   }
 
-  private void takeRecords(StreamCursor cursor, ReadResult result, RecordSlice read) {
+  private void takeRecords(
+      StreamCursor cursor, ReadResult result, RecordSlice read, boolean isCrowded) {
+    StreamFilter filter = stream.filter();
     RecordSlice slice;
     try {
+      if (cursor.table != null && cursor.table.mayMissTombstone(read, cursor.position)) {
+        cursor.table.onAtEnd(loop.nowNanos());
+        stream.gap(cursor, cursor.position, "compaction");
+      }
       slice = loop.visible(stream.session().isolation(), result, read);
     } catch (IOException e) {
       read.release();
       retryLater(cursor);
       return;
     }
-    cursor.failures = 0;
+    if (filter == null) {
+      cursor.failures = 0;
+    }
     if (slice.sizeBytes() == 0) {
       slice.release();
       cursor.leaderEpoch = result.leaderEpoch();
@@ -198,16 +226,59 @@ final class StreamReader {
       stream.gap(cursor, Math.max(cursor.position, result.lastStableOffset()), "skipped");
     } else if (unfinished != null || !stream.mayRead()) {
       slice.release();
-    } else {
+    } else if (filter == null) {
       cursor.leaderEpoch = result.leaderEpoch();
+      if (slice.baseOffset() > cursor.position) {
+        stream.gap(cursor, slice.baseOffset(), "compaction");
+      }
       deliver(cursor, slice);
+    } else if (filter.shouldShare(cursor, slice, isCrowded)) {
+      slice.release();
+      filter.share(cursor);
+    } else {
+      cursor.state = StreamCursor.State.SCANNING;
+      scans++;
+      filter
+          .scan(cursor, slice)
+          .onComplete(done -> onScanned(filter, cursor, result.leaderEpoch(), done));
+    }
+  }
+
+  private void onScanned(
+      StreamFilter filter, StreamCursor cursor, int leaderEpoch, AsyncResult<Filtered> done) {
+    scans--;
+    // Otherwise it was moved or dropped meanwhile.
+    if (cursor.state == StreamCursor.State.SCANNING) {
+      cursor.state = StreamCursor.State.BEHIND;
+      if (done.failed()) {
+        StreamException cause = StreamException.of(done.cause());
+        new ReadFailureHandler(stream, cursor)
+            .handle(
+                ReadResult.failed(cause.code(), String.valueOf(cause.getMessage())),
+                this::retryLater);
+      } else if (unfinished == null && stream.mayRead() && !stream.isPaused(cursor)) {
+        cursor.failures = 0;
+        cursor.leaderEpoch = leaderEpoch;
+        deliver(cursor, done.result());
+        filter.onScanned(cursor, done.result());
+      }
+      updateQueue(cursor);
+    }
+    // Only now, or a quota below one block would let nothing through.
+    stream.session().throttle().onFiltered();
+    stream.checkCaughtUp();
+    pump();
+  }
+
+  private void deliver(StreamCursor cursor, Filtered filtered) {
+    if (filtered.records() == 0) {
+      stream.delivered(cursor, filtered.nextOffset(), 0, 0);
+    } else {
+      deliver(cursor, filtered.slice());
     }
   }
 
   private void deliver(StreamCursor cursor, RecordSlice slice) {
-    if (slice.baseOffset() > cursor.position) {
-      stream.gap(cursor, slice.baseOffset(), "compaction");
-    }
     if (stream.session().format() == WireFormat.AVRO) {
       proceed(new AvroDelivery(stream, cursor, slice));
       return;

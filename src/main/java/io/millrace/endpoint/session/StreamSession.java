@@ -3,6 +3,7 @@ package io.millrace.endpoint.session;
 import io.millrace.endpoint.FrameHandler;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
@@ -232,11 +233,11 @@ public final class StreamSession implements FrameHandler {
    * and renews the credit, so that only the socket slows the stream down. If the subscription
    * fails, the error is sent and the connection closed.
    */
-  public void subscribeByUrl(Subscribe subscribe, List<String> features) {
+  public void subscribeByUrl(Subscribe subscribe, @Nullable Query query, List<String> features) {
     byUrl = true;
     toOpen("", features);
     try {
-      streams.subscribe(subscribe, true, access);
+      streams.subscribe(subscribe, query, true, access);
     } catch (StreamException e) {
       fail(subscribe, e);
       close(CloseCode.SUBSCRIPTION_FAILED, String.valueOf(e.getMessage()));

@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
@@ -24,6 +25,7 @@ public final class StreamSubscription implements OpenStream {
   private final SubscribedTopics topics;
   private Object accessVersion;
   private final StartSpec start;
+  private final @Nullable TableStart table;
   private final StreamCursors cursors;
   private final RecordStream stream;
   private final @Nullable GroupStream group;
@@ -31,12 +33,17 @@ public final class StreamSubscription implements OpenStream {
   private @Nullable StreamException refusal;
 
   /**
+   * @param asked the client's query; null if its message cannot have one
    * @param selfGranting whether the server grants and renews the credit
    * @param access decides which topics and which group the stream may read, also later
    * @throws StreamException if the subscription contradicts itself or names what does not exist
    */
   StreamSubscription(
-      StreamSession session, Subscribe message, boolean selfGranting, ClientAccess access) {
+      StreamSession session,
+      Subscribe message,
+      @Nullable Query asked,
+      boolean selfGranting,
+      ClientAccess access) {
     this.loop = session.loop();
     this.start = StartSpec.of(message);
     SessionLimits limits = loop.limits();
@@ -46,6 +53,12 @@ public final class StreamSubscription implements OpenStream {
     int id = message.getStreamId();
     this.cursors = new StreamCursors(id, topics, limits.maxPartitions());
     this.stream = new RecordStream(session, id, StreamOptions.of(message, selfGranting), cursors);
+    Query query = (asked == null ? Query.EVERYTHING : asked).within(access.identity().scope());
+    boolean isTable = message.getStart().equals(StartSpec.TABLE);
+    this.table = isTable ? new TableStart(session, message, topics, query) : null;
+    if (isTable || !query.isEverything()) {
+      stream.filterBy(query, access, asked != null);
+    }
     GroupOptions options = GroupOptions.of(message);
     this.group = options == null ? null : new GroupStream(stream, options, topics, start, access);
     if (group == null) {
@@ -67,7 +80,10 @@ public final class StreamSubscription implements OpenStream {
       return changes.add(member::join, joined -> null);
     }
     return changes.add(
-        () -> new StartResolver(stream.session()).resolve(start, cursors.all()),
+        () ->
+            table == null
+                ? new StartResolver(stream.session()).resolve(start, cursors.all())
+                : table.resolve(start, cursors.all()),
         positions -> {
           stream.place(positions);
           stream.open();
@@ -144,7 +160,7 @@ public final class StreamSubscription implements OpenStream {
         () -> new StartResolver(stream.session()).resolve(to, cursors.movedBy(to)),
         positions -> {
           stream.moveTo(positions);
-          return cursors.positions();
+          return stream.positions();
         });
   }
 

@@ -1,30 +1,22 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.request.FetchReply;
-import io.millrace.bus.request.FetchRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StreamException;
-import io.millrace.protocol.stream.ContentDecoder;
-import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shared reader at the end of one partition, for all cursors on this event loop that have
- * caught up: one waiting fetch, whose records are encoded once per form. A cursor that cannot take
- * a delivery, because it has no credit or its socket is full, leaves and is then read by its own
- * stream.
+ * The shared reader at the end of one partition, for all unfiltered cursors on this event loop that
+ * have caught up: one waiting fetch, whose records are encoded once per form. A cursor that cannot
+ * take a delivery, because it has no credit or its socket is full, leaves and is then read by its
+ * own stream.
  *
  * <p>Invariant: no follower's position is below {@code position}, except while a delivery is being
  * handed out.
@@ -33,27 +25,22 @@ import org.slf4j.LoggerFactory;
  */
 final class Tailer {
   private static final Logger LOG = LoggerFactory.getLogger(Tailer.class);
-  private static final int WAIT_MS = 30_000;
 
   private final SessionLoop loop;
   private final PartitionId partition;
   private final Isolation isolation;
   private final Map<StreamCursor, RecordStream> followers = new LinkedHashMap<>();
   private final Pump pump = new Pump(this::step);
-  private PartitionClient.@Nullable Waiting fetch;
+  private final TailFetch fetch;
   private long position;
   private boolean fetching;
-  private Isolation readAs;
   private boolean closed;
-
-  /** How records are shown, and whether their schemas are used. */
-  private record Form(WireFormat format, boolean decodes) {}
 
   Tailer(SessionLoop loop, PartitionId partition, Isolation isolation, long position) {
     this.loop = loop;
     this.partition = partition;
     this.isolation = isolation;
-    this.readAs = isolation;
+    this.fetch = new TailFetch(loop, partition, isolation);
     this.position = position;
   }
 
@@ -84,37 +71,16 @@ final class Tailer {
     if (closed || fetching) {
       return;
     }
-    int maxBytes = loop.limits().messageMaxBytes();
-    readAs = loop.readIsolation(isolation);
-    FetchRequest request =
-        new FetchRequest(
-            List.of(
-                new FetchRequest.Entry(
-                    partition, position, loop.leaderEpoch(partition), maxBytes, readAs)),
-            1,
-            maxBytes,
-            loop.image().version(),
-            loop.inMs(WAIT_MS));
     fetching = true;
-    PartitionClient.Waiting waiting = loop.partitions().fetch(request, this::onReply);
-    if (fetching) {
-      fetch = waiting;
-    }
+    fetch.begin(position, loop.limits().messageMaxBytes(), this::onResult);
   }
 
-  private void onReply(FetchReply reply) {
+  private void onResult(ReadResult result) {
     fetching = false;
-    fetch = null;
-    ReadResult result = reply.results().get(0);
     if (result.error() != ErrorCode.NONE) {
-      result.slice().ifPresent(RecordSlice::release);
       dismissAll();
-    } else if (readAs != loop.readIsolation(isolation)) {
-      // Transactions have been offered since it began to wait, and these records may be of one.
-      result.slice().ifPresent(RecordSlice::release);
-    } else {
-      result.slice().ifPresent(slice -> handOut(result, slice));
     }
+    result.slice().ifPresent(slice -> handOut(result, slice));
     if (followers.isEmpty()) {
       close();
     } else {
@@ -134,18 +100,14 @@ final class Tailer {
     }
     long from = position;
     position = slice.nextOffset();
-    Map<Form, TailBatch> encoded = new HashMap<>();
-    RecordSchemas.View schemas = loop.schemas().sharedView();
-    try {
+    try (SharedRecords records = new SharedRecords(loop, slice, from, result.leaderEpoch())) {
       for (Map.Entry<StreamCursor, RecordStream> follower : List.copyOf(followers.entrySet())) {
         StreamCursor cursor = follower.getKey();
         if (!followers.containsKey(cursor) || cursor.position >= position) {
           continue;
         }
         boolean shared = cursor.position == from && slice.baseOffset() <= from;
-        if (!shared
-            || !offer(
-                follower.getValue(), cursor, slice, from, result.leaderEpoch(), schemas, encoded)) {
+        if (!shared || !records.offer(follower.getValue(), cursor)) {
           dismiss(cursor);
         }
       }
@@ -159,40 +121,8 @@ final class Tailer {
             pump.run();
           });
     } finally {
-      encoded.values().forEach(TailBatch::release);
       slice.release();
     }
-  }
-
-  private boolean offer(
-      RecordStream stream,
-      StreamCursor cursor,
-      RecordSlice slice,
-      long from,
-      int leaderEpoch,
-      RecordSchemas.View schemas,
-      Map<Form, TailBatch> encoded) {
-    if (slice.sizeBytes() > loop.limits().tailBufferBytes()
-        || stream.session().identity().isLimitedToKeys()) {
-      return false;
-    }
-    RecordSchemas.View own = stream.session().decoder();
-    Form form = new Form(stream.session().format(), own != null);
-    TailBatch batch = encoded.get(form);
-    try {
-      if (batch == null) {
-        ContentDecoder decoder = form.decodes() ? schemas.of(cursor.topic) : null;
-        batch = TailBatch.encode(loop, form.format(), decoder, cursor, from, slice, leaderEpoch);
-        encoded.put(form, batch);
-      }
-    } catch (IOException | StreamException e) {
-      // Each follower then reads for itself and reports the error to its client.
-      LOG.debug(
-          "cannot encode the records of {} from offset {} for all followers", partition, from, e);
-      return false;
-    }
-    // A client that may not see one of the schemas reads these records for itself.
-    return (own == null || own.covers(schemas)) && stream.offer(cursor, batch);
   }
 
   private void dismissAll() {
@@ -214,11 +144,7 @@ final class Tailer {
     }
     closed = true;
     loop.tailers().remove(this);
-    PartitionClient.Waiting waiting = fetch;
-    fetch = null;
-    if (waiting != null) {
-      waiting.cancel();
-    }
+    fetch.cancel();
     dismissAll();
   }
 }

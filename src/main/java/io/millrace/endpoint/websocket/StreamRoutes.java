@@ -15,7 +15,10 @@ import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StartSpec;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.TableStart;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -139,16 +142,17 @@ public final class StreamRoutes implements HttpRoutes {
       return;
     }
     TopicName name = new TopicName(context.pathParam("topic"));
-    // The session decides again, by its format.
     ClientAccess reading = access.filteringKeys();
-    int partitions = partitions(reading.topic(READ, name.value()));
+    TopicImage topic = reading.topic(READ, name.value());
+    int partitions = topic == null ? 0 : topic.partitions().size();
     List<String> features = StreamUrl.features(request);
+    Query query = StreamUrl.query(request);
     if (socket) {
       Subscribe subscribe = subscribe(context, name, null, partitions);
-      upgrade(context, access, session -> session.subscribeByUrl(subscribe, features));
+      upgrade(context, access, session -> session.subscribeByUrl(subscribe, query, features));
       return;
     }
-    if (partitions == 0) {
+    if (topic == null) {
       reading.require(READ, TOPIC, name.value());
       // Answered with an HTTP status: a browser would reconnect after an error that is sent as an
       // event.
@@ -156,11 +160,10 @@ public final class StreamRoutes implements HttpRoutes {
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic '" + name + "'");
     }
     Subscribe subscribe = subscribe(context, name, request.getHeader("Last-Event-ID"), partitions);
-    sendEvents(context, access, subscribe, features);
-  }
-
-  private static int partitions(@Nullable TopicImage topic) {
-    return topic == null ? 0 : topic.partitions().size();
+    if (query != null && subscribe.getStart().equals(StartSpec.TABLE)) {
+      TableStart.require(topic, query.within(access.identity().scope()));
+    }
+    sendEvents(context, access).subscribeByUrl(subscribe, query, features);
   }
 
   /** Answers 426 and names the protocol to upgrade to (RFC 9110, section 15.5.22). */
@@ -270,8 +273,7 @@ public final class StreamRoutes implements HttpRoutes {
             decoder);
   }
 
-  private void sendEvents(
-      RoutingContext context, ClientAccess access, Subscribe subscribe, List<String> features) {
+  private StreamSession sendEvents(RoutingContext context, ClientAccess access) {
     HttpServerResponse response =
         context
             .response()
@@ -290,6 +292,6 @@ public final class StreamRoutes implements HttpRoutes {
         sessions.open(
             transport, WireFormat.JSON, access, String.valueOf(context.request().remoteAddress()));
     transport.begin(session);
-    session.subscribeByUrl(subscribe, features);
+    return session;
   }
 }

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.websocket;
 
+import io.millrace.endpoint.session.StartSpec;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
@@ -16,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parser of subscription URLs: {@code
- * /v1/topics/{topic}?from=...&partitions=...&onSlow=...&onOutOfRange=...&isolation=...&decode=...},
+ * /v1/topics/{topic}?from=...&partitions=...&onSlow=...&onOutOfRange=...&isolation=...&decode=...&where=...&select=...},
  * where {@code from} is {@code earliest}, {@code latest} (the default), an offset for every
- * partition, {@code timestamp:<ms>}, {@code resume:<token>} or {@code last:<n>}.
+ * partition, {@code timestamp:<ms>}, {@code resume:<token>}, {@code last:<n>}, {@code table} or
+ * {@code table:<token>}.
  */
 final class StreamUrl {
   /** The stream id of such a connection's only stream. */
@@ -27,8 +30,10 @@ final class StreamUrl {
   private static final String ISOLATION = "isolation";
   private static final String DECODE = "decode";
 
+  private static final String WHERE = "where";
+  private static final String SELECT = "select";
   private static final Set<String> PARAMETERS =
-      Set.of("from", "partitions", "onSlow", "onOutOfRange", ISOLATION, DECODE);
+      Set.of("from", "partitions", "onSlow", "onOutOfRange", ISOLATION, DECODE, WHERE, SELECT);
   private static final int MAX_PARTITIONS_NAMED = 10_000;
 
   private StreamUrl() {}
@@ -51,7 +56,7 @@ final class StreamUrl {
     List<Integer> partitions = partitions(value(parameters, "partitions", ""));
     String from = value(parameters, "from", "latest");
     if (lastEventId != null && !lastEventId.isEmpty()) {
-      from = "resume:" + lastEventId;
+      from = (from.startsWith(StartSpec.TABLE) ? "table:" : "resume:") + lastEventId;
     }
     Start start = Start.of(from);
     List<StartOffset> offsets = new ArrayList<>();
@@ -74,6 +79,18 @@ final class StreamUrl {
         .setOnSlow(value(parameters, "onSlow", "wait"))
         .setOnOutOfRange(value(parameters, "onOutOfRange", "earliest"))
         .build();
+  }
+
+  /**
+   * The query of a subscription; null if the URL asks for no filter and no table.
+   *
+   * @throws StreamException INVALID_REQUEST
+   */
+  static @Nullable Query query(HttpServerRequest request) {
+    String where = request.getParam(WHERE);
+    String select = request.getParam(SELECT);
+    boolean isTable = request.getParam("from", "").startsWith(StartSpec.TABLE);
+    return where == null && select == null && !isTable ? null : Query.of(where, select);
   }
 
   /** The features of the session that a query asks for. */
@@ -101,13 +118,13 @@ final class StreamUrl {
       String kind = colon < 0 ? from : from.substring(0, colon);
       String argument = colon < 0 ? "" : from.substring(colon + 1);
       if (colon < 0) {
-        return kind.equals("earliest") || kind.equals("latest")
+        return List.of("earliest", "latest", StartSpec.TABLE).contains(kind)
             ? new Start(kind, null, null, null, null)
             : new Start("offsets", number(from, from), null, null, null);
       }
       return switch (kind) {
         case "timestamp" -> new Start(kind, null, number(argument, from), null, null);
-        case "resume" -> new Start(kind, null, null, argument, null);
+        case "resume", StartSpec.TABLE -> new Start(kind, null, null, argument, null);
         case "last" -> new Start(kind, null, null, null, number(argument, from));
         default -> throw notUnderstood(from);
       };
@@ -131,7 +148,7 @@ final class StreamUrl {
           "from is '"
               + shown(from)
               + "', expected earliest, latest, an offset, timestamp:<ms since 1970>,"
-              + " resume:<token> or last:<records>");
+              + " resume:<token>, last:<records> or table");
     }
   }
 
@@ -150,7 +167,8 @@ final class StreamUrl {
                 "the query has "
                     + (PARAMETERS.contains(name) ? "more than one '" : "an unknown '")
                     + shown(name)
-                    + "'; known are from, partitions, onSlow, onOutOfRange, isolation, each once");
+                    + "'; known are from, partitions, onSlow, onOutOfRange, isolation, decode,"
+                    + " where and select, each once");
           }
         });
   }

@@ -1,6 +1,5 @@
 package io.millrace.model.access;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -67,14 +66,9 @@ public record Identity(
     return scope == null || scope.includes(operation, type, name);
   }
 
-  /** Whether the client may read only records with certain keys. */
-  public boolean isLimitedToKeys() {
-    return scope != null && !scope.keyPrefixes().isEmpty();
-  }
-
-  /** Whether the client may see records with this key, which is null for those without one. */
-  public boolean maySee(@Nullable ByteBuffer key) {
-    return !isLimitedToKeys() || Objects.requireNonNull(scope).includesKey(key);
+  /** Whether the client may read only some of the records of a topic. */
+  public boolean isLimitedToRecords() {
+    return scope != null && scope.limitsRecords();
   }
 
   /** Whether the client may do this with some topic if ACLs allow it. */

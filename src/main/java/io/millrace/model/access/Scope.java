@@ -1,9 +1,6 @@
 package io.millrace.model.access;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The scope of a ticket: what its owner may do at most, whatever the rights of the user who has
@@ -13,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param topics names, or prefixes that end with {@code *}
  * @param keyPrefixes what the keys of the records begin with that the owner may read; empty for all
  *     records
+ * @param where a valid condition on the records that the owner may read; empty for all records
  */
-public record Scope(Set<String> topics, Set<Operation> operations, Set<String> keyPrefixes) {
+public record Scope(
+    Set<String> topics, Set<Operation> operations, Set<String> keyPrefixes, String where) {
   private static final String ANY = "*";
 
   public Scope {
@@ -23,18 +22,13 @@ public record Scope(Set<String> topics, Set<Operation> operations, Set<String> k
     keyPrefixes = Set.copyOf(keyPrefixes);
   }
 
-  boolean includesKey(@Nullable ByteBuffer key) {
-    return key != null
-        && keyPrefixes.stream()
-            .map(prefix -> ByteBuffer.wrap(prefix.getBytes(StandardCharsets.UTF_8)))
-            .anyMatch(
-                prefix ->
-                    prefix.remaining() <= key.remaining()
-                        && key.slice(key.position(), prefix.remaining()).equals(prefix));
+  /** Whether the owner may read only some of the records of a topic. */
+  public boolean limitsRecords() {
+    return !keyPrefixes.isEmpty() || !where.isEmpty();
   }
 
   boolean includes(Operation operation, ResourceType type, String name) {
-    if (topics.contains(ANY) && operations.contains(Operation.ALL) && keyPrefixes.isEmpty()) {
+    if (topics.contains(ANY) && operations.contains(Operation.ALL) && !limitsRecords()) {
       return true;
     }
     return type == ResourceType.TOPIC

@@ -1,12 +1,10 @@
 package io.millrace.protocol.stream;
 
 import io.millrace.model.StreamException;
-import io.millrace.record.BatchHeader;
-import io.millrace.record.RecordReader;
+import io.millrace.record.StoredRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread. Close it: decompressors hold native memory.
  */
 public final class JsonRecords implements AutoCloseable {
-  private final ByteBuffer batches;
-  private final long endOffset;
-  private final long decompressionBudgetBytes;
+  private final StoredRecords records;
   private final JsonRecordWriter writer;
-
-  private int batchAt;
-  private long nextOffset;
-  private boolean recordReady;
-  private @Nullable RecordReader reader;
-  private @Nullable Predicate<@Nullable ByteBuffer> shownKeys;
-  private @Nullable StreamException damage;
 
   /**
    * @param batches whole batches; best in the heap
@@ -60,32 +49,22 @@ public final class JsonRecords implements AutoCloseable {
       long decompressionBudgetBytes,
       @Nullable ContentDecoder decoder) {
     this.writer = new JsonRecordWriter(decoder, Integer.MAX_VALUE);
-    this.endOffset = endOffset;
-    this.batches = batches;
-    this.batchAt = batches.position();
-    this.nextOffset = fromOffset;
-    this.decompressionBudgetBytes = decompressionBudgetBytes;
-  }
-
-  /** Leaves out records with other keys; call it before anything else. */
-  public JsonRecords showOnly(Predicate<@Nullable ByteBuffer> keys) {
-    shownKeys = keys;
-    return this;
+    this.records = new StoredRecords(batches, fromOffset, endOffset, decompressionBudgetBytes);
   }
 
   /** The offset after all records written so far. */
   public long nextOffset() {
-    return nextOffset;
+    return records.nextOffset();
   }
 
   /** Whether there is another record, or damage to report. */
   public boolean hasMore() {
-    return recordReady || damage != null || findRecord();
+    return records.hasMore();
   }
 
   /** Whether the next batch is damaged, so that {@link #writeBody} would throw. */
   public boolean isDamaged() {
-    return hasMore() && damage != null;
+    return records.isDamaged();
   }
 
   /**
@@ -104,45 +83,42 @@ public final class JsonRecords implements AutoCloseable {
       long maxRecords,
       long maxBytes,
       ByteBuf target) {
-    boolean ready = hasMore();
-    if (damage != null) {
-      throw damage;
-    }
-    long firstOffset = nextOffset;
+    records.requireUndamaged();
+    long firstOffset = nextOffset();
     writeStart(topic, topicId, partition, leaderEpoch, target);
     int arrayStart = target.writerIndex();
     target.writeByte('[');
     long count = 0;
+    boolean ready = hasMore();
     while (ready && count < maxRecords && target.writerIndex() - arrayStart < maxBytes) {
       if (count > 0) {
         target.writeByte(',');
       }
-      writer.write(currentReader(), target);
+      writer.write(records.current(), target);
       skip();
       count++;
-      ready = findRecord() && damage == null;
+      ready = hasMore() && !isDamaged();
     }
     target.writeByte(']');
     long sizeBytes = target.writerIndex() - (long) arrayStart;
     writeEnd(firstOffset, count, sizeBytes, target);
     return new RecordsRange(
-        topic, topicId, partition, firstOffset, nextOffset, leaderEpoch, count, sizeBytes, false);
+        topic, topicId, partition, firstOffset, nextOffset(), leaderEpoch, count, sizeBytes, false);
   }
 
   /** The offset of the record that {@link #hasMore} has found, if it is not damaged. */
   public long offset() {
-    return currentReader().offset();
+    return records.current().offset();
   }
 
   /** Moves past that record. */
   public void skip() {
-    nextOffset = offset() + 1;
-    recordReady = false;
+    records.skip();
   }
 
   /** Writes the members of that record, without braces, and moves past it. */
   public void writeMembers(ByteBuf target) {
-    writer.writeMembers(currentReader(), target);
+    writer.writeMembers(records.current(), target);
     skip();
   }
 
@@ -152,12 +128,7 @@ public final class JsonRecords implements AutoCloseable {
    * @return the first offset after it
    */
   public long skipDamaged() {
-    if (damage == null) {
-      throw new IllegalStateException("nothing is damaged");
-    }
-    damage = null;
-    endBatch();
-    return nextOffset;
+    return records.skipDamaged();
   }
 
   private static void writeStart(
@@ -177,7 +148,7 @@ public final class JsonRecords implements AutoCloseable {
     ByteBufUtil.writeAscii(target, ",\"firstOffset\":");
     JsonText.writeQuotedLong(target, firstOffset);
     ByteBufUtil.writeAscii(target, ",\"nextOffset\":");
-    JsonText.writeQuotedLong(target, nextOffset);
+    JsonText.writeQuotedLong(target, nextOffset());
     ByteBufUtil.writeAscii(target, ",\"creditRecords\":");
     JsonText.writeQuotedLong(target, count);
     ByteBufUtil.writeAscii(target, ",\"creditBytes\":");
@@ -185,54 +156,8 @@ public final class JsonRecords implements AutoCloseable {
     target.writeByte('}');
   }
 
-  /** Moves the reader to the next record to deliver; also true if the next batch is damaged. */
-  private boolean findRecord() {
-    while (batchAt < batches.limit()) {
-      try {
-        if (BatchHeader.isControl(batches, batchAt)) {
-          endBatch();
-          continue;
-        }
-        RecordReader current = currentReader();
-        while (current.advance()) {
-          if (current.offset() >= nextOffset
-              && (shownKeys == null || shownKeys.test(current.key()))) {
-            recordReady = true;
-            return true;
-          }
-        }
-        endBatch();
-      } catch (StreamException e) {
-        damage = e;
-        return true;
-      }
-    }
-    nextOffset = Math.max(nextOffset, endOffset);
-    return false;
-  }
-
-  private RecordReader currentReader() {
-    RecordReader current = reader;
-    if (current == null) {
-      BatchHeader.requireValid(batches, batchAt); // No client can check what it gets as JSON.
-      current = RecordReader.of(batches, batchAt, decompressionBudgetBytes);
-      reader = current;
-    }
-    return current;
-  }
-
-  private void endBatch() {
-    nextOffset = Math.max(nextOffset, BatchHeader.nextOffset(batches, batchAt));
-    batchAt += BatchHeader.sizeBytes(batches, batchAt);
-    close();
-  }
-
   @Override
   public void close() {
-    RecordReader current = reader;
-    reader = null;
-    if (current != null) {
-      current.close();
-    }
+    records.close();
   }
 }

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param content the same buffer as {@code indexes} unless a header names the schema
  */
 public record SchemaPrefix(int id, @Nullable UUID guid, ByteBuffer indexes, ByteBuffer content) {
+  /** The header that names the schema of the value. */
+  public static final String VALUE_HEADER = "__value_schema_id";
+
   private static final String KEY_HEADER = "__key_schema_id";
-  private static final String VALUE_HEADER = "__value_schema_id";
 
   private static final byte WITH_ID = 0;
   private static final byte WITH_GUID = 1;

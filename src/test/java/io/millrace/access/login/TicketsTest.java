@@ -18,8 +18,6 @@ import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
 import io.millrace.model.group.OpaqueBytes;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.jose4j.jws.JsonWebSignature;
@@ -29,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class TicketsTest {
   private static final Identity ANN = Identity.of(new Principal("ann"));
   private static final Scope SCOPE =
-      new Scope(Set.of("flights.*", "orders"), Set.of(Operation.READ), Set.of("ATL-"));
+      new Scope(
+          Set.of("flights.*", "orders"), Set.of(Operation.READ), Set.of("ATL-"), "value.delay > 1");
 
   private final ManualTime time = new ManualTime();
   private AccessImage image =
@@ -40,10 +39,6 @@ class TicketsTest {
     byte[] key = new byte[32];
     key[0] = (byte) content;
     return before.withKey(KeyPurpose.TICKETS, new ClusterKey(OpaqueBytes.of(key), previousUntilMs));
-  }
-
-  private static ByteBuffer utf8(String text) {
-    return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private String ticket() {
@@ -88,9 +83,8 @@ class TicketsTest {
     assertThat(owner.mayDo(Operation.WRITE, ResourceType.TOPIC, "orders")).isFalse();
     assertThat(owner.mayDo(Operation.READ, ResourceType.TOPIC, "orders.old")).isFalse();
     assertThat(owner.mayDo(Operation.READ, ResourceType.GROUP, "orders")).isFalse();
-    assertThat(owner.maySee(utf8("ATL-7"))).isTrue();
-    assertThat(owner.maySee(utf8("ATL"))).isFalse();
-    assertThat(owner.maySee(null)).isFalse();
+    assertThat(owner.scope().keyPrefixes()).containsExactly("ATL-");
+    assertThat(owner.scope().where()).isEqualTo("value.delay > 1");
     assertThat(tickets.check(ticket))
         .isEqualTo(new Refused(ErrorCode.CREDENTIAL_EXPIRED, "the ticket has expired"));
   }
@@ -162,7 +156,7 @@ class TicketsTest {
   void shouldAllowNothingWithTheClusterUnlessItAllowsEverything() {
     for (Operation operation : List.of(Operation.WRITE, Operation.DESCRIBE, Operation.ALL)) {
       // given
-      Scope scope = new Scope(Set.of("*"), Set.of(operation), Set.of());
+      Scope scope = new Scope(Set.of("*"), Set.of(operation), Set.of(), "");
 
       // when
       Identity owner =

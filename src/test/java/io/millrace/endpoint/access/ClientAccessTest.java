@@ -211,7 +211,7 @@ class ClientAccessTest {
   void shouldHoldTicketsToTheirKeys() {
     // given
     metadata.changeAccess(rules -> rules.withKey(KeyPurpose.TICKETS, key(1)));
-    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of("ATL"));
+    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of("ATL"), "");
     ClientAccess access =
         control()
             .of(
@@ -291,7 +291,7 @@ class ClientAccessTest {
   }
 
   private ClientAccess withTicket(ClusterKey key) {
-    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of());
+    Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), "");
     return control()
         .of(new Identity(ALICE, Identity.NEVER, scope, null, key, Set.of()), "10.0.0.1", READING);
   }
@@ -323,7 +323,19 @@ class ClientAccessTest {
     assertThatThrownBy(
             () -> access.administration().requireEffective(TestAccess.mayRead("Group:ops", "t")))
         .hasMessageContaining("upgrade them first");
-    assertThatThrownBy(access::requireTicketsWithGroups).hasMessageContaining("upgrade them first");
+    assertThatThrownBy(() -> access.requireTicketsWith(new Scope(Set.of(), Set.of(), Set.of(), "")))
+        .hasMessageContaining("upgrade them first");
+  }
+
+  @Test
+  void shouldGiveAConditionToNoNodeThatWouldIgnoreIt() {
+    // given
+    ClientAccess access = control().of(Identity.of(ALICE), "10.0.0.1", READING);
+    Scope scope = new Scope(Set.of("*"), Set.of(Operation.ALL), Set.of(), "key = 'a'");
+
+    // when // then
+    assertThatThrownBy(() -> access.requireTicketsWith(scope))
+        .hasMessageContaining("upgrade them first");
   }
 
   @Test

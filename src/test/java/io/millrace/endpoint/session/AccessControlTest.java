@@ -82,6 +82,7 @@ class AccessControlTest {
           "'type':'renewTicketKey'",
           "'type':'resetOffsets','group':'g','offsets':[{'topic':'?','partition':0,'offset':'0'}]",
           "'type':'storeUser','name':'ann','verifiers':[],'onlyNew':true",
+          "'type':'subscribeFiltered','streamId':1,'topics':['?'],'start':'table'",
           "'type':'subscribeQueue','streamId':1,'group':'g','topics':['?']",
           "'type':'subscribe','streamId':1,'topics':['?']");
 

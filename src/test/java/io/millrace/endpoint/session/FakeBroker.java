@@ -22,6 +22,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessImage;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
@@ -158,6 +159,15 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     return topic;
   }
 
+  /** A topic with a key index. */
+  TopicImage indexedTopic(String name, int partitions) {
+    TopicImage plain = topicImage(new TopicId(7, nextTopicId++), new TopicName(name), partitions);
+    SettingValues indexed = TopicSettings.of(Map.of("key.index.enable", "true"));
+    topics.add(new TopicImage(plain.id(), plain.name(), plain.partitions(), indexed, false));
+    publish();
+    return topics.get(topics.size() - 1);
+  }
+
   void removeTopic(String name) {
     topics.removeIf(topic -> topic.name().value().equals(name));
     publish();
@@ -246,6 +256,21 @@ final class FakeBroker implements PartitionClient, MetadataClient {
           1_000,
           (ByteBuffer) null,
           ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)),
+          List.of());
+    }
+    log(topic, partition).append(builder.build());
+    wake();
+  }
+
+  /** Appends one batch of records, each {@code key=value}, or a key alone for a tombstone. */
+  void appendKeyed(TopicImage topic, int partition, String... records) {
+    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
+    for (String record : records) {
+      String[] parts = record.split("=", 2);
+      builder.append(
+          1_000,
+          parts[0].getBytes(StandardCharsets.UTF_8),
+          parts.length == 1 ? null : parts[1].getBytes(StandardCharsets.UTF_8),
           List.of());
     }
     log(topic, partition).append(builder.build());

@@ -60,6 +60,7 @@ import org.apache.avro.specific.SpecificRecord;
 final class SessionFixture implements TimeSource, AutoCloseable {
   final FakeBroker broker = new FakeBroker();
   final FakeShares shares = new FakeShares();
+  final FakeTasks tasks = new FakeTasks();
   final TestQuotas quotas = new TestQuotas();
   final LatestSchemas schemas = new LatestSchemas();
 
@@ -79,6 +80,9 @@ final class SessionFixture implements TimeSource, AutoCloseable {
 
   /** What the nodes of the cluster report on themselves. */
   final Map<NodeId, JsonObject> reports = new HashMap<>();
+
+  /** How far each look at the clock turns it, so that work takes time. */
+  long nanosPerLook;
 
   private long nowNanos = 1;
 
@@ -122,8 +126,9 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 Optional::empty,
                 "1.0",
                 shares,
-                null,
-                this::later),
+                new FakeKeys(broker),
+                this::later,
+                tasks),
             new MessageHandlers(),
             new RequestMeters(Metrics.NONE, Listener.TCP));
     this.session = loop.open(transport, format, access(), "test");
@@ -284,6 +289,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
 
   @Override
   public long monotonicNanos() {
+    nowNanos += nanosPerLook;
     return nowNanos;
   }
 
@@ -292,10 +298,11 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   public void close() {
     session.onClosed();
     loop.close();
+    tasks.runAll();
     broker.answerProduces();
     assertThat(broker.heldSlices).as("slices held").hasValue(0);
     assertThat(broker.waiting()).as("fetches that wait").isZero();
-    assertThat(loop.tailers().size()).as("tailers").isZero();
+    assertThat(loop.tailers().size() + loop.filteredTailers().size()).as("tailers").isZero();
     assertThat(loop.producers().waitingBytes()).as("bytes that wait").isZero();
     assertThat(frames).as("frames").allMatch(frame -> frame.refCnt() == 0);
   }

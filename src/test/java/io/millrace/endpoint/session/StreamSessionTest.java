@@ -374,7 +374,7 @@ final class StreamSessionTest {
       }
 
       // when
-      fixture.session.subscribeByUrl(SessionFixture.subscribe(1, "t", "earliest"), List.of());
+      fixture.session.subscribeByUrl(SessionFixture.subscribe(1, "t", "earliest"), null, List.of());
 
       // then
       List<SpecificRecord> messages = fixture.transport.take();
@@ -387,7 +387,8 @@ final class StreamSessionTest {
   void shouldCloseAUrlSubscriptionThatCannotBe() {
     try (SessionFixture fixture = new SessionFixture(WireFormat.AVRO)) {
       // when
-      fixture.session.subscribeByUrl(SessionFixture.subscribe(1, "missing", "earliest"), List.of());
+      fixture.session.subscribeByUrl(
+          SessionFixture.subscribe(1, "missing", "earliest"), null, List.of());
 
       // then
       assertError(

@@ -109,30 +109,6 @@ final class JsonRecordsTest {
   }
 
   @Test
-  void shouldLeaveOutRecordsWithOtherKeys() {
-    // given
-    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
-    for (String key : new String[] {"a", "b", "a", "b"}) {
-      builder.append(5, utf8(key), utf8("v"), List.of());
-    }
-    ByteBuf target = Unpooled.buffer();
-
-    // when
-    RecordsRange range;
-    try (JsonRecords records = new JsonRecords(at(10, builder), 10, BUDGET)) {
-      range =
-          records.showOnly(utf8("a")::equals).writeBody("t", "id", 0, 0, 9, Long.MAX_VALUE, target);
-    }
-
-    // then
-    assertThat(target.toString(StandardCharsets.UTF_8))
-        .contains("\"offset\":\"10\"", "\"offset\":\"12\"")
-        .doesNotContain("\"key\":\"b\"");
-    assertThat(range.nextOffset()).isEqualTo(14);
-    assertThat(range.creditRecords()).isEqualTo(2);
-  }
-
-  @Test
   void shouldEndAMessageWithTheRecordThatReachesTheBytes() {
     // given
     ByteBuffer batch = numbered(CompressionType.NONE, 0, 3);

@@ -86,6 +86,7 @@ import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.millrace.protocol.stream.message.Unsubscribe;
@@ -150,6 +151,10 @@ public final class MessageHandlers implements MessageDispatcher {
     add(Resume.class, Needs.PRINCIPAL, SubscriptionHandlers::resume);
     add(Seek.class, Needs.PRINCIPAL, SubscriptionHandlers::seek);
     add(Subscribe.class, Needs.to(READ, TOPIC).and(READ, GROUP), SubscriptionHandlers::subscribe);
+    add(
+        SubscribeFiltered.class,
+        Needs.to(READ, TOPIC).and(READ, GROUP),
+        SubscriptionHandlers::subscribeFiltered);
     add(Unsubscribe.class, Needs.PRINCIPAL, SubscriptionHandlers::unsubscribe);
     add(
         SubscribeQueue.class,

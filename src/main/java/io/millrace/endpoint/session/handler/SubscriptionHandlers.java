@@ -7,6 +7,7 @@ import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StartSpec;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.StreamSubscription;
+import io.millrace.filter.Query;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.Commit;
@@ -20,10 +21,12 @@ import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.Sought;
 import io.millrace.protocol.stream.message.Subscribe;
+import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import org.apache.avro.Schema;
 
 /**
  * The handlers of messages about one subscription: its start and end, credit, position and commits.
@@ -34,7 +37,18 @@ final class SubscriptionHandlers {
   /** Opens a stream. */
   static void subscribe(
       StreamSession session, Subscribe message, ByteBuf frame, ClientAccess access) {
-    session.streams().subscribe(message, false, access);
+    session.streams().subscribe(message, null, false, access);
+  }
+
+  /** Opens a stream with a query. Its message has all fields of subscribe. */
+  static void subscribeFiltered(
+      StreamSession session, SubscribeFiltered message, ByteBuf frame, ClientAccess access) {
+    Subscribe subscribe = new Subscribe();
+    for (Schema.Field field : subscribe.getSchema().getFields()) {
+      subscribe.put(field.pos(), message.get(field.name()));
+    }
+    Query query = Query.of(message.getWhere(), message.getSelect());
+    session.streams().subscribe(subscribe, query, false, access);
   }
 
   /** Opens the stream of a queue's worker. */

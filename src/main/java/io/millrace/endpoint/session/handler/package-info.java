@@ -3,7 +3,7 @@
  * io.millrace.endpoint.session.handler.MessageHandlers}.
  *
  * <p>May import: endpoint.access, endpoint.admin, endpoint.session, endpoint.transaction, access,
- * diagnosis, protocol.stream, bus, record, model.*, Avro, Vert.x core.
+ * diagnosis, filter, protocol.stream, bus, record, model.*, Avro, Vert.x core.
  *
  * <p>Threading: the event loop of the session; handlers keep no state of a session.
  */

@@ -1,0 +1,42 @@
+package io.millrace.endpoint.session;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The ways to leave an event loop and come back to it. All futures complete on that loop.
+ *
+ * <p>Threading: one event loop.
+ */
+public interface LoopTasks {
+  /** Runs the task once the loop has handled what waits for it. */
+  void later(Runnable task);
+
+  /** Runs a task that may block. */
+  <T> Future<T> onWorker(Callable<T> task);
+
+  /** The result of a future that any thread completes. */
+  <T> Future<T> await(CompletionStage<T> result);
+
+  /** The tasks of the loop that has this context. */
+  static LoopTasks of(Context context) {
+    return new LoopTasks() {
+      @Override
+      public void later(Runnable task) {
+        context.runOnContext(now -> task.run());
+      }
+
+      @Override
+      public <T> Future<T> onWorker(Callable<T> task) {
+        return context.executeBlocking(task, false);
+      }
+
+      @Override
+      public <T> Future<T> await(CompletionStage<T> result) {
+        return Future.fromCompletionStage(result, context);
+      }
+    };
+  }
+}

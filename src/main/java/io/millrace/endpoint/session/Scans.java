@@ -1,0 +1,108 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.filter.Filtered;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.quota.ClientQuotas;
+import io.millrace.record.RecordSlice;
+import io.millrace.record.StoredRecords;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.util.ArrayDeque;
+
+/**
+ * The scans of one event loop, which run on workers, a few at a time and in turn. A reader waits
+ * for its scans before it reads on, so no more wait than there are readers.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class Scans {
+  private static final int MAX_RUNNING = 2;
+
+  private final SessionLoop loop;
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final Pump pump = new Pump(this::step);
+  private int running;
+
+  private record Timed(Filtered filtered, long nanos) {}
+
+  Scans(SessionLoop loop) {
+    this.loop = loop;
+  }
+
+  /** Whether scans have to wait, so that streams had better share the work. */
+  boolean isCrowded() {
+    return !waiting.isEmpty();
+  }
+
+  /**
+   * Runs a scan and releases its records. Its time counts for the client's quota, and so do the
+   * bytes that it leaves out. It fails with a retriable StreamException.
+   */
+  public Future<Filtered> scan(Scan scan) {
+    return attempt(scan, false)
+        .recover(
+            cause ->
+                cause instanceof UnknownSchemaException
+                    ? loop.readSchemas().compose(read -> attempt(scan, true))
+                    : Future.failedFuture(cause))
+        .map(timed -> count(scan, timed))
+        .onComplete(done -> scan.records().release());
+  }
+
+  private static Filtered count(Scan scan, Timed timed) {
+    Filtered filtered = timed.filtered();
+    RecordSlice read = scan.records();
+    double share =
+        (double) (filtered.nextOffset() - scan.fromOffset())
+            / (read.nextOffset() - read.baseOffset());
+    ClientQuotas quotas = scan.access().quotas();
+    quotas.use(QuotaKey.CONSUMER_BYTE_RATE, share * read.sizeBytes() - filtered.batch().limit());
+    quotas.useTime(timed.nanos());
+    return filtered;
+  }
+
+  private Future<Timed> attempt(Scan scan, boolean schemasAreCurrent) {
+    Promise<Timed> done = Promise.promise();
+    waiting.add(
+        () -> {
+          ContentDecoder decoder =
+              loop.schemas()
+                  .viewForWorker(scan.access())
+                  .forFilter(scan.topic(), schemasAreCurrent);
+          loop.tasks()
+              .onWorker(() -> run(scan, decoder))
+              .onComplete(
+                  result -> {
+                    running--;
+                    pump.run();
+                    done.handle(result);
+                  });
+        });
+    pump.run();
+    return done.future();
+  }
+
+  private void step() {
+    while (running < MAX_RUNNING && !waiting.isEmpty()) {
+      running++;
+      waiting.remove().run();
+    }
+  }
+
+  private Timed run(Scan scan, ContentDecoder decoder) {
+    long beganNanos = loop.nowNanos();
+    try (StoredRecords records =
+        StoredRecords.of(
+            scan.records(), scan.fromOffset(), SessionLoop.DECOMPRESSION_BUDGET_BYTES)) {
+      Filtered filtered =
+          scan.query().scan(records, decoder, scan.endOffset(), scan.maxRecords(), scan.maxBytes());
+      return new Timed(filtered, loop.nowNanos() - beganNanos);
+    } catch (IOException e) {
+      throw new StreamException(ErrorCode.STORAGE_ERROR, "the records could not be read", e);
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.bus.client.KeyClient;
+import io.millrace.endpoint.BoundedCalls;
+import io.millrace.endpoint.session.StartResolver.StartPosition;
+import io.millrace.filter.Query;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.Subscribe;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The start of a stream that is a table: afresh, or where an earlier one stopped.
+ *
+ * <p>Threading: its session's.
+ */
+public final class TableStart {
+  private static final int PARTITIONS_AT_ONCE = 16;
+
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final Query query;
+  private final Map<TopicName, TopicImage> topics = new HashMap<>();
+
+  /**
+   * @throws StreamException INVALID_REQUEST if the subscription does not allow a table
+   */
+  TableStart(StreamSession session, Subscribe message, SubscribedTopics subscribed, Query query) {
+    if (message.getGroup() != null || message.getPattern() != null) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "a table needs named topics, and cannot be read in a group");
+    }
+    this.session = session;
+    this.loop = session.loop();
+    this.query = query;
+    for (TopicImage topic : subscribed.topics()) {
+      require(topic, query);
+      topics.put(topic.name(), topic);
+    }
+  }
+
+  /**
+   * @throws StreamException INVALID_REQUEST if the topic or the query does not allow a table
+   */
+  public static void require(TopicImage topic, Query query) {
+    KeyClient.requireIndex(topic);
+    if (!query.testsOnlyKeys()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "the condition of a table, and of its ticket, may test only the key: a row that stopped"
+              + " matching would never be removed");
+    }
+  }
+
+  /**
+   * Finds the start positions, and gives each cursor the state of its table.
+   *
+   * @param from the beginning of the log, or where an earlier table stopped
+   */
+  Future<Map<PartitionId, StartPosition>> resolve(
+      StartSpec from, Collection<StreamCursor> cursors) {
+    Future<Map<PartitionId, StartPosition>> found =
+        new StartResolver(session).resolve(from, cursors);
+    if (from instanceof StartSpec.Earliest) {
+      return found.compose(
+          positions -> listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions)));
+    }
+    for (StreamCursor cursor : cursors) {
+      cursor.table = TableCursor.resumed(loop, topicOf(cursor), cursor.partition.partition());
+    }
+    return found;
+  }
+
+  /** The index has keys as they are stored, so it cannot find those that a schema decodes. */
+  private Future<Optional<List<ByteBuffer>>> listedKeys() {
+    Optional<List<ByteBuffer>> keys = query.listedKeys();
+    return keys.isEmpty()
+        ? Future.succeededFuture(keys)
+        : loop.readSchemas()
+            .map(read -> topics.keySet().stream().anyMatch(loop.schemas()::hasKeySchema))
+            .map(areDecoded -> areDecoded ? Optional.empty() : keys);
+  }
+
+  private Future<Map<PartitionId, StartPosition>> begin(
+      List<StreamCursor> cursors,
+      Optional<List<ByteBuffer>> keys,
+      Map<PartitionId, StartPosition> positions) {
+    return BoundedCalls.forEach(
+            cursors,
+            PARTITIONS_AT_ONCE,
+            cursor ->
+                TableCursor.begin(loop, topicOf(cursor), cursor.partition.partition(), keys)
+                    .onSuccess(
+                        table -> {
+                          cursor.table = table;
+                          positions.computeIfPresent(
+                              cursor.partition,
+                              (id, first) -> StartPosition.at(table.nextWanted(first.offset())));
+                        }))
+        .map(positions);
+  }
+
+  private TopicImage topicOf(StreamCursor cursor) {
+    return Objects.requireNonNull(topics.get(cursor.topic));
+  }
+}

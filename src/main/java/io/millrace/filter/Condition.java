@@ -1,0 +1,143 @@
+package io.millrace.filter;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A condition on a record, in the three-valued logic of SQL. Only {@link Truth#TRUE} passes. */
+sealed interface Condition {
+  Condition ALWAYS = new And(List.of());
+
+  enum Truth {
+    FALSE,
+    /** A field is missing, or of another type than its literal. */
+    UNKNOWN,
+    TRUE;
+
+    static Truth of(boolean holds) {
+      return holds ? TRUE : FALSE;
+    }
+  }
+
+  Truth test(RecordFields record);
+
+  /** The fields that it reads. */
+  Stream<Field> fields();
+
+  /** A condition on one field. */
+  sealed interface OnField extends Condition {
+    Field field();
+
+    @Override
+    default Stream<Field> fields() {
+      return Stream.of(field());
+    }
+  }
+
+  /**
+   * Equality with one of the literals: {@code =} and {@code IN}.
+   *
+   * @param samples one literal of each type among them
+   */
+  record In(Field field, Set<Datum> literals, List<Datum> samples) implements OnField {
+    static In of(Field field, List<Datum> literals) {
+      Map<Class<?>, Datum> byType = new LinkedHashMap<>();
+      literals.forEach(literal -> byType.putIfAbsent(literal.getClass(), literal));
+      return new In(field, Set.copyOf(literals), List.copyOf(byType.values()));
+    }
+
+    @Override
+    public Truth test(RecordFields record) {
+      Datum datum = record.get(field);
+      Truth truth = Truth.FALSE;
+      for (Datum sample : samples) {
+        if (datum.compareWith(sample) == Datum.INCOMPARABLE) {
+          truth = Truth.UNKNOWN;
+        } else if (literals.contains(sample instanceof Datum.Decimal ? datum.asNumber() : datum)) {
+          return Truth.TRUE;
+        }
+      }
+      return truth;
+    }
+  }
+
+  /** {@code <}, or {@code <=} if it is inclusive. Their negations are the other two. */
+  record Below(Field field, Datum literal, boolean isInclusive) implements OnField {
+    @Override
+    public Truth test(RecordFields record) {
+      int order = record.get(field).compareWith(literal);
+      return order == Datum.INCOMPARABLE
+          ? Truth.UNKNOWN
+          : Truth.of(order < 0 || (order == 0 && isInclusive));
+    }
+  }
+
+  record StartsWith(Field field, Datum.Text prefix) implements OnField {
+    @Override
+    public Truth test(RecordFields record) {
+      return record.get(field) instanceof Datum.Text text
+          ? Truth.of(text.startsWith(prefix))
+          : Truth.UNKNOWN;
+    }
+  }
+
+  record IsNull(Field field) implements OnField {
+    @Override
+    public Truth test(RecordFields record) {
+      return Truth.of(record.get(field) == Datum.Opaque.NULL);
+    }
+  }
+
+  record Not(Condition negated) implements Condition {
+    @Override
+    public Truth test(RecordFields record) {
+      Truth truth = negated.test(record);
+      return truth == Truth.UNKNOWN ? truth : Truth.of(truth == Truth.FALSE);
+    }
+
+    @Override
+    public Stream<Field> fields() {
+      return negated.fields();
+    }
+  }
+
+  record And(List<Condition> parts) implements Condition {
+    @Override
+    public Truth test(RecordFields record) {
+      return testUntil(Truth.FALSE, Truth.TRUE, parts, record);
+    }
+
+    @Override
+    public Stream<Field> fields() {
+      return parts.stream().flatMap(Condition::fields);
+    }
+  }
+
+  record Or(List<Condition> parts) implements Condition {
+    @Override
+    public Truth test(RecordFields record) {
+      return testUntil(Truth.TRUE, Truth.FALSE, parts, record);
+    }
+
+    @Override
+    public Stream<Field> fields() {
+      return parts.stream().flatMap(Condition::fields);
+    }
+  }
+
+  private static Truth testUntil(
+      Truth decisive, Truth otherwise, List<Condition> parts, RecordFields record) {
+    Truth all = otherwise;
+    for (Condition part : parts) {
+      Truth truth = part.test(record);
+      if (truth == decisive) {
+        return truth;
+      } else if (truth == Truth.UNKNOWN) {
+        all = truth;
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,161 @@
+package io.millrace.filter;
+
+import io.millrace.model.access.Scope;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.record.CompressionType;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordReader;
+import io.millrace.record.StoredRecords;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The query of a reader: the records that it wants, and the parts of their values. Queries that
+ * differ only in spelling are equal.
+ *
+ * <p>Threading: immutable.
+ */
+public final class Query {
+  /** All records, whole. */
+  public static final Query EVERYTHING = new Query(Condition.ALWAYS, null);
+
+  private final Condition where;
+  private final @Nullable Projection select;
+  private final FieldPaths paths;
+
+  private Query(Condition where, @Nullable Projection select) {
+    this.where = where;
+    this.select = select;
+    this.paths = FieldPaths.of(where.fields().toList());
+  }
+
+  /**
+   * Parses a query; either part may be null or blank.
+   *
+   * @throws StreamException INVALID_REQUEST with the column and what was expected
+   */
+  public static Query of(@Nullable String where, @Nullable String select) {
+    return where == null && select == null
+        ? EVERYTHING
+        : new Query(
+            where == null ? Condition.ALWAYS : ConditionParser.parse(where),
+            select == null ? null : Projection.parse(select));
+  }
+
+  /** The query for the owner of a ticket, whose limits must hold too; null for other clients. */
+  public Query within(@Nullable Scope ticket) {
+    if (ticket == null || !ticket.limitsRecords()) {
+      return this;
+    }
+    List<Condition> parts = new ArrayList<>();
+    if (!ticket.keyPrefixes().isEmpty()) {
+      parts.add(
+          new Condition.Or(
+              ticket.keyPrefixes().stream()
+                  .sorted()
+                  .<Condition>map(
+                      prefix -> new Condition.StartsWith(Field.STORED_KEY, new Datum.Text(prefix)))
+                  .toList()));
+    }
+    parts.add(ConditionParser.parse(ticket.where()));
+    parts.add(where);
+    return new Query(new Condition.And(parts), select);
+  }
+
+  public boolean isEverything() {
+    return equals(EVERYTHING);
+  }
+
+  /** Whether the condition reads nothing but the key. */
+  public boolean testsOnlyKeys() {
+    return where.fields().allMatch(Field::isOfKey);
+  }
+
+  /** The only keys that can pass, unless a schema decodes them; empty if any other can. */
+  public Optional<List<ByteBuffer>> listedKeys() {
+    List<Term> terms = Term.requiredBy(where, term -> term.isTextOf(Field.KEY) ? 1 : Term.USELESS);
+    return Optional.ofNullable(terms)
+        .filter(all -> all.stream().allMatch(term -> term.isTextOf(Field.KEY)))
+        .map(all -> all.stream().map(term -> ((Datum.Text) term.literal()).bytes()).toList());
+  }
+
+  Condition where() {
+    return where;
+  }
+
+  boolean selects() {
+    return select != null;
+  }
+
+  /** The fields of the record at which a reader is. */
+  public RecordFields fieldsOf(RecordReader record, ContentDecoder decoder) {
+    return new RecordFields(record, paths, decoder);
+  }
+
+  public boolean matches(RecordFields record) {
+    return where.test(record) == Condition.Truth.TRUE;
+  }
+
+  /** Adds a record to a batch at its offset, with the selected parts of its value. */
+  public void appendTo(RecordBatchBuilder batch, RecordFields record) {
+    record.appendTo(batch, select);
+  }
+
+  /** A batch of one record, with the selected parts of its value. */
+  public ByteBuffer batchOf(RecordFields record) {
+    try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 256)) {
+      appendTo(batch, record);
+      return batch.build();
+    }
+  }
+
+  /**
+   * Filters records up to the first limit, or to a damaged batch.
+   *
+   * @param endOffset behind the last offset that is looked at
+   * @param maxBytes the record that reaches it is the last one
+   */
+  public Filtered scan(
+      StoredRecords records,
+      ContentDecoder decoder,
+      long endOffset,
+      long maxRecords,
+      int maxBytes) {
+    long fromOffset = records.nextOffset();
+    long undecodable = 0;
+    try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 1_024)) {
+      while (records.hasMore() && !records.isDamaged() && records.current().offset() < endOffset) {
+        if (batch.recordCount() >= maxRecords
+            || (batch.recordCount() > 0 && batch.sizeBytes() >= maxBytes)
+            || !batch.reaches(records.current().offset())) {
+          return Filtered.of(batch, fromOffset, records.current().offset(), undecodable, -1);
+        }
+        RecordFields record = fieldsOf(records.current(), decoder);
+        if (matches(record)) {
+          appendTo(batch, record);
+        }
+        undecodable += record.takeMissed() ? 1 : 0;
+        records.skip();
+      }
+      long reached = records.hasMore() && !records.isDamaged() ? endOffset : records.nextOffset();
+      long damagedEnd = records.isDamaged() && reached < endOffset ? records.skipDamaged() : -1;
+      return Filtered.of(batch, fromOffset, Math.min(reached, endOffset), undecodable, damagedEnd);
+    }
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Query query
+        && where.equals(query.where)
+        && Objects.equals(select, query.select);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(where, select);
+  }
+}

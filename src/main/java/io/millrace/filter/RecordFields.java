@@ -1,0 +1,151 @@
+package io.millrace.filter;
+
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
+import io.millrace.record.RecordReader;
+import io.millrace.schema.format.SchemaPrefix;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of one record. Its key and its value are decoded when a field first needs them, and
+ * once. What the decoder throws reaches the caller.
+ */
+public final class RecordFields {
+  private static final byte[] NOTHING_SELECTED = {'{', '}'};
+
+  private final long offset;
+  private final long timestampMs;
+  private final List<RecordHeader> headers;
+  private final ContentDecoder decoder;
+  private final Content key;
+  private final Content value;
+  private final Map<Field, Datum> known = new HashMap<>(4);
+  private boolean hasMissed;
+
+  RecordFields(RecordReader record, FieldPaths paths, ContentDecoder decoder) {
+    this.offset = record.offset();
+    this.timestampMs = record.timestampMs();
+    this.headers = record.headers();
+    this.decoder = decoder;
+    this.key = new Content(true, record.key(), paths.ofKey());
+    this.value = new Content(false, record.value(), paths.ofValue());
+  }
+
+  /** A key or a value. */
+  private final class Content {
+    private final boolean isKey;
+    private final @Nullable ByteBuffer stored;
+    private final JsonPaths paths;
+    private boolean isDecoded;
+    private @Nullable ByteBuffer bySchema;
+    private boolean isSearched;
+    private JsonPaths.@Nullable Found found;
+
+    Content(boolean isKey, @Nullable ByteBuffer stored, JsonPaths paths) {
+      this.isKey = isKey;
+      this.stored = stored;
+      this.paths = paths;
+    }
+
+    /** The JSON that its schema makes of it; null if it has none that fits. */
+    @Nullable ByteBuffer bySchema() {
+      if (!isDecoded && stored != null) {
+        bySchema =
+            decoder
+                .decode(isKey, stored, headers)
+                .filter(decoded -> decoded.error().isEmpty())
+                .map(ContentDecoder.Decoded::json)
+                .orElse(null);
+        isDecoded = true;
+      }
+      return bySchema;
+    }
+
+    Datum at(List<Object> path) {
+      if (stored == null || (path.isEmpty() && bySchema() == null)) {
+        return text(stored);
+      }
+      if (!isSearched) {
+        found = paths.findIn(Objects.requireNonNullElse(bySchema(), stored));
+        isSearched = true;
+      }
+      return found == null ? Datum.Opaque.NULL : found.at(path);
+    }
+
+    boolean isUndecodable() {
+      return isSearched && found == null;
+    }
+  }
+
+  public long offset() {
+    return offset;
+  }
+
+  Datum get(Field field) {
+    Datum datum = known.computeIfAbsent(field, this::read);
+    hasMissed |=
+        datum == Datum.Opaque.NULL
+            && ((field.source() == Field.Source.KEY && key.isUndecodable())
+                || (field.source() == Field.Source.VALUE && value.isUndecodable()));
+    return datum;
+  }
+
+  private Datum read(Field field) {
+    return switch (field.source()) {
+      case KEY -> key.at(field.path());
+      case STORED_KEY -> text(key.stored);
+      case VALUE -> value.at(field.path());
+      case HEADER -> header(field.path().get(0));
+      case TIMESTAMP -> new Datum.Decimal(BigDecimal.valueOf(timestampMs));
+    };
+  }
+
+  /** Of several headers with the name the last one counts, as for Kafka's clients. */
+  private Datum header(Object name) {
+    ByteBuffer last = null;
+    for (RecordHeader header : headers) {
+      last = header.key().equals(name) ? header.value() : last;
+    }
+    return text(last);
+  }
+
+  private static Datum text(@Nullable ByteBuffer bytes) {
+    return bytes == null ? Datum.Opaque.NULL : new Datum.Text(bytes);
+  }
+
+  /** Whether a field of an undecodable key or value was wanted since the last call. */
+  public boolean takeMissed() {
+    boolean missed = hasMissed;
+    hasMissed = false;
+    return missed;
+  }
+
+  /** Decodes the value now, so that {@link #appendTo} does not need the decoder. */
+  void decodeValue() {
+    var unused = value.bySchema();
+  }
+
+  /** Adds the record to a batch, with the selected parts of its value. */
+  void appendTo(RecordBatchBuilder batch, @Nullable Projection select) {
+    if (select == null || value.stored == null) {
+      batch.appendAt(offset, timestampMs, key.stored, value.stored, headers);
+      return;
+    }
+    ByteBuffer selected = select.of(Objects.requireNonNullElse(value.bySchema(), value.stored));
+    hasMissed |= selected == null;
+    batch.appendAt(
+        offset,
+        timestampMs,
+        key.stored,
+        selected == null ? ByteBuffer.wrap(NOTHING_SELECTED) : selected,
+        // The value no longer has that schema.
+        headers.stream().filter(one -> !one.key().equals(SchemaPrefix.VALUE_HEADER)).toList());
+  }
+}

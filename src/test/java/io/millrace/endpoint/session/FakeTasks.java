@@ -1,0 +1,47 @@
+package io.millrace.endpoint.session;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+
+/** The tasks of a loop, which wait until the test runs them. */
+final class FakeTasks implements LoopTasks {
+  final List<Runnable> waiting = new ArrayList<>();
+  int onWorkers;
+
+  @Override
+  public void later(Runnable task) {
+    waiting.add(task);
+  }
+
+  @Override
+  public <T> Future<T> onWorker(Callable<T> task) {
+    onWorkers++;
+    Promise<T> done = Promise.promise();
+    waiting.add(() -> done.handle(call(task)));
+    return done.future();
+  }
+
+  private static <T> Future<T> call(Callable<T> task) {
+    try {
+      return Future.succeededFuture(task.call());
+    } catch (Exception e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  @Override
+  public <T> Future<T> await(CompletionStage<T> result) {
+    return Future.fromCompletionStage(result);
+  }
+
+  /** Runs them, and those that they cause. */
+  void runAll() {
+    while (!waiting.isEmpty()) {
+      waiting.remove(0).run();
+    }
+  }
+}

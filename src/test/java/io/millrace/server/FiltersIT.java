@@ -1,0 +1,237 @@
+package io.millrace.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Queries over HTTP and server-sent events, with schemas, transactions and tickets. */
+class FiltersIT {
+  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final String EVENTS = "text/event-stream";
+
+  private static GuardedBroker broker;
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws Exception {
+    broker = new GuardedBroker(data, "transaction.state.log.num.partitions", "1");
+    broker.post(
+        "/v1/topics/orders", "{\"partitions\":1,\"settings\":{\"key.index.enable\":\"true\"}}");
+    write(
+        "orders",
+        "",
+        "{\"owner\":7,\"sum\":1}",
+        "{\"owner\":8,\"sum\":2}",
+        "{\"owner\":7,\"sum\":3}",
+        "text");
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  /** Writes values with the keys k0, k1 and so on. */
+  private static void write(String topic, String query, String... values) throws Exception {
+    JsonArray records = new JsonArray();
+    for (String value : values) {
+      records.add(JsonObject.of("key", "k" + records.size(), "value", value));
+    }
+    broker.post("/v1/topics/" + topic + "/records" + query, records.encode());
+  }
+
+  private static String where(String condition) {
+    return "where=" + URLEncoder.encode(condition, StandardCharsets.UTF_8);
+  }
+
+  private static List<String> values(JsonObject answer) {
+    return answer.getJsonArray("records").stream()
+        .map(record -> ((JsonObject) record).getString("value"))
+        .toList();
+  }
+
+  private static HttpResponse<Stream<String>> get(
+      String path, String authorization, String... headers) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(broker.uri(path)).header("Authorization", authorization);
+    return CLIENT.send(
+        (headers.length == 0 ? request : request.headers(headers)).build(),
+        HttpResponse.BodyHandlers.ofLines());
+  }
+
+  /** The lines of an answer; of events, those before the stream has caught up. */
+  private static List<String> lines(HttpResponse<Stream<String>> answer) {
+    try (Stream<String> lines = answer.body()) {
+      return lines.takeWhile(line -> !line.contains("\"caughtUp\"")).toList();
+    }
+  }
+
+  private static List<String> valuesOfEvents(List<String> lines) {
+    return lines.stream()
+        .filter(line -> line.startsWith("data: {\"type\":\"records\""))
+        .flatMap(line -> values(new JsonObject(line.substring("data: ".length()))).stream())
+        .toList();
+  }
+
+  @Test
+  void shouldReadMatchesAndSayWhereToGoOn() throws Exception {
+    // when
+    String read = "/v1/topics/orders/records?select=sum&" + where("value.owner = 7");
+    JsonObject first = broker.get(read + "&max=1");
+    JsonObject rest = broker.get(read + "&offset=" + first.getString("nextOffset"));
+
+    // then
+    assertThat(values(first)).containsExactly("{\"sum\":1}");
+    assertThat(values(rest)).containsExactly("{\"sum\":3}");
+    assertThat(rest.getString("nextOffset")).isEqualTo("4");
+    assertThat(rest.getString("undecodableRecords")).isEqualTo("1");
+    assertThat(values(broker.get(read.replace("records", "find"))))
+        .containsExactly("{\"sum\":3}", "{\"sum\":1}");
+  }
+
+  @Test
+  void shouldWaitForAMatchPastOtherRecordsAndAbortedOnes() throws Exception {
+    // given
+    broker.post("/v1/topics/waiting", "{\"partitions\":1}");
+    HttpRequest read =
+        HttpRequest.newBuilder(
+                broker.uri(
+                    "/v1/topics/waiting/records?waitMs=30000&" + where("value STARTS WITH 'un'")))
+            .header("Authorization", broker.authorization())
+            .build();
+    var answer = CLIENT.sendAsync(read, HttpResponse.BodyHandlers.ofString());
+
+    // when
+    try (KafkaProducer<String, String> producer = broker.openTransaction("id", "waiting", 3)) {
+      producer.abortTransaction();
+    }
+    write("waiting", "", "x".repeat(300_000));
+    write("waiting", "", "unseen so far");
+
+    // then
+    assertThat(values(new JsonObject(answer.get().body()))).containsExactly("unseen so far");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          AVRO     | {"type":"record","name":"R","fields":[{"name":"id","type":["null","long"]}]}
+          JSON     | {"type":"object"}
+          PROTOBUF | syntax = "proto3"; message R { int64 id = 1; }
+          """)
+  void shouldNotRoundNumbersInAnyFormat(String format, String schema) throws Exception {
+    // given
+    broker.post("/v1/topics/" + format, "{\"partitions\":1}");
+    broker.post(
+        "/registry/subjects/" + format + "-value/versions",
+        JsonObject.of("schemaType", format, "schema", schema).encode());
+    write(format, "?encode=schema", "{\"id\":9007199254740992}", "{\"id\":9007199254740993}");
+
+    // when
+    String query = "?select=id&decode=schema&" + where("value.id = 9007199254740993");
+    List<String> read = values(broker.get("/v1/topics/" + format + "/records" + query));
+    String stream = "/v1/topics/" + format + query + "&from=earliest";
+
+    // then
+    assertThat(read).singleElement().asString().matches("\\{\"id\":\"?9007199254740993\"?}");
+    assertThat(valuesOfEvents(lines(get(stream, broker.authorization(), "Accept", EVENTS))))
+        .isEqualTo(read);
+  }
+
+  @Test
+  void shouldResumeATableByItsLastEventAndTellOfADeletion() throws Exception {
+    // given
+    broker.post(
+        "/v1/topics/rows", "{\"partitions\":1,\"settings\":{\"key.index.enable\":\"true\"}}");
+    write("rows", "", "old", "b");
+    write("rows", "", "a");
+    String table = "/v1/topics/rows?from=table";
+    List<String> first = lines(get(table, broker.authorization(), "Accept", EVENTS));
+    String lastId =
+        first.stream().filter(line -> line.startsWith("id: ")).reduce((a, b) -> b).orElseThrow();
+
+    // when
+    write("rows", "", new String[] {null});
+    List<String> again =
+        lines(
+            get(
+                table,
+                broker.authorization(),
+                "Accept",
+                EVENTS,
+                "Last-Event-ID",
+                lastId.substring(4)));
+
+    // then
+    assertThat(valuesOfEvents(first)).containsExactly("b", "a");
+    assertThat(valuesOfEvents(again)).containsExactly((String) null);
+  }
+
+  @Test
+  void shouldRefuseABadQueryBeforeAStreamBegins() throws Exception {
+    for (String route : List.of("/records?", "/find?", "?")) {
+      var answer =
+          get(
+              "/v1/topics/orders" + route + where("key = k"),
+              broker.authorization(),
+              "Accept",
+              route.equals("?") ? EVENTS : "*/*");
+      assertThat(answer.statusCode()).isEqualTo(400);
+      assertThat(lines(answer).get(0))
+          .contains("where, column 7: expected a text in single quotes");
+    }
+    for (String condition : List.of(" ", "key =")) {
+      assertThat(broker.send("POST", "/v1/tickets", ticket(condition)).statusCode()).isEqualTo(400);
+    }
+  }
+
+  private static String ticket(String condition) {
+    return JsonObject.of("topics", List.of("*"), "operations", List.of("all"), "where", condition)
+        .encode();
+  }
+
+  @Test
+  void shouldHoldATicketToItsConditionOnEveryRoute() throws Exception {
+    // given
+    String bearer =
+        "Bearer " + broker.post("/v1/tickets", ticket("value.owner = 7")).getString("ticket");
+    String any = where("key IS NOT NULL OR key IS NULL");
+
+    // when
+    List<String> read = lines(get("/v1/topics/orders/records?select=sum&" + any, bearer));
+    List<String> events =
+        lines(get("/v1/topics/orders?from=earliest&select=sum&" + any, bearer, "Accept", EVENTS));
+    List<String> plain = lines(get("/v1/topics/orders?from=earliest", bearer, "Accept", EVENTS));
+
+    // then
+    assertThat(values(new JsonObject(read.get(0)))).containsExactly("{\"sum\":1}", "{\"sum\":3}");
+    assertThat(valuesOfEvents(events)).containsExactly("{\"sum\":1}", "{\"sum\":3}");
+    assertThat(valuesOfEvents(plain)).hasSize(2);
+    assertThat(plain)
+        .as("for pages that do not know it")
+        .noneMatch(line -> line.contains("progress"));
+    assertThat(get("/v1/topics/orders?from=table", bearer, "Accept", EVENTS).statusCode())
+        .isEqualTo(400);
+    for (String route : List.of("/v1/topics/orders/find", "/v1/cluster")) {
+      assertThat(get(route, bearer).statusCode()).as(route).isIn(403, 404);
+    }
+  }
+}
