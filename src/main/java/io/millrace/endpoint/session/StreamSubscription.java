@@ -99,6 +99,9 @@ public final class StreamSubscription implements OpenStream {
     if (!stream.isOpen() || !isStillAllowed()) {
       return;
     }
+    if (table != null) {
+      table.onImage(topics);
+    }
     for (StreamCursor cursor : cursors.unreadable()) {
       stream.onDeleted(cursor);
       if (group != null) {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableCursor {
   private final SessionLoop loop;
-  private final TopicImage topic;
+  private final Supplier<TopicImage> topic;
   private final int partition;
   private final long endOffset;
   private final @Nullable NavigableSet<Long> listed;
@@ -45,7 +46,7 @@ final class TableCursor {
    */
   private TableCursor(
       SessionLoop loop,
-      TopicImage topic,
+      Supplier<TopicImage> topic,
       int partition,
       long endOffset,
       @Nullable NavigableSet<Long> listed) {
@@ -57,7 +58,7 @@ final class TableCursor {
   }
 
   /** A table that the client has had up to its position. */
-  static TableCursor resumed(SessionLoop loop, TopicImage topic, int partition) {
+  static TableCursor resumed(SessionLoop loop, Supplier<TopicImage> topic, int partition) {
     return new TableCursor(loop, topic, partition, 0, null);
   }
 
@@ -67,7 +68,10 @@ final class TableCursor {
    * @param keys the only ones that it can have, if they are known
    */
   static Future<TableCursor> begin(
-      SessionLoop loop, TopicImage topic, int partition, Optional<List<ByteBuffer>> keys) {
+      SessionLoop loop,
+      Supplier<TopicImage> topic,
+      int partition,
+      Optional<List<ByteBuffer>> keys) {
     long beganNanos = loop.nowNanos();
     return find(loop, topic, partition, keys.orElse(List.of()))
         .map(
@@ -82,10 +86,10 @@ final class TableCursor {
   }
 
   private static Future<KeyOffsets> find(
-      SessionLoop loop, TopicImage topic, int partition, List<ByteBuffer> keys) {
+      SessionLoop loop, Supplier<TopicImage> topic, int partition, List<ByteBuffer> keys) {
     return loop.services()
         .keys()
-        .find(topic, OptionalInt.of(partition), keys, loop.requestDeadline())
+        .find(topic.get(), OptionalInt.of(partition), keys, loop.requestDeadline())
         .map(all -> all.get(0));
   }
 
@@ -128,8 +132,7 @@ final class TableCursor {
 
   /** Whether a tombstone that the client needs may be missing from the batches of a read. */
   boolean mayMissTombstone(RecordSlice read, long position) throws IOException {
-    TopicImage now = loop.image().topic(topic.id()).orElse(topic);
-    long keptMs = loop.settings().ofTopic(now).get(TopicSettings.DELETE_RETENTION_MS);
+    long keptMs = loop.settings().ofTopic(topic.get()).get(TopicSettings.DELETE_RETENTION_MS);
     boolean areAllKept =
         atEndNanos.isPresent()
             && TimeUnit.NANOSECONDS.toMillis(loop.nowNanos() - atEndNanos.getAsLong()) < keptMs;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The start of a stream that is a table: afresh, or where an earlier one stopped.
@@ -81,6 +82,11 @@ public final class TableStart {
     return found;
   }
 
+  /** Follows the settings of the topics. */
+  void onImage(SubscribedTopics subscribed) {
+    subscribed.topics().forEach(topic -> topics.put(topic.name(), topic));
+  }
+
   /** The index has keys as they are stored, so it cannot find those that a schema decodes. */
   private Future<Optional<List<ByteBuffer>>> listedKeys() {
     Optional<List<ByteBuffer>> keys = query.listedKeys();
@@ -110,7 +116,7 @@ public final class TableStart {
         .map(positions);
   }
 
-  private TopicImage topicOf(StreamCursor cursor) {
-    return Objects.requireNonNull(topics.get(cursor.topic));
+  private Supplier<TopicImage> topicOf(StreamCursor cursor) {
+    return () -> Objects.requireNonNull(topics.get(cursor.topic));
   }
 }
