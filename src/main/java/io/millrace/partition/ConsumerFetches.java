@@ -16,6 +16,7 @@ final class ConsumerFetches {
   private final WaitingFetches uncommitted = new WaitingFetches();
   private final WaitingFetches committed = new WaitingFetches();
   private @Nullable Set<SessionWatch<?>.Place> sessions;
+  private long logStartOffset;
   private long stableOffset;
   private long undecidedBytes; // Between the last stable offset and the high watermark.
 
@@ -66,6 +67,21 @@ final class ConsumerFetches {
     }
     double share = (double) (lastStableOffset - stableOffset) / (highWatermark - stableOffset);
     return (long) (undecidedBytes * share);
+  }
+
+  /** Called when the log start may have moved. */
+  void onLogStart(long offset) {
+    if (offset != logStartOffset) {
+      logStartOffset = offset;
+      onChanged();
+    }
+  }
+
+  /** Makes the next fetch of each session read the partition, though it has no new records. */
+  void onChanged() {
+    if (sessions != null) {
+      sessions.forEach(place -> place.onChanged());
+    }
   }
 
   /** Wakes all, as after a change of the leader, whose high watermark may be lower. */

@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
  * append when its acks are satisfied, serves records below the high watermark and wakes waiting
  * fetches. A damaged log is repaired from the other replicas. If they cannot help, or if the disk
  * failed, the partition goes offline: it answers STORAGE_ERROR from then on, and acknowledges
- * nothing. Appends, reads, replication and repair are in classes of their own, which share its
- * state.
+ * nothing.
  *
  * <p>Invariants: {@code log start <= high watermark <= log end}; an acks=all batch is answered NONE
  * only when its last offset is below the high watermark of the epoch that it was appended in.
@@ -390,6 +389,7 @@ public final class Partition {
       return;
     }
     changed();
+    consumerFetches.onChanged();
     if (!repair.canRepair(cause.get(), followed)) {
       goOffline(cause.get());
       awaitsOtherLeader = log.damagedFrom().isPresent();
@@ -440,6 +440,7 @@ public final class Partition {
    */
   public LogTask<?> enforceRetention() {
     LogTask<?> task = log.enforceRetention(time.wallClockMs(), lastStableOffset());
+    consumerFetches.onLogStart(log.startOffset());
     changed();
     if (log.retentionAwaitsFlush()) {
       requestFlush();
@@ -447,10 +448,7 @@ public final class Partition {
     return task;
   }
 
-  /**
-   * Makes an fsync due now, whatever flush.ms is: something waits for the written records to be
-   * durable.
-   */
+  /** Makes an fsync due now, whatever flush.ms is: something waits for it. */
   public void requestFlush() {
     flush.requested(time.monotonicNanos());
   }

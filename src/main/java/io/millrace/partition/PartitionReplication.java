@@ -149,6 +149,7 @@ public final class PartitionReplication {
     Optional<FollowerAction> deletion = following.followStart(answer.logStartOffset());
     if (deletion.isPresent()) {
       partition.changed();
+      partition.consumerFetches().onChanged();
     }
     return deletion.orElseGet(FollowerAction.Fetch::new);
   }
@@ -164,6 +165,7 @@ public final class PartitionReplication {
   /** Called when the task of a {@link FollowerAction.Truncate} has run. */
   public void onTruncated() {
     partition.changed();
+    partition.consumerFetches().onChanged();
     truncating = false;
     KeyIndex keys = partition.keyIndex();
     if (keys != null) {

@@ -48,7 +48,8 @@ public final class SessionWatch<E> {
       waiting.fireAll();
     }
 
-    private void onChanged() {
+    /** Called when a read would have another result, for which no fetch need be woken. */
+    void onChanged() {
       changed.add(this);
       changes++;
     }

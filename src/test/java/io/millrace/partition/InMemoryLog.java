@@ -43,6 +43,7 @@ public final class InMemoryLog implements PartitionLog {
   private boolean cold;
   private boolean closed;
   private int idleCloses;
+  private long expiredBefore;
 
   /** Every read needs a task from now on. */
   public void setCold(boolean isCold) {
@@ -442,7 +443,12 @@ public final class InMemoryLog implements PartitionLog {
 
   @Override
   public LogTask<?> enforceRetention(long nowMs, long highWatermark) {
-    return () -> startOffset;
+    return expiredBefore > startOffset ? deleteRecordsBefore(expiredBefore) : () -> startOffset;
+  }
+
+  /** Lets the next pass of retention delete the records before this offset. */
+  public void expireBefore(long offset) {
+    expiredBefore = offset;
   }
 
   /** Sets the time at which its oldest records expire. */

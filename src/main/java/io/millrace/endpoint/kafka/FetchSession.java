@@ -32,8 +32,8 @@ public final class FetchSession {
   /** With fewer partitions, reading all is cheaper than asking every shard for news. */
   private static final int MAX_UNWATCHED = 100;
 
-  /** Retention and the repair of a follower wake no reader; it learns of them after this time. */
-  private static final long MAX_QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** Shards drop watches that seem unused, so all partitions are named again after this time. */
+  private static final long MAX_QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final int id;
   private final Object owner;

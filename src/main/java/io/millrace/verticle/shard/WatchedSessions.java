@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 final class WatchedSessions {
   /** Far longer than an endpoint relies on a watch: after this it has listed everything again. */
-  private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(3);
 
   private final Function<PartitionId, Optional<Partition>> partitions;
   private final Lease lease;

@@ -54,6 +54,31 @@ final class WatchedSessionsTest {
   }
 
   @Test
+  void shouldReportWhatRetentionDeletesAndNotEachOfItsPasses() {
+    // given
+    append();
+    read(List.of(ENTRY));
+    partition.enforceRetention();
+    assertThat(watch.changed()).isEmpty();
+
+    // when
+    ((InMemoryLog) partition.log()).expireBefore(1);
+    partition.enforceRetention();
+
+    // then
+    assertThat(watch.changed()).containsExactly(ENTRY);
+  }
+
+  @Test
+  void shouldReportATruncation() {
+    // when
+    partition.replication().onTruncated();
+
+    // then
+    assertThat(watch.changed()).containsExactly(ENTRY);
+  }
+
+  @Test
   void shouldReportAllPartitionsWithoutALease() {
     // when
     hasLease = false;
@@ -84,7 +109,7 @@ final class WatchedSessionsTest {
     if (isEnded) {
       sessions.end(new ShardRequest.EndSession(SESSION, Addresses.loop(0), 0, 0));
     } else {
-      sessions.expire(TimeUnit.MINUTES.toNanos(2));
+      sessions.expire(TimeUnit.MINUTES.toNanos(4));
     }
 
     // when
