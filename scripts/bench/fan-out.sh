@@ -3,17 +3,20 @@
 # and through this build. Nothing else should run meanwhile; about two minutes a round of everything.
 #
 #   scripts/bench/fan-out.sh [CONSUMERS...]      by default 1000 and 5000
+#   KEYED=yes scripts/bench/fan-out.sh 5000      each consumer has a key of its own, in NATS a subject; 10,000 events/s take the keys in turn
 #
 # Systems:      nats           subscribers of a subject that a JetStream stream stores in files and acknowledges
+#               nats-core      the same without a stream: nothing is stored or acknowledged
 #               jetstream      push consumers of that stream, which can be told to begin at any of its messages
 #               millrace       binary frames of whole batches (millrace.avro.v1), from the topic's end on
 #               millrace-json  text frames (millrace.json.v1)
 # The load:     "millrace bench fanout" writes one event after the other, each when it is due, and reads by all consumers in one thread, for all systems
 # Figures:      CPU seconds (user and system) of the server per GB of values delivered, deliveries/s, MB/s delivered, latency in ms from when an event was
 #               due until a consumer had read it (p50, p99, p99.9), resident MB of the server at the end
-# Environment:  SYSTEMS (all)   ROUNDS (3)   RATE (50 events/s)   SIZE (256 bytes)   SECONDS_EACH (20)   RESULTS (target/fan-out/results.tsv)
+# Environment:  SYSTEMS (all but nats-core; with keys, all but jetstream)   ROUNDS (3)   RATE (50 events/s)   SIZE (256 bytes)   PARTITIONS (1)
+#               SECONDS_EACH (20)   WARM_UP_SECONDS (5; with keys, 30)   RESULTS (target/fan-out/results.tsv)
 #
-# A server starts with empty data for each number of consumers; 5 s of the load do not count. What was lost or repeated is said, and ends nothing.
+# A server starts with empty data for each number of consumers; the warm-up does not count. What was lost, repeated or stray is said, and ends nothing.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 case ${1:-} in -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 0 ;; esac
@@ -23,7 +26,11 @@ nodes=1
 work=$root/target/fan-out
 results=${RESULTS:-$work/results.tsv}
 rounds=${ROUNDS:-3}
-systems=${SYSTEMS:-nats jetstream millrace millrace-json}
+if [ "${KEYED:-no}" = yes ]; then
+  keyed=--keyed systems=${SYSTEMS:-nats nats-core millrace millrace-json} rate=${RATE:-10000} warm_up=${WARM_UP_SECONDS:-30}
+else
+  keyed='' systems=${SYSTEMS:-nats jetstream millrace millrace-json} rate=${RATE:-50} warm_up=${WARM_UP_SECONDS:-5}
+fi
 size=${SIZE:-256}
 # shellcheck source=scripts/lib/prerequisites.sh
 source "$root/scripts/lib/prerequisites.sh"
@@ -54,29 +61,29 @@ END
 fan_out() {
   local options json status=0
   case $system in
-    nats | jetstream) options=(--system "$system" -b "127.0.0.1:$NATS_PORT" --http "127.0.0.1:$NATS_WEBSOCKET_PORT") ;;
-    *) options=(-b "127.0.0.1:$(node_port 1 tcp)" --http "127.0.0.1:$(node_port 1 http)" --format avro) ;;
+    nats* | jetstream) options=(--system "$system" -b "127.0.0.1:$NATS_PORT" --http "127.0.0.1:$NATS_WEBSOCKET_PORT") ;;
+    *) options=(-b "127.0.0.1:$(node_port 1 tcp)" --http "127.0.0.1:$(node_port 1 http)" --partitions "${PARTITIONS:-1}" --format avro) ;;
   esac
   [ "$system" != millrace-json ] || options[-1]=json
-  "$root/scripts/millrace" bench fanout "${options[@]}" --consumers "$1" --rate "${RATE:-50}" --size "$size" --seconds "${SECONDS_EACH:-20}" \
-    --warm-up 5 --patience 30 --broker-pid "${pids[1]}" --output json >"$work/out" 2>"$work/err" || status=$?
+  "$root/scripts/millrace" bench fanout "${options[@]}" ${keyed:+"$keyed"} --consumers "$1" --rate "$rate" --size "$size" --seconds "${SECONDS_EACH:-20}" \
+    --warm-up "$warm_up" --patience 30 --broker-pid "${pids[1]}" --output json >"$work/out" 2>"$work/err" || status=$?
   json=$(grep '^{' "$work/out") || { echo "fan-out.sh: $system, $1 consumers: nothing was measured: $(tail -n 2 "$work/err")" >&2; return 0; }
-  [ "$status" = 0 ] || echo "fan-out.sh: $system, $1 consumers: $(jq -r '"\(.lost) lost, \(.repeated) repeated of \(.deliveries)"' <<<"$json")" >&2
+  [ "$status" = 0 ] || echo "fan-out.sh: $system, $1 consumers: $(jq -r '"\(.lost) lost, \(.repeated) repeated, \(.stray) stray of \(.deliveries)"' <<<"$json")" >&2
   # shellcheck disable=SC2046  # words
-  row "$1 consumers" $(jq -r --argjson size "$size" '[.brokerCpuSeconds / (.deliveries * $size / 1e9), .deliveriesPerSecond, .deliveriesPerSecond * $size / 1e6,
+  row "$1 ${keyed:+keyed }consumers" $(jq -r --argjson size "$size" '[.brokerCpuSeconds / (.deliveries * $size / 1e9), .deliveriesPerSecond, .deliveriesPerSecond * $size / 1e6,
     .latencyMs.p50, .latencyMs.p99, .latencyMs.p999, .brokerResidentBytes / 1e6] | map(. * 100 | round / 100) | join(" ")' <<<"$json")
 }
 
 # run_system CONSUMERS
 run_system() {
-  case $system in nats | jetstream) start_nats ;; *) start_millrace ;; esac
+  case $system in nats* | jetstream) start_nats ;; *) start_millrace ;; esac
   sleep 2
   fan_out "$1"
   stop_brokers
   rm -rf "$work/nats"
 }
 
-echo "# $(date -u +%F) consumers: $counts rate=${RATE:-50} size=$size" >>"$results"
+echo "# $(date -u +%F) consumers: $counts rate=$rate size=$size partitions=${PARTITIONS:-1} $keyed" >>"$results"
 for ((round = 1; round <= rounds; round++)); do
   for count in $counts; do
     # shellcheck disable=SC2086  # a list of words

@@ -43,18 +43,28 @@ import picocli.CommandLine.Spec;
           + " nothing else; their CPU time is printed too, to show whether they held the broker"
           + " back.",
       "",
+      "With --keyed the messages have the keys k0, k1 and so on in turn, and each consumer asks for"
+          + " one key with where. A message that reaches another consumer is stray.",
+      "",
       "With --system nats or jetstream the same messages go to a NATS server, for comparison: a"
           + " stream FANOUT in files stores and acknowledges each; --bootstrap-server is its client"
           + " address, --http that of its WebSocket. Its consumers subscribe to the subject (nats),"
-          + " or each is a push consumer of the stream (jetstream).",
+          + " or each is a push consumer of the stream (jetstream). With nats-core"
+          + " there is no stream, so nothing is stored or acknowledged. Each key has a subject.",
       "",
-      "The exit code is 1 if anything was lost or repeated."
+      "The exit code is 1 if anything was lost, repeated or stray."
     },
     sortOptions = false)
 final class BenchFanoutCommand implements Callable<Integer> {
   private static final String MILLRACE = "millrace";
-  private static final String NATS = "nats";
-  private static final String JETSTREAM = "jetstream";
+  private static final Map<String, FanoutNats.Mode> NATS_MODES =
+      Map.of(
+          "nats",
+          FanoutNats.Mode.STORED,
+          "nats-core",
+          FanoutNats.Mode.UNSTORED,
+          "jetstream",
+          FanoutNats.Mode.FROM_STREAM);
   private static final int DEFAULT_HTTP_PORT = 8080;
   private static final int DEFAULT_NATS_PORT = 4222;
   private static final int MAX_CONSUMERS = 60_000;
@@ -72,18 +82,23 @@ final class BenchFanoutCommand implements Callable<Integer> {
   @Option(
       names = "--system",
       paramLabel = "NAME",
-      description = "millrace, nats or jetstream (default: ${DEFAULT-VALUE}).",
+      description = "millrace, nats, nats-core or jetstream (default: ${DEFAULT-VALUE}).",
       defaultValue = MILLRACE)
   private String system;
 
   @Option(
       names = "--topic",
       paramLabel = "NAME",
-      description =
-          "Where to send; made, with one partition, if it does not exist (default:"
-              + " ${DEFAULT-VALUE}).",
+      description = "Where to send; made if it does not exist (default: ${DEFAULT-VALUE}).",
       defaultValue = "bench-fanout")
   private String topic;
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description = "Partitions of the topic, if it is made (default: ${DEFAULT-VALUE}).",
+      defaultValue = "1")
+  private int newPartitions;
 
   @Option(
       names = "--consumers",
@@ -92,10 +107,13 @@ final class BenchFanoutCommand implements Callable<Integer> {
       defaultValue = "1000")
   private int consumers;
 
+  @Option(names = "--keyed", description = "Give each consumer a key, and only its messages.")
+  private boolean keyed;
+
   @Option(
       names = "--rate",
       paramLabel = "PER_SECOND",
-      description = "Messages sent a second; each is delivered to all (default: ${DEFAULT-VALUE}).",
+      description = "Messages sent a second (default: ${DEFAULT-VALUE}).",
       defaultValue = "100")
   private int rate;
 
@@ -155,19 +173,21 @@ final class BenchFanoutCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireUsable();
-    if (!system.equals(MILLRACE)) {
+    int keys = keyed ? consumers : 0;
+    FanoutNats.Mode mode = NATS_MODES.get(system);
+    if (mode != null) {
       InetSocketAddress nats =
           address(client.bootstrapServer(), "--bootstrap-server", DEFAULT_NATS_PORT);
-      FanoutTarget target = FanoutNats.target(http(), topic, system.equals(JETSTREAM));
-      try (FanoutSink sink = FanoutNats.open(nats, topic)) {
+      FanoutTarget target = FanoutNats.target(http(), topic, mode, new FanoutLanes(1, keys));
+      try (FanoutSink sink = FanoutNats.open(nats, topic, mode, keyed)) {
         return run(sink, target);
       }
     }
-    int partitions = partitions();
+    FanoutLanes lanes = new FanoutLanes(partitions(), keys);
     Optional<String> authorization =
         client.authorization(URI.create("http://" + FanoutTarget.shown(http())));
     FanoutTarget target =
-        FanoutTarget.topic(http(), topic, "millrace." + format + ".v1", partitions, authorization);
+        FanoutTarget.topic(http(), topic, "millrace." + format + ".v1", lanes, authorization);
     try (FanoutSink sink = FanoutTopic.open(producerSettings(), new TopicName(topic))) {
       return run(sink, target);
     }
@@ -175,11 +195,11 @@ final class BenchFanoutCommand implements Callable<Integer> {
 
   private int run(FanoutSink sink, FanoutTarget target) throws IOException, InterruptedException {
     FanoutMarker marker = new FanoutMarker(new SplittableRandom().nextInt());
-    int partitions = target.partitions();
+    FanoutLanes lanes = target.lanes();
     try (FanoutReaders readers = FanoutReaders.open(threads, consumers, target, marker)) {
-      FanoutProducer source = new FanoutProducer(sink, partitions, marker, sizeBytes, rate);
-      warmUp(source, readers, partitions);
-      FanoutResult result = measure(source, readers);
+      FanoutProducer source = new FanoutProducer(sink, lanes, marker, sizeBytes, rate);
+      warmUp(source, readers, lanes);
+      FanoutResult result = measure(source, readers, lanes);
       result.print(spec.commandLine().getOut(), output.isJson());
       return result.isComplete() ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -187,6 +207,7 @@ final class BenchFanoutCommand implements Callable<Integer> {
 
   private void requireUsable() {
     require(consumers > 0 && consumers <= MAX_CONSUMERS, "--consumers", "1 to " + MAX_CONSUMERS);
+    require(newPartitions > 0, "--partitions", "at least 1");
     require(rate > 0, "--rate", "at least 1");
     require(seconds > 0, "--seconds", "at least 1");
     require(warmUpSeconds >= 0, "--warm-up", "at least 0");
@@ -197,9 +218,9 @@ final class BenchFanoutCommand implements Callable<Integer> {
         "--size",
         "at least " + FanoutMarker.SIZE_BYTES + ", the room for number and time");
     require(
-        List.of(MILLRACE, NATS, JETSTREAM).contains(system),
+        system.equals(MILLRACE) || NATS_MODES.containsKey(system),
         "--system",
-        "millrace, nats or jetstream");
+        "millrace, nats, nats-core or jetstream");
     require(format.equals("json") || format.equals("avro"), "--format", "json or avro");
   }
 
@@ -228,14 +249,12 @@ final class BenchFanoutCommand implements Callable<Integer> {
     return client.settings(Map.of("acks", "1", "enable.idempotence", "false", "linger.ms", "0"));
   }
 
-  /**
-   * Creates the topic, with one partition, if it does not exist; returns its number of partitions.
-   */
+  /** Creates the topic if it does not exist; returns its number of partitions. */
   private int partitions() throws InterruptedException {
     TopicName name = new TopicName(topic);
     try (AdminSession session = new AdminSession(client)) {
       try {
-        AdminSession.await(session.admin().createTopic(name, 1, Map.of(), false));
+        AdminSession.await(session.admin().createTopic(name, newPartitions, Map.of(), false));
       } catch (StreamException e) {
         if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
           throw e;
@@ -247,10 +266,10 @@ final class BenchFanoutCommand implements Callable<Integer> {
     }
   }
 
-  private void warmUp(FanoutProducer source, FanoutReaders readers, int partitions)
+  private void warmUp(FanoutProducer source, FanoutReaders readers, FanoutLanes lanes)
       throws InterruptedException {
     long started = System.nanoTime();
-    long wanted = (long) consumers * partitions;
+    long wanted = (long) consumers * lanes.perConsumer();
     long patienceNanos = TimeUnit.SECONDS.toNanos(warmUpSeconds + (long) patienceSeconds);
     source.send((long) rate * warmUpSeconds);
     while (readers.joined() < wanted) {
@@ -260,26 +279,27 @@ final class BenchFanoutCommand implements Callable<Integer> {
             "%s of %s consumers (times partitions) got no message at all"
                 .formatted(wanted - readers.joined(), wanted));
       }
-      source.send(partitions);
+      source.send(lanes.count());
     }
   }
 
-  private FanoutResult measure(FanoutProducer source, FanoutReaders readers)
+  private FanoutResult measure(FanoutProducer source, FanoutReaders readers, FanoutLanes lanes)
       throws IOException, InterruptedException {
     long messages = (long) rate * seconds;
+    long wanted = lanes.deliveries(messages, consumers);
     readers.measureFrom(source.nextSequence());
     BrokerCost brokerBefore = BrokerCost.of(brokerPid);
     double clientBefore = ownCpuSeconds();
     long started = System.nanoTime();
     source.send(messages);
     double sendSeconds = (System.nanoTime() - started) / 1e9;
-    readers.awaitDeliveries(messages * consumers, TimeUnit.SECONDS.toNanos(patienceSeconds));
+    readers.awaitDeliveries(wanted, TimeUnit.SECONDS.toNanos(patienceSeconds));
     BrokerCost broker = BrokerCost.of(brokerPid).since(brokerBefore);
     double clientCpuSeconds = ownCpuSeconds() - clientBefore;
     source.requireAllSent();
     readers.end();
     return FanoutResult.of(
-        readers, consumers, messages, started, sendSeconds, broker, clientCpuSeconds);
+        readers, consumers, messages, wanted, started, sendSeconds, broker, clientCpuSeconds);
   }
 
   /** CPU time of this process; 0 where the system does not report it. */

@@ -19,6 +19,7 @@ final class FanoutCounters {
   private final AtomicLong delivered = new AtomicLong();
   private final AtomicLong missed = new AtomicLong();
   private final AtomicLong repeated = new AtomicLong();
+  private final AtomicLong stray = new AtomicLong();
   private final AtomicLong joined = new AtomicLong();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private volatile long firstMeasured = Long.MAX_VALUE;
@@ -29,12 +30,12 @@ final class FanoutCounters {
     firstMeasured = sequence;
   }
 
-  /** A consumer has seen its first message of a partition. */
+  /** A consumer has seen its first message of a lane. */
   void onJoined() {
     joined.lazySet(joined.get() + 1);
   }
 
-  /** The next message of a partition came; {@code skipped} messages before it did not. */
+  /** The next message of a lane came; {@code skipped} messages before it did not. */
   void onNext(long sequence, long dueNanos, long nowNanos, long skipped) {
     if (skipped > 0) {
       missed.lazySet(missed.get() + skipped);
@@ -49,6 +50,11 @@ final class FanoutCounters {
   /** A message came that had come before, or that later ones had overtaken. */
   void onRepeated() {
     repeated.lazySet(repeated.get() + 1);
+  }
+
+  /** A message came that was for another consumer. */
+  void onStray() {
+    stray.lazySet(stray.get() + 1);
   }
 
   /** Keeps the first failure. What is counted after it cannot be trusted. */
@@ -74,6 +80,10 @@ final class FanoutCounters {
 
   long repeated() {
     return repeated.get();
+  }
+
+  long stray() {
+    return stray.get();
   }
 
   long lastNanos() {

@@ -19,9 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a NATS server, for comparison in {@code bench fanout}: publishes to a subject that a
- * JetStream stream stores in files, and the stream acknowledges every message. It implements only
- * what it needs of the protocol.
+ * A client of a NATS server, for comparison in {@code bench fanout}: publishes to a subject, or to
+ * one below it for each key. It implements only what it needs of the protocol.
  *
  * <p>Threading: the command's; answers are read on a thread of its own.
  */
@@ -35,25 +34,37 @@ final class FanoutNats implements FanoutSink {
 
   private final Socket socket;
   private final String subject;
+  private final Mode mode;
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
   private final AtomicLong answered = new AtomicLong();
   private volatile boolean closed;
   private long asked;
 
-  private FanoutNats(Socket socket, String subject) {
+  /** The way of a message through the server. */
+  enum Mode {
+    /** To the subscribers of its subject, and nowhere else. */
+    UNSTORED,
+    /** To those subscribers, and to a JetStream stream in files, which acknowledges it. */
+    STORED,
+    /** To that stream, and from there to its push consumers. */
+    FROM_STREAM
+  }
+
+  private FanoutNats(Socket socket, String subject, Mode mode) {
+    this.mode = mode;
     this.socket = socket;
     this.subject = subject;
   }
 
   /**
-   * Connects, and makes the stream.
+   * Connects, and makes the stream if the mode has one.
    *
    * @throws StreamException CONNECTION_LOST if nobody listens
    */
-  static FanoutNats open(InetSocketAddress address, String subject) {
-    FanoutNats nats = new FanoutNats(new Socket(), subject);
+  static FanoutNats open(InetSocketAddress address, String subject, Mode mode, boolean keyed) {
+    FanoutNats nats = new FanoutNats(new Socket(), subject, mode);
     try {
-      nats.start(address);
+      nats.start(address, below(subject, keyed ? "*" : null));
       return nats;
     } catch (IOException e) {
       nats.close();
@@ -67,7 +78,7 @@ final class FanoutNats implements FanoutSink {
     }
   }
 
-  private void start(InetSocketAddress address) throws IOException {
+  private void start(InetSocketAddress address, String storedSubjects) throws IOException {
     socket.connect(address, TIMEOUT_MS);
     socket.setTcpNoDelay(true);
     write(CONNECT + "SUB " + INBOX + " 1\r\n");
@@ -76,33 +87,41 @@ final class FanoutNats implements FanoutSink {
     reader.start();
     String stream =
         "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"storage\":\"file\",\"retention\":\"limits\"}";
-    publish("$JS.API.STREAM.CREATE." + STREAM, ascii(stream.formatted(STREAM, subject)));
+    if (mode != Mode.UNSTORED) {
+      publish("$JS.API.STREAM.CREATE." + STREAM, ascii(stream.formatted(STREAM, storedSubjects)));
+    }
     flush();
   }
 
-  /**
-   * The consumers' side: how they connect to the server's WebSocket, and subscribe.
-   *
-   * @param jetStream whether each is a consumer of the stream, else a subscriber of its subject
-   */
-  static FanoutTarget target(InetSocketAddress address, String subject, boolean jetStream) {
+  private static String below(String subject, @Nullable String key) {
+    return key == null ? subject : subject + "." + key;
+  }
+
+  /** The consumers' side: how they connect to the server's WebSocket, and subscribe. */
+  static FanoutTarget target(
+      InetSocketAddress address, String subject, Mode mode, FanoutLanes lanes) {
     return new FanoutTarget(
         address,
-        FanoutTarget.upgrade(address, "/", ""),
+        number -> FanoutTarget.upgrade(address, "/", ""),
         false,
-        1,
-        number -> frame(jetStream ? consumer(number) : "SUB " + subject + " 1\r\n"));
+        lanes,
+        number -> {
+          String own = below(subject, lanes.key(number));
+          String filter = lanes.isKeyed() ? ",\"filter_subject\":\"" + own + "\"" : "";
+          return frame(
+              mode == Mode.FROM_STREAM ? consumer(number, filter) : "SUB " + own + " 1\r\n");
+        });
   }
 
   /**
    * The commands that create a push consumer of new messages; the server's reply goes to the same
    * subject as its messages.
    */
-  private static String consumer(int number) {
+  private static String consumer(int number, String moreSettings) {
     String to = "fanout.deliver." + number;
     String config =
-        "{\"stream_name\":\"%s\",\"config\":{\"deliver_subject\":\"%s\",\"deliver_policy\":\"new\",\"ack_policy\":\"none\"}}"
-            .formatted(STREAM, to);
+        "{\"stream_name\":\"%s\",\"config\":{\"deliver_subject\":\"%s\",\"deliver_policy\":\"new\",\"ack_policy\":\"none\"%s}}"
+            .formatted(STREAM, to, moreSettings);
     return "SUB %s 1\r\nPUB $JS.API.CONSUMER.CREATE.%s %s %d\r\n%s\r\n"
         .formatted(to, STREAM, to, config.length(), config);
   }
@@ -116,9 +135,9 @@ final class FanoutNats implements FanoutSink {
   }
 
   @Override
-  public void send(int partition, byte[] value) {
+  public void send(int partition, @Nullable String key, byte[] value) {
     try {
-      publish(subject, value);
+      publish(below(subject, key), value);
     } catch (IOException e) {
       throw new IllegalStateException("a message was not sent: " + e.getMessage(), e);
     }
@@ -127,10 +146,11 @@ final class FanoutNats implements FanoutSink {
   private void publish(String to, byte[] payload) throws IOException {
     requireHealthy();
     ByteArrayOutputStream command = new ByteArrayOutputStream();
-    command.writeBytes(ascii("PUB " + to + " " + INBOX + " " + payload.length + "\r\n"));
+    String replyTo = mode == Mode.UNSTORED ? " " : " " + INBOX + " ";
+    command.writeBytes(ascii("PUB " + to + replyTo + payload.length + "\r\n"));
     command.writeBytes(payload);
     command.writeBytes(ascii("\r\n"));
-    asked++;
+    asked += mode == Mode.UNSTORED ? 0 : 1;
     write(command.toByteArray());
   }
 

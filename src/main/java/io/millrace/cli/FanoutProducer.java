@@ -4,22 +4,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The producer of {@code bench fanout}: sends messages at a fixed rate, to each partition in turn.
+ * The producer of {@code bench fanout}: sends messages at a fixed rate, to each lane in turn.
  *
  * <p>Threading: the command's.
  */
 final class FanoutProducer {
   private final FanoutSink sink;
-  private final int partitions;
+  private final FanoutLanes lanes;
   private final FanoutMarker marker;
   private final int sizeBytes;
   private final int ratePerSecond;
   private long nextSequence;
 
   FanoutProducer(
-      FanoutSink sink, int partitions, FanoutMarker marker, int sizeBytes, int ratePerSecond) {
+      FanoutSink sink, FanoutLanes lanes, FanoutMarker marker, int sizeBytes, int ratePerSecond) {
     this.sink = sink;
-    this.partitions = partitions;
+    this.lanes = lanes;
     this.marker = marker;
     this.sizeBytes = sizeBytes;
     this.ratePerSecond = ratePerSecond;
@@ -36,7 +36,8 @@ final class FanoutProducer {
       long due = start + i * TimeUnit.SECONDS.toNanos(1) / ratePerSecond;
       awaitNanos(due);
       long sequence = nextSequence++;
-      sink.send((int) (sequence % partitions), marker.value(sequence, due, sizeBytes));
+      int lane = lanes.laneOf(sequence);
+      sink.send(lanes.partition(lane), lanes.key(lane), marker.value(sequence, due, sizeBytes));
     }
     awaitNanos(start + messages * TimeUnit.SECONDS.toNanos(1) / ratePerSecond);
   }

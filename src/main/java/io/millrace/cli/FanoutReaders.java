@@ -45,7 +45,7 @@ final class FanoutReaders implements AutoCloseable {
     readers.forEach(reader -> reader.counters().measureFrom(sequence));
   }
 
-  /** Number of partitions in which a consumer has had a message, summed over all consumers. */
+  /** Number of lanes in which a consumer has had a message, summed over all consumers. */
   long joined() {
     return sum(FanoutCounters::joined);
   }
@@ -60,6 +60,10 @@ final class FanoutReaders implements AutoCloseable {
 
   long repeated() {
     return sum(FanoutCounters::repeated);
+  }
+
+  long stray() {
+    return sum(FanoutCounters::stray);
   }
 
   /** When the last message that counts was delivered, as {@link System#nanoTime} says. */

@@ -9,6 +9,7 @@ import org.HdrHistogram.Histogram;
  *
  * @param lost deliveries that did not come, those of the warm-up included
  * @param repeated deliveries that came again or too late
+ * @param stray deliveries to a consumer that had asked for another key
  * @param sendSeconds from the first message that counts until the last was sent
  * @param seconds from the first message that counts until the last delivery
  * @param clientCpuSeconds what this process used meanwhile
@@ -19,6 +20,7 @@ record FanoutResult(
     long delivered,
     long lost,
     long repeated,
+    long stray,
     double sendSeconds,
     double seconds,
     Histogram latencyUs,
@@ -26,23 +28,28 @@ record FanoutResult(
     double clientCpuSeconds) {
   private static final double MEGA = 1e6;
 
-  /** The result of a run whose readers are closed. */
+  /**
+   * The result of a run whose readers are closed.
+   *
+   * @param wanted the deliveries that the messages should have made
+   */
   static FanoutResult of(
       FanoutReaders readers,
       int consumers,
       long messages,
+      long wanted,
       long startedNanos,
       double sendSeconds,
       BrokerCost broker,
       double clientCpuSeconds) {
     long delivered = readers.delivered();
-    long wanted = messages * consumers;
     return new FanoutResult(
         consumers,
         messages,
         delivered,
         Math.max(wanted - delivered, readers.missed()),
         readers.repeated(),
+        readers.stray(),
         sendSeconds,
         (readers.lastNanos(startedNanos) - startedNanos) / 1e9,
         readers.latencyUs(),
@@ -50,9 +57,9 @@ record FanoutResult(
         clientCpuSeconds);
   }
 
-  /** Whether every consumer got every message once. */
+  /** Whether every consumer got each of its messages once, and no others. */
   boolean isComplete() {
-    return lost == 0 && repeated == 0;
+    return lost == 0 && repeated == 0 && stray == 0;
   }
 
   void print(PrintWriter out, boolean asJson) {
@@ -67,7 +74,9 @@ record FanoutResult(
     out.printf(
         "%,d messages (%,.0f/s) to %,d consumers: %,d deliveries in %.2f s, %,.0f/s%n",
         messages, messages / sendSeconds, consumers, delivered, seconds, delivered / seconds);
-    out.printf("lost %,d, repeated %,d%n", lost, repeated);
+    out.printf(
+        "lost %,d, repeated %,d%s%n",
+        lost, repeated, stray == 0 ? "" : ", stray %,d".formatted(stray));
     BenchResult.printLatency(latencyUs, out);
     if (broker.measured()) {
       out.printf(
@@ -91,6 +100,7 @@ record FanoutResult(
             .put("deliveries", delivered)
             .put("lost", lost)
             .put("repeated", repeated)
+            .put("stray", stray)
             .put("seconds", seconds)
             .put("messagesPerSecond", messages / sendSeconds)
             .put("deliveriesPerSecond", seconds == 0 ? 0 : delivered / seconds)

@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The destination of the messages of {@code bench fanout}: a topic, or a subject of NATS.
  * Threading: the command's.
@@ -10,7 +12,7 @@ interface FanoutSink extends AutoCloseable {
    *
    * @throws IllegalStateException if an earlier one was refused
    */
-  void send(int partition, byte[] value) throws InterruptedException;
+  void send(int partition, @Nullable String key, byte[] value) throws InterruptedException;
 
   /**
    * Waits for the acknowledgements of all.

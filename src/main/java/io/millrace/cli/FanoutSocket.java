@@ -32,23 +32,27 @@ final class FanoutSocket {
   private final FanoutMarker marker;
   private final FanoutCounters counters;
   private final int dataOpcode;
+  private final FanoutLanes lanes;
+  private final int firstLane;
 
-  /** By partition: the number of the message that is expected next. */
+  /** By lane, from its first: the number of the message that is expected next. */
   private final long[] next;
 
   private byte[] rest = {};
 
   private FanoutSocket(
       SocketChannel channel,
+      FanoutTarget target,
+      int number,
       FanoutMarker marker,
-      FanoutCounters counters,
-      int dataOpcode,
-      int partitions) {
+      FanoutCounters counters) {
     this.channel = channel;
     this.marker = marker;
     this.counters = counters;
-    this.dataOpcode = dataOpcode;
-    this.next = new long[partitions];
+    this.dataOpcode = target.text() ? TEXT : BINARY;
+    this.lanes = target.lanes();
+    this.firstLane = lanes.firstOf(number);
+    this.next = new long[lanes.perConsumer()];
     Arrays.fill(next, UNKNOWN);
   }
 
@@ -65,10 +69,8 @@ final class FanoutSocket {
     SocketChannel channel = SocketChannel.open();
     try {
       connect(channel, target);
-      FanoutSocket socket =
-          new FanoutSocket(
-              channel, marker, counters, target.text() ? TEXT : BINARY, target.partitions());
-      socket.shakeHands(target);
+      FanoutSocket socket = new FanoutSocket(channel, target, number, marker, counters);
+      socket.shakeHands(target.request().apply(number));
       channel.socket().getOutputStream().write(target.greeting().apply(number));
       channel.configureBlocking(false);
       return socket;
@@ -90,9 +92,9 @@ final class FanoutSocket {
     }
   }
 
-  private void shakeHands(FanoutTarget target) throws IOException {
+  private void shakeHands(String request) throws IOException {
     channel.socket().setSoTimeout(HANDSHAKE_TIMEOUT_MS);
-    channel.socket().getOutputStream().write(target.request().getBytes(StandardCharsets.US_ASCII));
+    channel.socket().getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     byte[] bytes = new byte[MAX_RESPONSE_BYTES];
     int size = 0;
     int end = -1;
@@ -215,9 +217,13 @@ final class FanoutSocket {
   }
 
   private void onMessage(long sequence, long dueNanos, long nowNanos) {
-    int partition = (int) (sequence % next.length);
-    long number = sequence / next.length;
-    long expected = next[partition];
+    int lane = lanes.laneOf(sequence) - firstLane;
+    if (lane < 0 || lane >= next.length) {
+      counters.onStray();
+      return;
+    }
+    long number = sequence / lanes.count();
+    long expected = next[lane];
     if (expected == UNKNOWN) {
       counters.onJoined();
       expected = number;
@@ -226,7 +232,7 @@ final class FanoutSocket {
       counters.onRepeated();
       return;
     }
-    next[partition] = number + 1;
+    next[lane] = number + 1;
     counters.onNext(sequence, dueNanos, nowNanos, number - expected);
   }
 

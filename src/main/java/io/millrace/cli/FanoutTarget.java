@@ -3,21 +3,21 @@ package io.millrace.cli;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server that the consumers of a run of {@code bench fanout} connect to, and how they
  * subscribe.
  *
- * @param request the head of the HTTP request that opens a WebSocket
+ * @param request the head of the HTTP request that opens a consumer's WebSocket, by its number
  * @param text whether data comes in text frames rather than binary ones
- * @param partitions whose messages each consumer gets
  * @param greeting what a consumer sends once its WebSocket is open, as frames, by its number
  */
 record FanoutTarget(
     InetSocketAddress address,
-    String request,
+    IntFunction<String> request,
     boolean text,
-    int partitions,
+    FanoutLanes lanes,
     IntFunction<byte[]> greeting) {
   private static final byte[] NOTHING = {};
 
@@ -29,9 +29,8 @@ record FanoutTarget(
       InetSocketAddress address,
       String topic,
       String subProtocol,
-      int partitions,
+      FanoutLanes lanes,
       Optional<String> authorization) {
-    String path = "/v1/topics/" + topic + "?from=latest";
     String more =
         "Sec-WebSocket-Protocol: "
             + subProtocol
@@ -39,10 +38,15 @@ record FanoutTarget(
             + authorization.map(value -> "Authorization: " + value + "\r\n").orElse("");
     return new FanoutTarget(
         address,
-        upgrade(address, path, more),
+        number -> upgrade(address, path(topic, lanes.key(number)), more),
         subProtocol.contains("json"),
-        partitions,
+        lanes,
         number -> NOTHING);
+  }
+
+  private static String path(String topic, @Nullable String key) {
+    String where = key == null ? "" : "&where=key%20%3D%20%27" + key + "%27";
+    return "/v1/topics/" + topic + "?from=latest" + where;
   }
 
   /** The address as in a URL: an IPv6 address is in brackets. */

@@ -4,6 +4,7 @@ import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.model.TopicName;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,11 +29,18 @@ final class FanoutTopic implements FanoutSink {
   }
 
   @Override
-  public void send(int partition, byte[] value) throws InterruptedException {
+  public void send(int partition, @Nullable String key, byte[] value) throws InterruptedException {
     requireHealthy();
+    ByteBuffer keyBytes =
+        key == null ? null : ByteBuffer.wrap(key.getBytes(StandardCharsets.US_ASCII));
     ProducerRecord record =
         new ProducerRecord(
-            topic.value(), partition, ProducerRecord.NOW, null, ByteBuffer.wrap(value), List.of());
+            topic.value(),
+            partition,
+            ProducerRecord.NOW,
+            keyBytes,
+            ByteBuffer.wrap(value),
+            List.of());
     // A failure is kept and thrown by the next look.
     var unused =
         producer

@@ -37,7 +37,7 @@ final class FanoutNatsIT {
   }
 
   /** A server that gives these answers to what is published, one after the other. */
-  private FanoutNats connect(String... answers) {
+  private FanoutNats connect(boolean keyed, String... answers) {
     CompletableFuture.runAsync(
         () -> {
           try (Socket socket = server.accept()) {
@@ -47,7 +47,10 @@ final class FanoutNatsIT {
           }
         });
     return FanoutNats.open(
-        new InetSocketAddress(server.getInetAddress(), server.getLocalPort()), "events");
+        new InetSocketAddress(server.getInetAddress(), server.getLocalPort()),
+        "events",
+        FanoutNats.Mode.STORED,
+        keyed);
   }
 
   private void serve(Socket socket, String... answers) throws IOException {
@@ -73,9 +76,9 @@ final class FanoutNatsIT {
   @Test
   void shouldMakeAStreamAndWaitForWhatItAcknowledges() {
     // given
-    try (FanoutNats nats = connect("{\"type\":\"created\"}", "{\"seq\":1}")) {
+    try (FanoutNats nats = connect(false, "{\"type\":\"created\"}", "{\"seq\":1}")) {
       // when
-      nats.send(0, "landed".getBytes(StandardCharsets.US_ASCII));
+      nats.send(0, null, "landed".getBytes(StandardCharsets.US_ASCII));
       nats.flush();
 
       // then
@@ -87,11 +90,29 @@ final class FanoutNatsIT {
   }
 
   @Test
+  void shouldGiveEachKeyASubjectThatTheStreamStores() {
+    // given
+    try (FanoutNats nats = connect(true, "{}", "{}")) {
+      // when
+      nats.send(0, "k7", new byte[0]);
+      nats.flush();
+
+      // then
+      assertThat(commands)
+          .contains("PUB events.k7 _INBOX.fanout 0")
+          .anyMatch(line -> line.contains("\"subjects\":[\"events.*\"]"));
+      assertThat(greeting(FanoutNats.Mode.STORED, 10)).endsWith("SUB events.k7 1\r\n");
+      assertThat(greeting(FanoutNats.Mode.FROM_STREAM, 10))
+          .contains("\"filter_subject\":\"events.k7\"");
+    }
+  }
+
+  @Test
   void shouldFailWhenAMessageIsRefused() {
     // given
-    try (FanoutNats nats = connect("{}", "{\"error\":{\"code\":503}}")) {
+    try (FanoutNats nats = connect(false, "{}", "{\"error\":{\"code\":503}}")) {
       // when
-      nats.send(0, new byte[0]);
+      nats.send(0, null, new byte[0]);
 
       // then
       assertThatThrownBy(nats::flush).hasMessageContaining("503");
@@ -100,12 +121,9 @@ final class FanoutNatsIT {
 
   @Test
   void shouldSubscribeToTheSubjectOrAsAConsumerOfTheStream() {
-    // given
-    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-
     // when
-    String subscriber = greeting(FanoutNats.target(address, "events", false));
-    String consumer = greeting(FanoutNats.target(address, "events", true));
+    String subscriber = greeting(FanoutNats.Mode.STORED, 0);
+    String consumer = greeting(FanoutNats.Mode.FROM_STREAM, 0);
 
     // then
     assertThat(subscriber).endsWith("SUB events 1\r\n");
@@ -114,7 +132,9 @@ final class FanoutNatsIT {
         .contains("\"deliver_policy\":\"new\"");
   }
 
-  private static String greeting(FanoutTarget target) {
+  private static String greeting(FanoutNats.Mode mode, int keys) {
+    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    FanoutTarget target = FanoutNats.target(address, "events", mode, new FanoutLanes(1, keys));
     return new String(target.greeting().apply(7), StandardCharsets.ISO_8859_1);
   }
 }

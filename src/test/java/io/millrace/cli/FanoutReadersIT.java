@@ -46,6 +46,10 @@ final class FanoutReadersIT {
   }
 
   private FanoutReaders connect(Script script) throws IOException {
+    return connect(new FanoutLanes(1, 0), script);
+  }
+
+  private FanoutReaders connect(FanoutLanes lanes, Script script) throws IOException {
     CompletableFuture.runAsync(
         () -> {
           try {
@@ -62,7 +66,8 @@ final class FanoutReadersIT {
         });
     InetSocketAddress address =
         new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
-    FanoutTarget target = FanoutTarget.topic(address, "t", "millrace.json.v1", 1, Optional.empty());
+    FanoutTarget target =
+        FanoutTarget.topic(address, "t", "millrace.json.v1", lanes, Optional.empty());
     return FanoutReaders.open(1, 1, target, marker);
   }
 
@@ -113,8 +118,36 @@ final class FanoutReadersIT {
       assertThat(readers.missed()).isEqualTo(2);
       assertThat(readers.repeated()).isEqualTo(2);
       assertThat(readers.latencyUs().getTotalCount()).isEqualTo(4);
-      FanoutResult result = FanoutResult.of(readers, 1, 6, 0, 1, new BrokerCost(false, 0, 0), 0);
+      FanoutResult result = FanoutResult.of(readers, 1, 6, 6, 0, 1, new BrokerCost(false, 0, 0), 0);
       assertThat(result.lost()).isEqualTo(2);
+      assertThat(result.isComplete()).isFalse();
+    }
+  }
+
+  @Test
+  void shouldCountTheMessagesOfOtherKeysAsStray() throws Exception {
+    // given
+    CompletableFuture<Socket> connected = new CompletableFuture<>();
+    try (FanoutReaders readers =
+        connect(
+            new FanoutLanes(2, 3),
+            socket -> {
+              socket.getOutputStream().write(ascii(SWITCHING));
+              connected.complete(socket);
+            })) {
+      readers.measureFrom(0);
+
+      // when
+      for (long sequence : new long[] {0, 3, 4, 6}) {
+        connected.get().getOutputStream().write(message(sequence));
+      }
+      readers.awaitDeliveries(3, PATIENCE_NANOS);
+      readers.end();
+
+      // then
+      FanoutResult result = FanoutResult.of(readers, 1, 3, 3, 0, 1, new BrokerCost(false, 0, 0), 0);
+      assertThat(result.lost() + result.repeated()).isZero();
+      assertThat(result.stray()).isEqualTo(1);
       assertThat(result.isComplete()).isFalse();
     }
   }

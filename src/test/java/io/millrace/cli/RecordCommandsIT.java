@@ -272,6 +272,18 @@ class RecordCommandsIT {
     nobody.assertFailed(4, "no broker answers HTTP at " + NOBODY);
   }
 
+  @Test
+  void shouldBringEachKeyToItsWebSocketOnly() throws Exception {
+    // when
+    JsonNode result =
+        JSON.readTree(
+            broker.done(fanout("keyed", "--http", broker.http(), "--keyed", "--partitions", "3")));
+
+    // then
+    assertThat(result.get("deliveries").asLong()).isEqualTo(50);
+    assertThat(result.get("lost").asLong() + result.get("stray").asLong()).isZero();
+  }
+
   private static String[] fanout(String topic, String... more) {
     String[] usual = {"bench", "fanout", "--topic", topic, "--output", "json"};
     String[] small = {"--consumers", "20", "--rate", "50", "--seconds", "1", "--warm-up", "0"};
