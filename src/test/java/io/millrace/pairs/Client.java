@@ -19,13 +19,24 @@ abstract class Client implements AutoCloseable {
   /**
    * A read of one partition to its end.
    *
-   * @param offset the start; -1 for the first record that exists
+   * @param offset the start; -1 for the first record that exists, or {@link #TABLE}
    * @param last if above 0, the start is so many records before the end
    */
-  record Read(int partition, long offset, int last, boolean committed) {
+  record Read(int partition, long offset, int last, boolean committed, Filter filter) {
+    static final long TABLE = -2;
+
+    Read(int partition, long offset, int last, boolean committed) {
+      this(partition, offset, last, committed, Filter.NONE);
+    }
+
+    Read with(Filter other) {
+      return new Read(partition, offset, last, committed, other);
+    }
+
     /** The start as URLs and commands have it. */
     String from() {
-      return last > 0 ? "last:" + last : offset < 0 ? "earliest" : Long.toString(offset);
+      String first = offset == TABLE ? "table" : "earliest";
+      return last > 0 ? "last:" + last : offset < 0 ? first : Long.toString(offset);
     }
 
     String isolation() {
@@ -56,7 +67,7 @@ abstract class Client implements AutoCloseable {
    *
    * @param beforeLeaving runs after the commit, if the way lets a member stay
    */
-  List<Stored> readAsMember(String group, Step beforeLeaving) throws Exception {
+  List<Stored> readAsMember(String group, Filter filter, Step beforeLeaving) throws Exception {
     throw new UnsupportedOperationException("groups");
   }
 

@@ -35,17 +35,18 @@ final class CommandClient extends Client {
                 read.partition(),
                 read.from(),
                 read.isolation(),
-                read.offset() < 0 ? "" : " --follow --until " + end));
+                read.offset() < 0 ? "" : " --follow --until " + end),
+        read.filter());
   }
 
   @Override
-  List<Stored> readAsMember(String group, Step beforeLeaving) throws IOException {
-    return consume("--group " + group);
+  List<Stored> readAsMember(String group, Filter filter, Step beforeLeaving) throws IOException {
+    return consume("--group " + group, filter);
   }
 
-  private List<Stored> consume(String options) throws IOException {
+  private List<Stored> consume(String options, Filter filter) throws IOException {
     return login
-        .run("consume " + topic + " --format json " + options)
+        .run("consume " + topic + " --format json " + options, filter.options())
         .lines()
         .map(JsonObject::new)
         .map(each -> Stored.of(each.getInteger("partition"), each))

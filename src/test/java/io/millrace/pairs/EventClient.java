@@ -21,8 +21,9 @@ final class EventClient extends Client {
   @Override
   List<Stored> read(Read read) throws Exception {
     String path =
-        "/v1/topics/%s?partitions=%s&from=%s&isolation=%s"
-            .formatted(topic, read.partition(), read.from(), read.isolation());
+        "/v1/topics/%s?partitions=%s&from=%s&isolation=%s%s"
+            .formatted(
+                topic, read.partition(), read.from(), read.isolation(), read.filter().parameters());
     HttpRequest request = login.http().request(path).header("Accept", "text/event-stream").build();
     List<Stored> records = new ArrayList<>();
     StringBuilder others = new StringBuilder();

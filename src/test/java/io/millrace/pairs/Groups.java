@@ -109,9 +109,11 @@ final class Groups {
   }
 
   private void checkMember(Group group) throws Exception {
+    boolean filters = trial.has(Row.FILTERS) && trial.drawn().reader().can(Can.FILTER);
+    Filter filter = filters ? new Filters(trial).draw() : Filter.NONE;
     List<Stored> expected = new ArrayList<>();
     for (Model model : trial.models()) {
-      expected.addAll(model.read(group.positions.get(model), true));
+      expected.addAll(filter.apply(model.read(group.positions.get(model), true)));
       group.positions.put(model, model.end(true));
     }
     List<Stored> read =
@@ -119,6 +121,7 @@ final class Groups {
             .reader()
             .readAsMember(
                 group.name,
+                filter,
                 () -> {
                   group.hasMember = true;
                   checkDescription(group);
@@ -126,7 +129,7 @@ final class Groups {
                   group.hasMember = false;
                 });
     assertThat(read.stream().sorted(Comparator.comparingInt(Stored::partition)))
-        .as("the records of a member")
+        .as("the records of a member with %s", filter)
         .isEqualTo(expected);
     checkDescription(group);
     checkWhy(group);

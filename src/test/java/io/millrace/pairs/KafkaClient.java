@@ -105,7 +105,7 @@ final class KafkaClient extends Client {
   }
 
   @Override
-  List<Stored> readAsMember(String group, Step beforeLeaving) throws Exception {
+  List<Stored> readAsMember(String group, Filter filter, Step beforeLeaving) throws Exception {
     String protocol = trial.oneOf("classic", "consumer");
     try (KafkaConsumer<byte[], byte[]> consumer =
         consumer("committed", "group.id", group, "group.protocol", protocol)) {

@@ -55,8 +55,13 @@ final class RequestClient extends Client {
           login
               .http()
               .get(
-                  "/v1/topics/%s/records?partition=%s&offset=%s&isolation=%s&max=7"
-                      .formatted(topic, read.partition(), asked, read.isolation()));
+                  "/v1/topics/%s/records?partition=%s&offset=%s&isolation=%s&max=7%s"
+                      .formatted(
+                          topic,
+                          read.partition(),
+                          asked,
+                          read.isolation(),
+                          read.filter().parameters()));
       records.addAll(Stored.all(read.partition(), page));
       next = page.getString("nextOffset");
     }

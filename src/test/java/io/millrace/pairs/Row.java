@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,26 +53,53 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 enum Row {
   SCHEMAS(Feature.SCHEMA_REGISTRY, KEY_SCHEMA_VALIDATION, VALUE_SCHEMA_VALIDATION) {
+    private static final String DOCUMENT =
+        """
+        {"type": "record", "name": "Document", "fields": [
+          {"name": "note", "type": ["null"]}, {"name": "size", "type": "int"}]}\
+        """;
+
+    /**
+     * Avro writes a small number as one byte, doubled. Values that are no documents begin with a
+     * branch that the union lacks: to validate them, the broker looks only at the id.
+     */
     @Override
     void prepare(Trial trial) throws IOException {
       trial.set(VALUE_SCHEMA_VALIDATION, true);
-      trial.messages().encodeValues(register(trial, "-value"));
+      IntFunction<Buffer> value = register(trial, "-value", DOCUMENT);
+      trial
+          .messages()
+          .encodeValues(
+              bytes -> value.apply(1).appendBuffer(bytes),
+              size -> value.apply(0).appendByte((byte) (2 * size)));
       if (trial.oneOf(true, false)) {
         trial.set(KEY_SCHEMA_VALIDATION, true);
-        trial.messages().encodeKeys(register(trial, "-key"));
+        IntFunction<Buffer> key = register(trial, "-key", "\"string\"");
+        trial.messages().encodeKeys(bytes -> key.apply(bytes.length()).appendBuffer(bytes));
       }
     }
 
-    private UnaryOperator<Buffer> register(Trial trial, String suffix) throws IOException {
-      String path = "/registry/subjects/" + trial.topic() + suffix + "/versions";
-      int id =
-          trial
-              .admin()
-              .http()
-              .send("POST", path, JsonObject.of("schema", "\"bytes\""))
-              .getInteger("id");
-      // The broker looks only at the id, so what follows need not be Avro.
-      return bytes -> Buffer.buffer().appendByte((byte) 0).appendInt(id).appendBuffer(bytes);
+    /** Returns the maker of a beginning: the schema's id, and a small number. */
+    private IntFunction<Buffer> register(Trial trial, String suffix, String schema)
+        throws IOException {
+      JsonObject body = JsonObject.of("schema", schema);
+      int id = trial.admin().http().send("POST", versions(trial, suffix), body).getInteger("id");
+      return number ->
+          Buffer.buffer().appendByte((byte) 0).appendInt(id).appendByte((byte) (2 * number));
+    }
+
+    private String versions(Trial trial, String suffix) {
+      return "/registry/subjects/" + trial.topic() + suffix + "/versions";
+    }
+
+    /** Another link copies the schemas, in its own time. */
+    @Override
+    void onMirror(Trial trial) {
+      Http http = trial.admin().http();
+      Trial.eventually(() -> http.get(versions(trial, "-value") + "/latest"));
+      if (trial.given(KEY_SCHEMA_VALIDATION).isPresent()) {
+        Trial.eventually(() -> http.get(versions(trial, "-key") + "/latest"));
+      }
     }
 
     @Override
@@ -395,6 +423,20 @@ enum Row {
             () -> trial.cluster().kafka().createPartitions(more).all().get(),
             ErrorCode.INVALID_PARTITIONS);
       }
+    }
+
+    /** A link does not copy the setting. */
+    @Override
+    void onMirror(Trial trial) throws IOException {
+      trial.alter(TopicSettings.KEY_INDEX_ENABLE, true);
+    }
+  },
+
+  /** The topic is also read with filters and as a table, by {@link Filters}; members filter too. */
+  FILTERS {
+    @Override
+    void act(Trial trial) throws Exception {
+      new Filters(trial).checkFollowing();
     }
   },
 

@@ -77,25 +77,30 @@ final class TcpClient extends Client {
     StartPosition start = StartPosition.earliest();
     if (read.last() > 0) {
       start = StartPosition.last(read.last());
+    } else if (read.offset() == Read.TABLE) {
+      start = StartPosition.table();
     } else if (read.offset() >= 0) {
       start =
           StartPosition.offsets(Map.of(TopicPartition.of(topic, read.partition()), read.offset()));
     }
     return toEnd(
         Subscription.partitions(topic, read.partition()).from(start),
+        read.filter(),
         Map.of("isolation.level", "read_" + read.isolation()),
         () -> {});
   }
 
   @Override
-  List<Stored> readAsMember(String group, Step beforeLeaving) throws Exception {
+  List<Stored> readAsMember(String group, Filter filter, Step beforeLeaving) throws Exception {
     return toEnd(
         Subscription.topics(topic),
+        filter,
         Map.of("group.id", group, "enable.auto.commit", "false"),
         beforeLeaving);
   }
 
-  private List<Stored> toEnd(Subscription subscription, Map<String, String> more, Step atEnd)
+  private List<Stored> toEnd(
+      Subscription subscription, Filter filter, Map<String, String> more, Step atEnd)
       throws Exception {
     Map<String, String> settings = login.settings(Listener.TCP, "auto.offset.reset", "earliest");
     settings.putAll(more);
@@ -104,7 +109,7 @@ final class TcpClient extends Client {
         Consumer.create(trial.cluster().vertx(), settings)
             .caughtUpHandler(end -> caughtUp.set(true));
     try (BlockingConsumer consumer = BlockingConsumer.of(reader)) {
-      consumer.subscribe(subscription);
+      consumer.subscribe(subscription.where(filter.where()).select(filter.select()));
       List<Stored> records = new ArrayList<>();
       boolean isDone = false;
       while (!isDone) {

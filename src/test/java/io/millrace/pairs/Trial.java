@@ -132,6 +132,9 @@ final class Trial implements AutoCloseable {
     for (Model model : models) {
       checkReads(model);
     }
+    if (has(Row.FILTERS)) {
+      new Filters(this).check();
+    }
     groups.check();
     checkFindings();
     if (has(Row.QUEUES)) {

@@ -9,17 +9,26 @@ import java.util.stream.Stream;
 /** The ways to write and to read records, and what each can do beside reading. */
 enum Way {
   KAFKA(Listener.KAFKA, KafkaClient::new, Can.WRITE, Can.COMMIT, Can.JOIN),
-  TCP(Listener.TCP, TcpClient::new, Can.WRITE, Can.COMMIT, Can.JOIN, Can.READ_LAST),
-  WEBSOCKET(Listener.HTTP, WebSocketClient::new, Can.WRITE, Can.COMMIT, Can.JOIN, Can.READ_LAST),
-  SERVER_SENT_EVENTS(Listener.HTTP, EventClient::new, Can.READ_LAST),
-  HTTP(Listener.HTTP, RequestClient::new, Can.WRITE, Can.COMMIT),
-  COMMANDS(Listener.TCP, CommandClient::new, Can.WRITE, Can.JOIN, Can.READ_LAST);
+  TCP(Listener.TCP, TcpClient::new, Can.values()),
+  WEBSOCKET(Listener.HTTP, WebSocketClient::new, Can.values()),
+  SERVER_SENT_EVENTS(Listener.HTTP, EventClient::new, Can.READ_LAST, Can.FILTER, Can.READ_TABLE),
+  HTTP(Listener.HTTP, RequestClient::new, Can.WRITE, Can.COMMIT, Can.FILTER),
+  COMMANDS(
+      Listener.TCP,
+      CommandClient::new,
+      Can.WRITE,
+      Can.JOIN,
+      Can.READ_LAST,
+      Can.FILTER,
+      Can.READ_TABLE);
 
   enum Can {
     WRITE,
     COMMIT,
     JOIN,
-    READ_LAST
+    READ_LAST,
+    FILTER,
+    READ_TABLE
   }
 
   private final Listener listener;

@@ -49,25 +49,46 @@ final class WebSocketClient extends Client {
 
   @Override
   List<Stored> read(Read read) throws Exception {
-    JsonObject subscription = subscription().put("partitions", JsonArray.of(read.partition()));
+    try (Session session = new Session(read.committed())) {
+      return session.toEnd(subscription(read), new HashMap<>());
+    }
+  }
+
+  /** Reads to the end, lets a step write, and reads on to the last record, which must pass. */
+  List<Stored> follow(Read read, Step write) throws Exception {
+    try (Session session = new Session(read.committed())) {
+      Map<Integer, Long> next = new HashMap<>();
+      List<Stored> records = session.toEnd(subscription(read), next);
+      write.run();
+      while (next.getOrDefault(read.partition(), -1L) < trial.model(read.partition()).end()) {
+        records.addAll(session.take(session.next(), next));
+      }
+      return records;
+    }
+  }
+
+  private JsonObject subscription(Read read) {
+    JsonObject subscription =
+        subscription(read.filter()).put("partitions", JsonArray.of(read.partition()));
     if (read.last() > 0) {
       subscription.put("start", "last").put("lastRecords", read.last());
+    } else if (read.offset() == Read.TABLE) {
+      subscription.put("start", "table");
     } else if (read.offset() >= 0) {
       subscription
           .put("start", "offsets")
           .put("offsets", JsonArray.of(position(read.partition(), read.offset())));
     }
-    try (Session session = new Session(read.committed())) {
-      return session.toEnd(subscription, new HashMap<>());
-    }
+    return subscription;
   }
 
   @Override
-  List<Stored> readAsMember(String group, Step beforeLeaving) throws Exception {
+  List<Stored> readAsMember(String group, Filter filter, Step beforeLeaving) throws Exception {
     try (Session session = new Session(true)) {
       Map<Integer, Long> next = new HashMap<>();
       List<Stored> records =
-          session.toEnd(subscription().put("group", group).put("autoCommitIntervalMs", 0), next);
+          session.toEnd(
+              subscription(filter).put("group", group).put("autoCommitIntervalMs", 0), next);
       // Without offsets, the server would commit what it never told the client.
       assertThat(next).as("the offsets that a member was told").isNotEmpty();
       JsonArray offsets = new JsonArray();
@@ -79,8 +100,9 @@ final class WebSocketClient extends Client {
   }
 
   /** The credit is so small that it runs out within batches. */
-  private JsonObject subscription() {
-    return JsonObject.of("streamId", 1, "topics", JsonArray.of(topic), "start", "earliest")
+  private JsonObject subscription(Filter filter) {
+    return filter
+        .addTo(JsonObject.of("streamId", 1, "topics", JsonArray.of(topic), "start", "earliest"))
         .put("creditRecords", 2)
         .put("creditBytes", 1 << 20);
   }
@@ -139,20 +161,35 @@ final class WebSocketClient extends Client {
 
     /** Reads until the stream has caught up, and notes the next offset of each partition. */
     List<Stored> toEnd(JsonObject subscription, Map<Integer, Long> next) throws Exception {
-      send("subscribe", subscription);
+      boolean isFiltered =
+          subscription.containsKey("where")
+              || subscription.containsKey("select")
+              || subscription.getString("start").equals("table");
+      send(isFiltered ? "subscribeFiltered" : "subscribe", subscription);
       List<Stored> records = new ArrayList<>();
       for (JsonObject each = next(); !each.getString("type").equals("caughtUp"); each = next()) {
-        if (each.getString("type").equals("records")) {
-          records.addAll(Stored.all(each.getInteger("partition"), each));
-          next.put(each.getInteger("partition"), Http.number(each, "nextOffset"));
-          send(
-              "credit",
-              JsonObject.of("streamId", 1)
-                  .put("records", each.getValue("creditRecords"))
-                  .put("bytes", each.getValue("creditBytes")));
-        }
+        records.addAll(take(each, next));
       }
       return records;
+    }
+
+    /** The records of a message, whose offsets are noted and whose credit is granted again. */
+    List<Stored> take(JsonObject message, Map<Integer, Long> next) throws Exception {
+      if (message.getString("type").equals("progress")) {
+        Http.objects(message, "positions")
+            .forEach(
+                each -> next.put(each.getInteger("partition"), Http.number(each, "nextOffset")));
+      }
+      if (!message.getString("type").equals("records")) {
+        return List.of();
+      }
+      next.put(message.getInteger("partition"), Http.number(message, "nextOffset"));
+      send(
+          "credit",
+          JsonObject.of("streamId", 1)
+              .put("records", message.getValue("creditRecords"))
+              .put("bytes", message.getValue("creditBytes")));
+      return Stored.all(message.getInteger("partition"), message);
     }
 
     @Override
