@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The package {@code io.millrace.test} with the jar of this build. The artifact itself, Spring, the
  * class archive and the times are checked by {@code scripts/full.d/91-test-broker.sh}.
  */
-class TestBrokerIT {
+class MillraceBrokerIT {
   private static final int PIPE_BYTES = 65_536;
 
   private static MillraceBroker fresh;
