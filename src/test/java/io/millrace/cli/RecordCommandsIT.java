@@ -277,7 +277,7 @@ class RecordCommandsIT {
     // when
     JsonNode result =
         JSON.readTree(
-            broker.done(fanout("keyed", "--http", broker.http(), "--keyed", "--partitions", "3")));
+            broker.done(fanout("lanes", "--http", broker.http(), "--keyed", "--partitions", "3")));
 
     // then
     assertThat(result.get("deliveries").asLong()).isEqualTo(50);
