@@ -9,7 +9,7 @@ public final class Main {
   private Main() {}
 
   /** Runs one command line and exits with its code, or the broker of a test. */
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) {
     if (TestMain.isMeant(arguments)) {
       new TestMain(Path.of(arguments[1])).run();
     } else {

@@ -53,12 +53,12 @@ final class TestMain {
   }
 
   /** Answers requests until the process is halted. */
-  void run() throws InterruptedException {
+  void run() {
     Runtime.getRuntime().addShutdownHook(new Thread(this::halt, "stop"));
     new Thread(this::readRequests, "test-input").start();
     TestServer server = new TestServer(directory.resolve("data"));
     while (true) {
-      List<String> request = requests.take();
+      List<String> request = nextRequest();
       try {
         if (request.get(0).equals("start")) {
           reply("ok", server.start(settings(request, 1)));
@@ -70,6 +70,15 @@ final class TestMain {
       } catch (Exception e) {
         reply("error", List.of(TestServer.describe(e)));
       }
+    }
+  }
+
+  private List<String> nextRequest() {
+    try {
+      return requests.take();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting for the test", e);
     }
   }
 
