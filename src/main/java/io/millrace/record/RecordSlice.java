@@ -55,6 +55,13 @@ public interface RecordSlice {
     }
   }
 
+  /** A copy of all its bytes on the heap. May block to read from disk. */
+  default ByteBuffer readAll() throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(sizeBytes());
+    readFully(bytes, 0);
+    return bytes.flip();
+  }
+
   /**
    * The open file with the slice's bytes, for transports that pass file descriptors to the kernel;
    * null for bytes in memory. Use it only while holding a reference.

@@ -40,10 +40,8 @@ public final class StoredRecords implements AutoCloseable {
   /** Copies a slice, which stays the caller's, to read its records. */
   public static StoredRecords of(RecordSlice slice, long fromOffset, long decompressionBudgetBytes)
       throws IOException {
-    ByteBuffer batches = ByteBuffer.allocate(slice.sizeBytes());
-    slice.readFully(batches, 0);
     return new StoredRecords(
-        batches.flip(), fromOffset, slice.nextOffset(), decompressionBudgetBytes);
+        slice.readAll(), fromOffset, slice.nextOffset(), decompressionBudgetBytes);
   }
 
   /** The offset after all records that were passed. */

@@ -99,10 +99,7 @@ final class BlockSearch {
     long first =
         query.findsAll() ? readFrom : Math.max(from, Math.min(readFrom, slice.baseOffset()));
     long end = Math.min(to, slice.nextOffset());
-    RecordSlice visible = CommittedSlice.of(read, slice);
-    ByteBuffer batches = ByteBuffer.allocate(visible.sizeBytes());
-    visible.readFully(batches, 0);
-    batches.flip();
+    ByteBuffer batches = CommittedSlice.of(read, slice).readAll();
     for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
       if (BatchHeader.nextOffset(batches, at) > first && !BatchHeader.isControl(batches, at)) {
         searchBatch(batches, at, first, end);
@@ -140,6 +137,14 @@ final class BlockSearch {
     records++;
     long order = query.order(record.timestampMs());
     furthest = Math.max(furthest, order);
+    if (!query.filter().isEverything()) {
+      filter(record, order);
+    } else if (matches(record)) {
+      addHit(record, order);
+    }
+  }
+
+  private void filter(RecordReader record, long order) {
     RecordFields fields = query.filter().fieldsOf(record, filterDecoder);
     if (query.filter().matches(fields) && matches(record)) {
       try (RecordReader selected = RecordReader.of(query.filter().batchOf(fields), 0, 0)) {

@@ -217,7 +217,7 @@ final class RecordReads {
       }
     }
 
-    private void onRecords(ReadResult result, @Nullable RecordSlice visible) {
+    private void onRecords(ReadResult result, @Nullable RecordSlice visible) throws IOException {
       if (visible != null && visible.sizeBytes() == 0) {
         offset = Math.max(offset, visible.nextOffset());
         if (waits || offset < result.lastStableOffset()) {
@@ -226,7 +226,7 @@ final class RecordReads {
         }
       }
       memory.requireRoom();
-      ByteBuffer batches = visible == null ? ByteBuffer.allocate(0) : bytes(visible);
+      ByteBuffer batches = visible == null ? ByteBuffer.allocate(0) : visible.readAll();
       long end = visible == null ? offset : visible.nextOffset();
       answer.complete(json(head(result), result, batches, offset, end));
     }
@@ -310,16 +310,6 @@ final class RecordReads {
               .formatted(gap.fromOffset(), gap.toOffset()));
     }
     ByteBufUtil.writeAscii(json, all.toString());
-  }
-
-  private static ByteBuffer bytes(RecordSlice slice) {
-    ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
-    try {
-      slice.readFully(bytes, 0);
-    } catch (IOException e) {
-      throw unreadable(e);
-    }
-    return bytes.flip();
   }
 
   private static StreamException unreadable(IOException cause) {

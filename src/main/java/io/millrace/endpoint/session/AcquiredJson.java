@@ -53,10 +53,8 @@ final class AcquiredJson implements AutoCloseable {
   }
 
   private static ByteBuffer read(RecordSlice slice) {
-    ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
     try {
-      slice.readFully(bytes, 0);
-      return bytes.flip();
+      return slice.readAll();
     } catch (IOException e) {
       LoggerFactory.getLogger(AcquiredJson.class).warn("cannot read records of a queue", e);
       return ByteBuffer.allocate(0); // All of its records are unreadable.

@@ -25,9 +25,7 @@ public record StoredBatches(ByteBuffer bytes, List<AbortedTransaction> aborted) 
       throw new IOException(damaged.reason());
     } else if (outcome instanceof ReadOutcome.Batches batches) {
       try {
-        ByteBuffer bytes = ByteBuffer.allocate(batches.slice().sizeBytes());
-        batches.slice().readFully(bytes, 0);
-        return new StoredBatches(bytes.flip(), batches.aborted());
+        return new StoredBatches(batches.slice().readAll(), batches.aborted());
       } finally {
         batches.slice().release();
       }

@@ -29,6 +29,7 @@ import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.CompressionType;
@@ -264,16 +265,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
 
   /** Appends one batch of records, each {@code key=value}, or a key alone for a tombstone. */
   void appendKeyed(TopicImage topic, int partition, String... records) {
-    RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
-    for (String record : records) {
-      String[] parts = record.split("=", 2);
-      builder.append(
-          1_000,
-          parts[0].getBytes(StandardCharsets.UTF_8),
-          parts.length == 1 ? null : parts[1].getBytes(StandardCharsets.UTF_8),
-          List.of());
-    }
-    log(topic, partition).append(builder.build());
+    log(topic, partition).append(TestBatches.keyed(records));
     wake();
   }
 

@@ -34,12 +34,10 @@ final class ConvertedRecords {
       return result;
     }
     try {
-      ByteBuffer batches = ByteBuffer.allocate(slice.sizeBytes());
-      slice.readFully(batches, 0);
       return new ReadResult(
           result.error(),
           result.reason(),
-          Optional.of(BufferSlice.of(converted(batches.flip(), converter))),
+          Optional.of(BufferSlice.of(converted(slice.readAll(), converter))),
           result.highWatermark(),
           result.logStartOffset(),
           result.leaderEpoch(),
