@@ -19,7 +19,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's lookup of the latest record of a key. A record that its ticket hides is absent.
+ * A client's lookup of the latest record of a key. Tickets and selections are refused.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -31,9 +31,9 @@ public final class KeyLookup {
 
   /**
    * @param access of a client that may read the topic, {@link ClientAccess#filteringKeys}
-   * @param select paths to which the value is reduced; null for all of it
+   * @param select must be null
    * @param timeoutMs 0 for the default
-   * @throws StreamException INVALID_REQUEST if {@code select} is invalid
+   * @throws StreamException INVALID_REQUEST for a ticket or a {@code select}
    */
   public KeyLookup(
       SessionLoop loop,
