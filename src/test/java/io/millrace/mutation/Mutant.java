@@ -44,6 +44,7 @@ public record Mutant(String name, String source, String original, String mutated
   private static final Path ROOT = Path.of("src/main/java/io/millrace");
   private static final List<String> RELOADED =
       List.of(
+          "io.millrace.bus.",
           "io.millrace.log.",
           "io.millrace.partition.",
           "io.millrace.replication.",

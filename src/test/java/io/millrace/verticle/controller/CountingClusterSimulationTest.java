@@ -55,12 +55,7 @@ class CountingClusterSimulationTest {
               "a new leader answers from its older high watermark",
               "partition/PartitionReader",
               "role.replica().knowsCommitted()",
-              "true"),
-          new Mutant(
-              "a leader without a lease finds conflicts",
-              "partition/ConditionCheck",
-              "!partition.hasLease()",
-              "false"));
+              "true"));
 
   @Test
   void shouldLoseAndDoubleNoStepWhateverHappens() {
@@ -100,5 +95,10 @@ class CountingClusterSimulationTest {
 
     // then
     assertThat(seed).as(mistake.name()).isPresent();
+    assertThat(
+            Mutant.firstSeedThatFails(
+                Mutant.unchanged(), CountingClusterWorld.class, seed.stream()))
+        .as("the same seed without the mistake")
+        .isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.mutation.Mutant;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,8 +21,8 @@ class TransactionalClusterSimulationTest {
   private static final int SEEDS = Integer.getInteger("millrace.cluster.transactional.seeds", 10);
   private static final long FIRST = Long.getLong("millrace.cluster.first", 0);
 
-  /** A seed that finds a mistake which few others find; a change of the simulation outdates it. */
-  private static final long OF_RARE_MISTAKE = 27;
+  /** Seeds that find mistakes which few others find; a change of the simulation outdates them. */
+  private static final long[] OF_RARE_MISTAKES = {27, 51};
 
   @Test
   void shouldKeepTransactionsWholeWhateverHappens() {
@@ -63,10 +64,13 @@ class TransactionalClusterSimulationTest {
   @ParameterizedTest
   @MethodSource("mistakes")
   void shouldFindTheMistake(Mutant mistake) throws IOException {
-    LongStream seeds = LongStream.concat(LongStream.of(OF_RARE_MISTAKE), LongStream.range(0, 200));
+    LongStream seeds = LongStream.concat(LongStream.of(OF_RARE_MISTAKES), LongStream.range(0, 200));
     ClassLoader loader = mistake.loadWith(List.of(ClusterMutationSimulationTest.WITHOUT_KEYS));
-    assertThat(Mutant.firstSeedThatFails(loader, TransactionalClusterWorld.class, seeds))
-        .as(mistake.name())
-        .isPresent();
+    OptionalLong seed = Mutant.firstSeedThatFails(loader, TransactionalClusterWorld.class, seeds);
+    assertThat(seed).as(mistake.name()).isPresent();
+    ClassLoader right = ClusterMutationSimulationTest.WITHOUT_KEYS.load();
+    assertThat(Mutant.firstSeedThatFails(right, TransactionalClusterWorld.class, seed.stream()))
+        .as("the same seed without the mistake")
+        .isEmpty();
   }
 }
