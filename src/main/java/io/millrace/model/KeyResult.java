@@ -7,8 +7,7 @@ import java.util.List;
  * The result of looking up keys in one partition; see {@link KeyOffsets}.
  *
  * @param reason what was wrong and what was expected; empty if nothing was
- * @param batch if it was asked for and the first key is present, a batch with only that key's
- *     latest record; otherwise no bytes
+ * @param batch a batch with only the first key's latest record, if that was read; else no bytes
  */
 public record KeyResult(
     ErrorCode error, String reason, long indexedEndOffset, List<Long> offsets, ByteBuffer batch) {
@@ -20,6 +19,11 @@ public record KeyResult(
 
   public static KeyResult failed(ErrorCode error, String reason) {
     return new KeyResult(error, reason, -1, List.of(), NO_BATCH);
+  }
+
+  /** Whether the first key that was asked for is present. */
+  public boolean hasFirstKey() {
+    return !offsets.isEmpty() && offsets.get(0) != KeyOffsets.ABSENT;
   }
 
   public KeyResult withBatch(ByteBuffer record) {

@@ -110,37 +110,23 @@ public final class BusKeyClient implements KeyClient {
   @Override
   public Future<LatestRecord> latest(
       TopicImage topic, OptionalInt partition, ByteBuffer key, long deadlineNanos) {
-    List<OpaqueBytes> keys = List.of(copy(key));
+    Question question = new Question(List.of(copy(key)), true, deadlineNanos);
     return partitionsOf(topic, partition)
-        .compose(partitions -> latest(partitions, keys, deadlineNanos));
+        .compose(partitions -> ask(partitions, question, 1).map(all -> latest(partitions, all)));
   }
 
-  /** Of several partitions only the offsets are asked for, so that at most one record is read. */
-  private Future<LatestRecord> latest(
-      List<PartitionId> partitions, List<OpaqueBytes> key, long deadlineNanos) {
-    boolean withRecord = partitions.size() == 1;
-    return ask(partitions, new Question(key, withRecord, deadlineNanos), 1)
-        .compose(
-            results -> {
-              List<PartitionId> having =
-                  IntStream.range(0, results.size())
-                      .filter(i -> results.get(i).offsets().get(0) != KeyOffsets.ABSENT)
-                      .mapToObj(partitions::get)
-                      .toList();
-              if (having.isEmpty()) {
-                return Future.succeededFuture(new LatestRecord.Absent());
-              } else if (having.size() > 1) {
-                return Future.succeededFuture(
-                    new LatestRecord.Ambiguous(
-                        having.stream().map(PartitionId::partition).toList()));
-              }
-              KeyResult only = results.get(0);
-              return withRecord
-                  ? Future.succeededFuture(
-                      new LatestRecord.Found(
-                          having.get(0).partition(), only.offsets().get(0), only.batch()))
-                  : latest(having, key, deadlineNanos);
-            });
+  private static LatestRecord latest(List<PartitionId> partitions, List<KeyResult> results) {
+    List<Integer> having =
+        IntStream.range(0, results.size())
+            .filter(i -> results.get(i).hasFirstKey())
+            .boxed()
+            .toList();
+    List<Integer> numbers = having.stream().map(i -> partitions.get(i).partition()).toList();
+    if (having.size() != 1) {
+      return having.isEmpty() ? new LatestRecord.Absent() : new LatestRecord.Ambiguous(numbers);
+    }
+    KeyResult only = results.get(having.get(0));
+    return new LatestRecord.Found(numbers.get(0), only.offsets().get(0), only.batch());
   }
 
   private static Future<List<PartitionId>> partitionsOf(TopicImage topic, OptionalInt partition) {

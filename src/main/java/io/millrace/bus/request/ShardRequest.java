@@ -158,7 +158,8 @@ public sealed interface ShardRequest extends BusMessage {
    * Looks up the latest offsets of keys in each of the partitions; answered by {@link
    * ShardReply.KeysFound}.
    *
-   * @param withRecord whether the first key's record is wanted as well
+   * @param withRecord whether the first key's record is wanted as well; a shard reads it only if no
+   *     other of its partitions has the key
    */
   record FindKeys(
       long correlationId,

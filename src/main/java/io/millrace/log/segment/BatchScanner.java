@@ -19,6 +19,7 @@ final class BatchScanner {
   static final int MAX_STEP_BYTES = 1 << 20;
 
   private static final int CRC_STEP_BYTES = 256 * 1024;
+  private static final int SMALL_CRC_STEP_BYTES = 32 * 1024;
   private static final int HEADER_STEP_BYTES = 4 * 1024;
 
   /** The result of {@link #next()}. */
@@ -43,13 +44,13 @@ final class BatchScanner {
   private String damage = "";
   private boolean incomplete;
 
-  private BatchScanner(DiskFile file, long from, long end, long expectedOffset, boolean checkCrc) {
+  private BatchScanner(
+      DiskFile file, long from, long end, long expectedOffset, boolean checkCrc, int step) {
     this.file = file;
     this.position = from;
     this.end = end;
     this.expectedOffset = expectedOffset;
     this.checkCrc = checkCrc;
-    int step = checkCrc ? CRC_STEP_BYTES : HEADER_STEP_BYTES;
     this.window =
         ByteBuffer.allocate((int) Math.max(BatchHeader.SIZE_BYTES, Math.min(step, end - from)));
     this.window.limit(0);
@@ -57,12 +58,19 @@ final class BatchScanner {
 
   /** Creates a scan that verifies the CRC of every batch. */
   static BatchScanner checking(DiskFile file, long from, long end, long expectedOffset) {
-    return new BatchScanner(file, from, end, expectedOffset, true);
+    return checking(file, from, end, expectedOffset, CRC_STEP_BYTES);
+  }
+
+  /** The same for a reader of only about so many bytes, who is spared a large buffer. */
+  static BatchScanner checking(
+      DiskFile file, long from, long end, long expectedOffset, int wantedBytes) {
+    int step = Math.max(SMALL_CRC_STEP_BYTES, Math.min(wantedBytes, CRC_STEP_BYTES));
+    return new BatchScanner(file, from, end, expectedOffset, true, step);
   }
 
   /** Creates a scan that reads headers only; its results are hints until the CRC is verified. */
   static BatchScanner headersOnly(DiskFile file, long from, long end, long expectedOffset) {
-    return new BatchScanner(file, from, end, expectedOffset, false);
+    return new BatchScanner(file, from, end, expectedOffset, false, HEADER_STEP_BYTES);
   }
 
   /** Compares the batches' epochs with this table as well. */

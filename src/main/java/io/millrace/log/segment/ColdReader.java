@@ -106,7 +106,7 @@ final class ColdReader implements LogTask<ReadOutcome> {
     }
     BatchPosition start = found.place().get();
     BatchScanner scanner =
-        BatchScanner.checking(file, start.position(), view.sizeBytes(), start.offset())
+        BatchScanner.checking(file, start.position(), view.sizeBytes(), start.offset(), maxBytes)
             .withEpochs(view.epochs());
     Step step = scanner.next();
     boolean passed = false;

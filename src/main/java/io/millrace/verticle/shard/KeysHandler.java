@@ -19,12 +19,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The handler of key lookups; the record of a key is cut out of its batch on the read pool. */
 final class KeysHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeysHandler.class);
+  private static final KeyResult REMOVED =
+      KeyResult.failed(
+          ErrorCode.KEY_INDEX_BEHIND, "the key's record was removed after it was looked up; retry");
 
   private final ShardPartitions partitions;
   private final KeyIndexScheduler indexes;
@@ -52,16 +56,19 @@ final class KeysHandler {
     PendingResults results = new PendingResults(request);
     for (int i = 0; i < request.partitions().size(); i++) {
       int position = i;
-      find(request, request.partitions().get(i), digests, result -> results.set(position, result));
+      find(
+          request.partitions().get(i),
+          digests,
+          request.deadlineNanos(),
+          result -> results.set(position, result));
     }
   }
 
   private void find(
-      ShardRequest.FindKeys request, PartitionId id, long[] digests, Consumer<KeyResult> whenDone) {
+      PartitionId id, long[] digests, long deadlineNanos, Consumer<KeyResult> whenDone) {
     Partition partition = partitions.get(id).map(HostedPartition::partition).orElse(null);
     if (partition == null) {
-      MissingPartitionError error = MissingPartitionError.of(partitions, id);
-      whenDone.accept(KeyResult.failed(error.error(), error.reason()));
+      whenDone.accept(missing(id));
       return;
     }
     KeyIndex index = partition.keyIndex();
@@ -70,23 +77,23 @@ final class KeysHandler {
       whenDone.accept(KeyResult.failed(ErrorCode.INVALID_REQUEST, reason));
       return;
     }
-    index.find(
-        digests,
-        request.deadlineNanos(),
-        found -> {
-          if (request.withRecord() && !found.offsets().isEmpty() && found.offsets().get(0) >= 0) {
-            read(partition, ByteBuffer.wrap(request.keys().get(0).array()), found, whenDone);
-          } else {
-            whenDone.accept(found);
-          }
-        });
+    index.find(digests, deadlineNanos, whenDone);
     if (index.hasLookups()) {
       indexes.readForLookups(partition);
     }
   }
 
-  private void read(
-      Partition partition, ByteBuffer key, KeyResult found, Consumer<KeyResult> whenDone) {
+  private KeyResult missing(PartitionId id) {
+    MissingPartitionError error = MissingPartitionError.of(partitions, id);
+    return KeyResult.failed(error.error(), error.reason());
+  }
+
+  private void read(PartitionId id, ByteBuffer key, KeyResult found, Consumer<KeyResult> whenDone) {
+    Partition partition = partitions.get(id).map(HostedPartition::partition).orElse(null);
+    if (partition == null) {
+      whenDone.accept(missing(id));
+      return;
+    }
     if (!tasks.hasRoom(Tasks.Pool.READ)) {
       whenDone.accept(KeyResult.failed(ErrorCode.THROTTLED, OffsetsHandler.TOO_MANY_READS));
       return;
@@ -96,17 +103,7 @@ final class KeysHandler {
     tasks.run(
         Tasks.Pool.READ,
         () -> recordAt(StoredBatches.load(outcome).bytes(), offset, key),
-        record ->
-            whenDone.accept(
-                record
-                    .map(found::withBatch)
-                    .orElseGet(
-                        () ->
-                            KeyResult.failed(
-                                ErrorCode.KEY_INDEX_BEHIND,
-                                "the key's record at offset "
-                                    + offset
-                                    + " was removed after it was looked up; retry"))),
+        record -> whenDone.accept(record.map(found::withBatch).orElse(REMOVED)),
         failure -> {
           LOGGER.warn(
               "cannot read the record of a key: topic={} partition={} offset={} cause={}",
@@ -154,10 +151,29 @@ final class KeysHandler {
 
     void set(int position, KeyResult result) {
       results[position] = result;
-      if (--missing == 0) {
-        outbox.reply(
-            request.replyTo(), new ShardReply.KeysFound(request.correlationId(), List.of(results)));
+      if (--missing > 0) {
+        return;
       }
+      int[] having =
+          IntStream.range(0, results.length).filter(i -> results[i].hasFirstKey()).toArray();
+      if (request.withRecord() && having.length == 1) {
+        int only = having[0];
+        read(
+            request.partitions().get(only),
+            ByteBuffer.wrap(request.keys().get(0).array()),
+            results[only],
+            withRecord -> {
+              results[only] = withRecord;
+              reply();
+            });
+      } else {
+        reply();
+      }
+    }
+
+    private void reply() {
+      outbox.reply(
+          request.replyTo(), new ShardReply.KeysFound(request.correlationId(), List.of(results)));
     }
   }
 }
