@@ -18,12 +18,11 @@ start_ms=$((($(date +%s) + 3600) * 1000))
 
 node_command() { printf '%s\n' env "LD_PRELOAD=$NODES_DIR/wall-clock.so" "WALL_CLOCK_FILE=$NODES_DIR/clock"; }
 step() { queue_program ScheduledRecords "$(addresses kafka 1)" "$NODES_DIR" "$RECORDS" "$start_ms" "$@"; }
-heap_bytes() { jcmd -J-XX:TieredStopAtLevel=1 "$(node_pid 1)" GC.class_histogram | awk 'END { print $NF }'; }
 
 # measure WHEN
 measure() {
   local heap estimate
-  heap=$(heap_bytes)
+  heap=$(heap_bytes 1)
   estimate=$(ask 1 /metrics | awk '$1 == "millrace_state_memory_used_bytes" { printf "%d", $2 }')
   say "$1: estimate $((estimate / 1000000)) MB, real $(((heap - empty_heap) / 1000000)) MB, whole heap $((heap / 1000000)) MB"
   [[ $((heap - empty_heap)) -le $((estimate + NOISE_BYTES)) ]] || { say 'the estimate is too low' && return 1; }
@@ -33,7 +32,7 @@ compile_queue_programs
 cc -shared -fPIC -O1 -o "$NODES_DIR/wall-clock.so" scripts/lib/wall-clock.c -ldl
 echo 0 >"$NODES_DIR/clock"
 start_nodes 1 1
-empty_heap=$(heap_bytes)
+empty_heap=$(heap_bytes 1)
 step send
 measure 'all are scheduled'
 for count in $((RECORDS / 2)) "$RECORDS"; do

@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
 # Grows each kind of state to its refusal on a broker with the memory that it is shipped with, restarts the broker, deletes the state and
 # grows it again. The estimates must cover the real heap, and ten times the state must take at most ten times the time and memory.
-#   scripts/full.d/92-state-budget.sh [KIND...]   offsets, groups, classic-groups, queues, transactions, schemas, topics, partitions, cluster; all by default
+#   scripts/full.d/92-state-budget.sh [KIND...]   offsets, groups, classic-groups, queues, transactions, schemas, topics, partitions, keys, cluster; all by default
 # STATE_BYTES sets a smaller budget, for a short run.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 BASE_PORT=${BASE_PORT:-27300}
 source scripts/lib/local-run.sh
+source scripts/lib/key-run.sh
 require_run
 
 kinds=("$@")
-[[ $# -gt 0 ]] || kinds=(offsets groups classic-groups queues transactions schemas topics partitions cluster)
+[[ $# -gt 0 ]] || kinds=(offsets groups classic-groups queues transactions schemas topics partitions keys cluster)
 NODES_ALONE=yes
 mkdir "$NODES_DIR/classes"
 javac -nowarn -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java
@@ -59,9 +60,35 @@ cluster() {
   rm -rf "$(node_data 1)"
 }
 
+# A key index is not refused at its limit, but dropped.
+keys() {
+  local noise=4000000 limit budget empty real estimate
+  compile_key_programs
+  restart
+  limit=$(metric 1 millrace_key_index_memory_limit_bytes)
+  budget=$(metric 1 millrace_state_memory_limit_bytes)
+  [[ $limit -le $budget ]] || limit=$budget
+  send_topic POST prices '{"partitions":1}'
+  key_program ManyKeys "$(bootstrap 1)" $((limit / 56)) 0 write
+  empty=$(heap_bytes 1)
+  send_topic PATCH prices '{"settings":{"key.index.enable":"true"}}'
+  await_that 60 "$((limit / 56)) keys are indexed" index_has 1 $((limit / 56))
+  real=$(($(heap_bytes 1) - empty))
+  estimate=$(metric 1 'millrace_state_memory_bytes{kind="keys"}')
+  say "keys: estimate $((estimate / 1000000)) MB, real $((real / 1000000)) MB"
+  [[ $real -le $((estimate + noise)) ]]
+  key_program ManyKeys "$(bootstrap 1)" $((limit / 30)) 0 write
+  await_that 30 'the index is dropped, and the writes went on' index_has 1 0
+  [[ $(ask 1 /v1/topics/prices/keys/instrument-1) == *KEY_INDEX_FULL* && $(ask 1 /v1/problems) == *key-index-full* ]]
+  [[ $(heap_bytes 1) -le $((empty + noise)) ]] || { say 'the heap is not released' && return 1; }
+  say 'keys held'
+  kill_node 1
+  rm -rf "$(node_data 1)"
+}
+
 for kind in "${kinds[@]}"; do
-  if [[ $kind == cluster ]]; then
-    cluster
+  if [[ $kind == cluster || $kind == keys ]]; then
+    "$kind"
     continue
   fi
   restart

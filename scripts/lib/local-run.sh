@@ -80,6 +80,9 @@ await_that() {
   say "$what (after $((SECONDS - began)) s)"
 }
 
+# heap_bytes I: what is alive on the heap of node I.
+heap_bytes() { jcmd -J-XX:TieredStopAtLevel=1 "$(node_pid "$1")" GC.class_histogram | awk 'END { print $NF }'; }
+
 # cluster_says I FILTER: whether a jq filter holds of the cluster as node I sees it.
 cluster_says() { ask "$1" /v1/cluster | jq -e "$2" >/dev/null 2>&1; }
 
