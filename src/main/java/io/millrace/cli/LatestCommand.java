@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  millrace latest prices ACME",
-      "  millrace latest orders 17 --format raw",
+      "  millrace latest orders 17 --select state --format raw",
       "",
       "It fails if the key is absent or deleted."
     })
@@ -56,7 +56,6 @@ final class LatestCommand implements Callable<Integer> {
   @Option(
       names = "--select",
       paramLabel = "PATHS",
-      hidden = true, // The broker refuses it.
       description = "Only these fields of the value, separated by commas.")
   private @Nullable String select;
 

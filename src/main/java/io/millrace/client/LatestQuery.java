@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key its remaining bytes, which must not change until the answer
  * @param partition where to look; {@link ProducerRecord#ANY_PARTITION} for all partitions
- * @param select as in a {@link Subscription}; the broker refuses any with INVALID_REQUEST
+ * @param select as in a {@link Subscription}
  */
 public record LatestQuery(String topic, ByteBuffer key, int partition, @Nullable String select) {
   public static LatestQuery of(String topic, ByteBuffer key) {

@@ -103,7 +103,7 @@ export interface Subscription {
 export interface LatestOptions {
   /** By default all are asked; if several have the key, the error is KEY_IN_SEVERAL_PARTITIONS. */
   partition?: number;
-  /** As in a Subscription; the broker refuses any with INVALID_REQUEST. */
+  /** As in a Subscription. */
   select?: string | string[];
 }
 

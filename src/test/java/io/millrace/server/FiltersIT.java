@@ -211,8 +211,7 @@ class FiltersIT {
   @Test
   void shouldHoldATicketToItsConditionOnEveryRoute() throws Exception {
     // given
-    String bearer =
-        "Bearer " + broker.post("/v1/tickets", ticket("value.owner = 7")).getString("ticket");
+    String bearer = bearer("value.owner = 7");
     String any = where("key IS NOT NULL OR key IS NULL");
 
     // when
@@ -233,5 +232,71 @@ class FiltersIT {
     for (String route : List.of("/v1/topics/orders/find", "/v1/cluster")) {
       assertThat(get(route, bearer).statusCode()).as(route).isIn(403, 404);
     }
+  }
+
+  @Test
+  void shouldLookUpPartsOfAValueAndNothingThatATicketHides() throws Exception {
+    // given
+    String bearer = bearer("value.owner = 7");
+    String keys = "/v1/topics/orders/keys/";
+
+    // when
+    JsonObject own = new JsonObject(lines(get(keys + "k2?select=sum", bearer)).get(0));
+    HttpResponse<Stream<String>> hidden = get(keys + "k1", bearer);
+
+    // then
+    assertThat(own.getString("value")).isEqualTo("{\"sum\":3}");
+    assertThat(own.getString("offset")).isEqualTo("2");
+    assertThat(broker.get(keys + "k1?select=owner").getString("value")).isEqualTo("{\"owner\":8}");
+    assertThat(hidden.statusCode()).isEqualTo(404);
+    assertThat(lines(hidden)).isEqualTo(lines(get(keys + "never", bearer)));
+    assertThat(lines(get(keys + "k2?select=a..b", bearer)).get(0)).contains("select, column 3");
+  }
+
+  @Test
+  void shouldNotTellATicketOfHiddenRecordsInOtherPartitionsOrInAConflict() throws Exception {
+    // given
+    String topic = "/v1/topics/spread";
+    broker.post(topic, "{\"partitions\":3,\"settings\":{\"key.index.enable\":\"true\"}}");
+    int[] owners = {8, 7, 9};
+    for (int partition = 0; partition < owners.length; partition++) {
+      broker.post(topic + "/records", ownedBy(owners[partition], partition));
+    }
+
+    // when
+    String one = bearer("value.owner = 7");
+    JsonObject found = new JsonObject(lines(get(topic + "/keys/k", one)).get(0));
+
+    // then
+    assertThat(found.getInteger("partition")).isOne();
+    assertThat(get(topic + "/keys/k", bearer("value.owner = 1")).statusCode()).isEqualTo(404);
+    assertThat(lines(get(topic + "/keys/k", bearer("value.owner > 7"))).get(0))
+        .contains("KEY_IN_SEVERAL_PARTITIONS", "[0, 2]");
+    assertThat(conflict(topic, one, 0))
+        .contains("\"actualOffset\":\"-1\"")
+        .doesNotContain("at offset");
+    assertThat(conflict(topic, one, 1)).contains("\"actualOffset\":\"0\"");
+  }
+
+  private static String bearer(String condition) throws Exception {
+    return "Bearer " + broker.post("/v1/tickets", ticket(condition)).getString("ticket");
+  }
+
+  private static String ownedBy(int owner, int partition) {
+    String value = JsonObject.of("owner", owner).encode();
+    return JsonArray.of(JsonObject.of("key", "k", "value", value, "partition", partition)).encode();
+  }
+
+  /** The answer to a write that expects the key at an offset that it never had. */
+  private static String conflict(String topic, String bearer, int partition) throws Exception {
+    HttpResponse<String> answer =
+        CLIENT.send(
+            HttpRequest.newBuilder(broker.uri(topic + "/records?ifKeyOffset=99"))
+                .headers("Authorization", bearer, "Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(ownedBy(7, partition)))
+                .build(),
+            HttpResponse.BodyHandlers.ofString());
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(409);
+    return answer.body();
   }
 }

@@ -27,7 +27,7 @@ import java.util.OptionalInt;
 
 /**
  * One produceIf request. A conflict tells a key's offset, so that condition needs the right to
- * read. A ticket's conflict needs a {@link KeyLookup}, which refuses it.
+ * read, and a key that the client's ticket hides is reported as absent.
  *
  * <p>Threading: its session's.
  */

@@ -6,20 +6,24 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.LatestRecord.Found;
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.record.BufferSlice;
 import io.millrace.record.RecordReader;
+import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's lookup of the latest record of a key. Tickets and selections are refused.
+ * A client's lookup of the latest record of a key. A record that its ticket hides is absent.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -27,13 +31,14 @@ public final class KeyLookup {
   private final SessionLoop loop;
   private final ClientAccess access;
   private final TopicImage topic;
+  private final Query query;
   private final long deadlineNanos;
 
   /**
    * @param access of a client that may read the topic, {@link ClientAccess#filteringKeys}
-   * @param select must be null
+   * @param select paths to which the value is reduced; null for all of it
    * @param timeoutMs 0 for the default
-   * @throws StreamException INVALID_REQUEST for a ticket or a {@code select}
+   * @throws StreamException INVALID_REQUEST if {@code select} is invalid
    */
   public KeyLookup(
       SessionLoop loop,
@@ -44,10 +49,7 @@ public final class KeyLookup {
     this.loop = loop;
     this.access = access;
     this.topic = topic;
-    if (select != null || access.identity().scope() != null) {
-      throw new StreamException(
-          ErrorCode.INVALID_REQUEST, "lookups take neither select nor tickets");
-    }
+    this.query = Query.of(null, select).within(access.identity().scope());
     this.deadlineNanos = Request.deadline(loop, timeoutMs);
   }
 
@@ -80,12 +82,55 @@ public final class KeyLookup {
         .compose(
             latest -> {
               if (latest instanceof Found found) {
-                return Future.succeededFuture(Optional.of(found));
+                return filtered(found);
               } else if (latest instanceof LatestRecord.Ambiguous several) {
-                return Future.failedFuture(inSeveral(several.partitions()));
+                return onlyVisible(key, several.partitions());
               }
               return Future.succeededFuture(Optional.empty());
             });
+  }
+
+  private Future<Optional<Found>> filtered(Found found) {
+    if (query.isEverything()) {
+      return Future.succeededFuture(Optional.of(found));
+    }
+    long offset = found.offset();
+    RecordSlice record = BufferSlice.covering(found.batch(), offset, offset + 1, 1);
+    return loop.scans()
+        .scan(new Scan(query, access, topic.name(), record, offset, 1, Integer.MAX_VALUE))
+        .map(
+            left -> {
+              if (left.damagedEndOffset() >= 0) {
+                throw new StreamException(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "the key's record is damaged, or too large to be filtered");
+              }
+              return left.records() == 0
+                  ? Optional.empty()
+                  : Optional.of(new Found(found.partition(), offset, left.batch()));
+            });
+  }
+
+  /** The record of a key that is in several partitions; a ticket may hide it in some, or in all. */
+  private Future<Optional<Found>> onlyVisible(ByteBuffer key, List<Integer> partitions) {
+    if (!access.identity().isLimitedToRecords()) {
+      return Future.failedFuture(inSeveral(partitions));
+    }
+    Future<List<Found>> all = Future.succeededFuture(List.of());
+    for (int partition : partitions) {
+      all =
+          all.compose(
+              before ->
+                  before.size() > 1
+                      ? Future.succeededFuture(before)
+                      : visible(key, OptionalInt.of(partition))
+                          .map(one -> Stream.concat(before.stream(), one.stream()).toList()));
+    }
+    return all.compose(
+        found ->
+            found.size() > 1
+                ? Future.failedFuture(inSeveral(found.stream().map(Found::partition).toList()))
+                : Future.succeededFuture(found.stream().findFirst()));
   }
 
   private StreamException inSeveral(List<Integer> partitions) {
