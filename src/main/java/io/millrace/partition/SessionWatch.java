@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -90,7 +91,11 @@ public final class SessionWatch<E> {
 
   /** The entries of the changed partitions, in the order of their first change. */
   public List<E> changed() {
-    return changed.isEmpty() ? List.of() : changed.stream().map(place -> place.entry).toList();
+    List<E> entries = new ArrayList<>(changed.size());
+    for (Place place : changed) {
+      entries.add(place.entry);
+    }
+    return entries;
   }
 
   /** The number of changes so far. */

@@ -55,6 +55,10 @@ public abstract class EndpointFixture implements AutoCloseable {
   public final MemoryBudget memory;
   public final OutgoingMemory outgoing;
   public final ListenerServices listener;
+
+  /** The clock of the listener. */
+  public final SkippingTime time = new SkippingTime();
+
   private String deployment = "";
   public ListenerVerticle deployed;
 
@@ -74,13 +78,7 @@ public abstract class EndpointFixture implements AutoCloseable {
             new AccessJournal(events::add));
     listener =
         new ListenerServices(
-            settings,
-            limits,
-            connections,
-            logins,
-            quotas.node(TimeSource.SYSTEM),
-            metrics,
-            TimeSource.SYSTEM);
+            settings, limits, connections, logins, quotas.node(TimeSource.SYSTEM), metrics, time);
   }
 
   /** What stream sessions of the endpoint depend on. */

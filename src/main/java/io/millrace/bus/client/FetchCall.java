@@ -189,7 +189,7 @@ final class FetchCall implements PartitionClient.Waiting {
         new ArrayList<>(Collections.nCopies(request.entries().size(), null));
     for (FetchPart part : parts) {
       part.handOver(results, news);
-      isWatched &= !part.port.remote();
+      isWatched &= part.isSessionWatched();
     }
     parts.forEach(FetchPart::drop);
     if (callback != null) {

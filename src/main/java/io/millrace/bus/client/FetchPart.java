@@ -17,6 +17,7 @@ final class FetchPart extends ShardCall {
   private final ShardSplit<FetchRequest.Entry> split;
   private List<ReadResult> results = List.of();
   private List<FetchRequest.Entry> sessionNews = List.of();
+  private boolean isSessionWatched;
   private boolean gathered;
   private boolean watching;
   private boolean news;
@@ -48,6 +49,11 @@ final class FetchPart extends ShardCall {
                   deadlineNanos());
           return session == null ? read : new ShardRequest.SessionRead(read, session);
         });
+  }
+
+  /** Whether the shard has answered for the session, and so keeps watching it. */
+  boolean isSessionWatched() {
+    return isSessionWatched;
   }
 
   boolean isWatching() {
@@ -131,6 +137,7 @@ final class FetchPart extends ShardCall {
   void replied(BusReply reply) {
     if (reply instanceof ShardReply.SessionReadDone inSession) {
       sessionNews = inSession.news();
+      isSessionWatched = true;
       replied(inSession.done());
     } else if (reply instanceof ShardReply.ReadDone done) {
       releaseSlices();

@@ -3,7 +3,6 @@ package io.millrace.bus.client;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -81,11 +80,18 @@ final class ShardSplit<E> {
 
   /** These splits, and an empty one for each other port below this number. */
   static <E> List<ShardSplit<E>> withAllPorts(List<ShardSplit<E>> splits, int count) {
+    boolean[] isListed = new boolean[count];
+    for (ShardSplit<E> split : splits) {
+      if (split.port >= 0 && split.port < count) {
+        isListed[split.port] = true;
+      }
+    }
     List<ShardSplit<E>> all = new ArrayList<>(splits);
-    BitSet missing = new BitSet();
-    missing.set(0, count);
-    splits.stream().filter(split -> split.port >= 0).forEach(split -> missing.clear(split.port));
-    missing.stream().forEach(port -> all.add(new ShardSplit<>(port, List.of(), new int[0])));
+    for (int port = 0; port < count; port++) {
+      if (!isListed[port]) {
+        all.add(new ShardSplit<>(port, List.of(), new int[0]));
+      }
+    }
     return all;
   }
 

@@ -32,8 +32,10 @@ public final class FetchSession {
   /** With fewer partitions, reading all is cheaper than asking every shard for news. */
   private static final int MAX_UNWATCHED = 100;
 
-  /** Shards drop watches that seem unused, so all partitions are named again after this time. */
-  private static final long MAX_QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /**
+   * Shards drop unused watches, so all partitions are named again if none has answered for this.
+   */
+  private static final long MAX_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final int id;
   private final Object owner;
@@ -47,7 +49,7 @@ public final class FetchSession {
   private final List<PartitionId> forgotten = new ArrayList<>();
   private boolean isWatched;
   private long allReadInImage = -1;
-  private long allReadNanos;
+  private long watchedNanos;
   private byte isolationLevel;
   private int nextEpoch = 1;
   private long usedNanos;
@@ -97,10 +99,10 @@ public final class FetchSession {
     }
     if (imageVersion != allReadInImage
         || level != isolationLevel
-        || usedNanos - allReadNanos > MAX_QUIET_NANOS) {
+        || usedNanos - watchedNanos > MAX_UNUSED_NANOS) {
       allReadInImage = imageVersion;
       isolationLevel = level;
-      allReadNanos = usedNanos;
+      watchedNanos = usedNanos;
       active.clear();
       active.addAll(partitions.values());
     }
@@ -143,6 +145,11 @@ public final class FetchSession {
       active.add(partition);
     }
     return Optional.empty();
+  }
+
+  /** Called when every shard has answered a fetch, and so keeps its watch. */
+  public void onWatchesUsed() {
+    watchedNanos = usedNanos;
   }
 
   /** Called with the result of a read that the shard watches from now on, once it is answered. */

@@ -169,8 +169,12 @@ final class ReadHandler {
       return all;
     }
     Set<PartitionId> left = new HashSet<>();
-    others.forEach(entry -> left.add(entry.partition()));
-    return all.stream().filter(entry -> !left.contains(entry.partition())).toList();
+    for (FetchRequest.Entry entry : others) {
+      left.add(entry.partition());
+    }
+    List<FetchRequest.Entry> rest = new ArrayList<>(all);
+    rest.removeIf(entry -> left.contains(entry.partition()));
+    return rest;
   }
 
   void forget(ShardRequest.Forget request) {

@@ -298,6 +298,28 @@ class BusPartitionClientIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  void shouldCallASessionWatchedOnlyIfEveryShardHasAnswered(int answering) {
+    // given
+    start(1);
+    Optional<FetchRequest.Session> session = Optional.of(new FetchRequest.Session(1, List.of()));
+    long deadlineNanos = inMs(answering == 2 ? FAR_MS : 10);
+    FetchRequest request = new FetchRequest(List.of(), 0, 1_000, 1, deadlineNanos, session);
+    CompletableFuture<FetchReply> reply = new CompletableFuture<>();
+    loop.run(() -> client.fetch(request, reply::complete));
+
+    // when
+    for (ScriptedShard shard : shards.subList(0, answering)) {
+      ShardRequest.SessionRead read = shard.next(ShardRequest.SessionRead.class);
+      ShardReply.ReadDone done = new ShardReply.ReadDone(read.correlationId(), List.of(), false);
+      shard.reply(read, new ShardReply.SessionReadDone(done, List.of()));
+    }
+
+    // then
+    assertThat(TestLoop.get(reply).isWatched()).isEqualTo(answering == 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
   void shouldForgetACancelledFetchAndReleaseWhatIsUnderWay(int loops) {
     // given
     start(loops);

@@ -343,6 +343,27 @@ final class FetchSessionIT {
   }
 
   @Test
+  void shouldNameQuietPartitionsAgainOnlyAfterAMinuteWithoutAnAnswer() throws Exception {
+    // given
+    KafkaFixture.await(broker.metadata.createPartitions(new TopicName("t"), MANY));
+    broker.partitions.claimToWatch();
+    Map<Integer, Long> starts = new HashMap<>();
+    IntStream.range(0, MANY).forEach(number -> starts.put(number, 0L));
+    int session = fetch(0, 0, starts).sessionId();
+
+    // when
+    List<Integer> named = new ArrayList<>();
+    for (int pauseSeconds : new int[] {40, 40, 61}) {
+      broker.time.skip(Duration.ofSeconds(pauseSeconds));
+      fetch(session, named.size() + 1, Map.of());
+      named.add(broker.partitions.lastFetch().entries().size());
+    }
+
+    // then
+    assertThat(named).containsExactly(0, 0, MANY);
+  }
+
+  @Test
   void shouldFeedKafkasConsumerOfManyPartitions() throws Exception {
     // given
     TopicImage many =

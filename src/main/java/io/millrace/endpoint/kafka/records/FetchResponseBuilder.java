@@ -104,10 +104,12 @@ final class FetchResponseBuilder {
   /** Sends the results; takes ownership of the slices. */
   void send(FetchReply reply) {
     // First, so that news without records come before the partitions that had their turn.
-    List<Optional<FetchedPartition>> news =
-        session == null || reply.news().isEmpty()
-            ? List.of()
-            : reply.news().stream().map(session::onNews).toList();
+    List<Optional<FetchedPartition>> news = new ArrayList<>();
+    if (session != null) {
+      for (FetchRequest.Entry entry : reply.news()) {
+        news.add(session.onNews(entry));
+      }
+    }
     List<ReadResult> results = reply.results();
     int next = 0;
     for (FetchedPartition partition : partitions) {
@@ -122,6 +124,9 @@ final class FetchResponseBuilder {
         session.onWatched(partition, entries.get(next), result);
       }
       next++;
+    }
+    if (session != null && reply.isWatched()) {
+      session.onWatchesUsed();
     }
     for (Optional<FetchedPartition> partition : news) {
       ReadResult result = results.get(next++);
