@@ -3,7 +3,7 @@ package io.millrace.verticle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.BusLimits;
-import io.millrace.bus.LoopBus;
+import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.LatestRecord;
 import io.millrace.bus.client.NodeReportClient;
@@ -38,7 +38,6 @@ import io.millrace.record.LogRecord;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.millrace.testing.TestImage;
-import io.millrace.testing.TestLoop;
 import io.millrace.verticle.shard.InMemoryLogs;
 import io.millrace.verticle.shard.TestNode;
 import io.vertx.core.Future;
@@ -51,7 +50,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,20 +61,33 @@ class NodeGatewayIT {
   private static final int ONE = 0;
   private static final int TWO = 1;
 
-  private final List<BusNode> buses = new ArrayList<>();
+  /** Shared by all tests, because nodes take seconds to find each other. */
+  private static final List<BusNode> buses = new ArrayList<>();
+
   private final List<TestNode> nodes = new ArrayList<>();
 
-  @BeforeEach
-  void start() {
+  @BeforeAll
+  static void join() {
     for (int id = 0; id < 2; id++) {
       List<HostPort> seeds = buses.stream().map(BusNode::discovery).toList();
-      BusNode bus = new BusNode(id, 1, seeds, Map.of());
-      buses.add(bus);
-      nodes.add(
-          new TestNode(bus.vertx(), bus.bus(), new NodeId(id), 2, new InMemoryLogs(), Map.of()));
+      buses.add(new BusNode(id, 1, seeds, Map.of()));
     }
     BusNode.until(() -> buses.get(0).node().routes().hasRoute("1"));
     BusNode.until(() -> buses.get(1).node().routes().hasRoute("0"));
+  }
+
+  @AfterAll
+  static void part() {
+    buses.forEach(BusNode::close);
+  }
+
+  @BeforeEach
+  void start() {
+    for (BusNode bus : buses) {
+      assertThat(bus.bus().consumedAddresses()).as("left by another test").isEmpty();
+      NodeId id = new NodeId(nodes.size());
+      nodes.add(new TestNode(bus.vertx(), bus.bus(), id, 2, new InMemoryLogs(), Map.of()));
+    }
   }
 
   private void openGateway(int node) {
@@ -93,7 +107,7 @@ class NodeGatewayIT {
 
   @AfterEach
   void stop() {
-    nodes.forEach(TestNode::close);
+    nodes.forEach(TestNode::leave);
   }
 
   /** A topic with a partition for each of these leaders. */
@@ -274,12 +288,14 @@ class NodeGatewayIT {
   void shouldNotKnowWhatBecameOfABatchWhoseLeaderWasReplaced() throws Exception {
     // given
     BlockingQueue<ShardRequest> taken = new LinkedBlockingQueue<>();
-    nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
+    TypedBus.Registration gateway =
+        nodes.get(ONE).bus.consume(Addresses.shards(new NodeId(ONE)), taken::add);
     PartitionId[] all = publish(topic(ONE));
     TestNode two = nodes.get(TWO);
     CompletableFuture<ProduceReply> sent =
         two.produce(Acks.ALL, TestNode.FAR_MS, two.version(), all, TestBatches.of(3));
     assertThat(taken.poll(20, TimeUnit.SECONDS)).isInstanceOf(ShardRequest.Append.class);
+    gateway.close();
 
     // when
     TestNode.get(two.publish(topic(TWO)));
@@ -312,21 +328,11 @@ class NodeGatewayIT {
                 TestImage.broker(new NodeId(10), 1, true).marked(true, true)),
             List.of());
     TestNode two = nodes.get(TWO);
-    TestLoop loop = new TestLoop(two.vertx);
     NodeReportClient client =
-        loop.call(
-            () ->
-                new BusNodeReportClient(
-                    LoopBus.open(
-                        two.vertx,
-                        two.bus,
-                        TimeSource.SYSTEM,
-                        BusLimits.of(BrokerSettings.of(Map.of()))),
-                    two.self,
-                    () -> image));
+        two.call(() -> new BusNodeReportClient(two.loopBus, two.self, () -> image));
 
     // when
-    Future<NodeReports> asked = loop.call(() -> client.ask("name", "!"));
+    Future<NodeReports> asked = two.call(() -> client.ask("name", "!"));
 
     // then
     NodeReports all = TestNode.get(asked);
@@ -335,8 +341,8 @@ class NodeGatewayIT {
             Map.entry(new NodeId(ONE), new JsonObject().put("is", "0!")),
             Map.entry(new NodeId(TWO), new JsonObject().put("is", "1!")));
     assertThat(all.missing()).containsExactlyInAnyOrder(silent, fenced);
-    assertThat(loop.call(() -> client.ask("name", "!"))).isSameAs(asked);
-    assertThat(TestNode.get(loop.call(() -> client.ask("unknown", ""))).byNode()).isEmpty();
+    assertThat(two.call(() -> client.ask("name", "!"))).isSameAs(asked);
+    assertThat(TestNode.get(two.call(() -> client.ask("unknown", ""))).byNode()).isEmpty();
   }
 
   @Test

@@ -362,16 +362,32 @@ public final class TestNode implements AutoCloseable {
     deployments.clear();
   }
 
+  /** Ends all verticles, and leaves Vert.x and the bus to the next node. */
+  public void leave() {
+    undeploy();
+    vertx.deploymentIDs().forEach(id -> get(vertx.undeploy(id)));
+    closeLoop();
+    requireReleased();
+  }
+
   /** Fails if a buffer was not released. */
   @Override
   public void close() {
     undeploy();
+    closeLoop();
+    get(vertx.close());
+    requireReleased();
+  }
+
+  private void closeLoop() {
     call(
         () -> {
           loopBus.close();
           return true;
         });
-    get(vertx.close());
+  }
+
+  private void requireReleased() {
     for (ByteBuf buffer : buffers) {
       if (buffer.refCnt() != 0) {
         throw new AssertionError("a batch was never released");
