@@ -76,6 +76,12 @@ final class ConsumerPositions {
     return places.get(partition);
   }
 
+  /** Whether the position here is in an earlier topic of the same name. */
+  boolean isOfAnotherTopic(Position position) {
+    Place place = place(TopicPartition.of(position.getTopic(), position.getPartition()));
+    return place != null && !place.topicId().equals(position.getTopicId());
+  }
+
   void removeAll(Set<TopicPartition> partitions) {
     places.keySet().removeAll(partitions);
   }

@@ -251,14 +251,15 @@ final class ConsumerStream implements Connection.Listener {
     if (wanted == null || ReplyMessages.streamIdOf(message) != streamId) {
       return;
     }
+    if (wanted.isTable() && resetTableIfStale(message)) {
+      return;
+    }
     if (message instanceof Subscribed subscribed) {
       onSubscribed(subscribed);
     } else if (message instanceof Unsubscribed unsubscribed) {
       end(unsubscribed.getReason());
     } else if (message instanceof Error error) {
       onError(ReplyMessages.exception(error));
-    } else if (message instanceof Gap gap && wanted.isTable()) {
-      resetTable(gap);
     } else {
       receiver.onMessage(message);
       if (group != null) {
@@ -267,8 +268,27 @@ final class ConsumerStream implements Connection.Listener {
     }
   }
 
-  /** Reads a table anew: the records in a gap may have deleted some of its rows. */
-  private void resetTable(Gap gap) {
+  /**
+   * Reads a table anew if the message shows that it may have missed deletions, and returns whether
+   * it does. A damaged batch is no reason, because a new table would meet it again.
+   */
+  private boolean resetTableIfStale(SpecificRecord message) {
+    if (message instanceof Gap gap && !gap.getCause().equals("damaged")) {
+      resetTable(gap.getTopic(), gap.getCause());
+      return true;
+    }
+    if (message instanceof Subscribed subscribed) {
+      for (Position position : subscribed.getPositions()) {
+        if (receiver.positions().isOfAnotherTopic(position)) {
+          resetTable(position.getTopic(), "deleted");
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private void resetTable(String topic, String cause) {
     connection.send(new Unsubscribe(streamId));
     phase = Phase.NONE;
     established = false;
@@ -282,7 +302,7 @@ final class ConsumerStream implements Connection.Listener {
           new StreamException(
               ErrorCode.OFFSET_OUT_OF_RANGE,
               "the table of '%s' may have missed deletions (%s): forget its rows and subscribe again, or set a TableListener"
-                  .formatted(gap.getTopic(), gap.getCause())));
+                  .formatted(topic, cause)));
     }
   }
 

@@ -91,7 +91,7 @@ export interface Subscription {
   creditRecords?: number;
   creditBytes?: number;
   onGap?: (gap: Gap) => void;
-  /** Called when the loop has processed all that there was; the first time, a table is complete. */
+  /** Called when the loop has processed all records after having been behind. The first time, a table is complete. */
   onCaughtUp?: () => void;
   /**
    * Called when a table begins afresh, because deletions may have been missed: forget all rows. They come again, and onCaughtUp follows.

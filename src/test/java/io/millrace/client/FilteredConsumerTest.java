@@ -277,6 +277,22 @@ class FilteredConsumerTest {
   }
 
   @Test
+  void shouldReportADamagedBatchOfATableAndGoOn() {
+    // given
+    Consumer consumer =
+        consumer().tableListener(listener).gapHandler(gap -> events.add(gap.cause()));
+    done(consumer.subscribe(TABLE));
+
+    // when
+    tell(new Gap(streamId(), TOPIC, 0, 0L, 2L, "damaged"));
+    send(2, 2);
+    catchUp();
+
+    // then
+    assertThat(events).containsExactly("damaged", "record 2", "complete");
+  }
+
+  @Test
   void shouldEndATableThatNobodyWouldClear() {
     // given
     done(consumer().subscribe(TABLE));
