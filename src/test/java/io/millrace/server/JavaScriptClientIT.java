@@ -39,7 +39,7 @@ class JavaScriptClientIT {
     return Server.open(BrokerSettings.of(settings));
   }
 
-  private static Process node(String... arguments) throws Exception {
+  static Process node(String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of("node", "--experimental-websocket"));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -1,0 +1,211 @@
+// Run by FilteredClientsIT: node filters.mjs URL. First a broker that says what the test wants, then the real one with its empty topic "prices".
+import assert from 'node:assert/strict';
+import { setImmediate as turn } from 'node:timers/promises';
+import { Millrace } from '../../../main/resources/io/millrace/javascript/millrace.js';
+
+const [url] = process.argv.slice(2);
+
+/** A client whose sockets are in the test's hand. */
+async function scripted(features = ['filters', 'keys']) {
+  const sent = [];
+  let socket;
+  let onWelcome;
+  const tell = (message) => socket.onmessage({ data: JSON.stringify(message) });
+  const welcomed = () => new Promise((resolve) => { onWelcome = resolve; });
+  class WebSocket {
+    readyState = 1;
+    constructor() {
+      socket = this;
+      queueMicrotask(() => {
+        tell({ type: 'welcome', maxFrameBytes: 1 << 20, features });
+        onWelcome();
+      });
+    }
+    send = (text) => sent.push(JSON.parse(text));
+    close = () => queueMicrotask(() => this.onclose?.({ code: 1000 }));
+  }
+  const first = welcomed();
+  const client = new Millrace(url, { WebSocket });
+  await first;
+  return {
+    client,
+    sent: (type) => sent.filter((message) => message.type === type),
+    tell: (type, fields) => tell({ type, streamId: 1, ...fields }),
+    cut: () => {
+      socket.onclose({ code: 1006 });
+      return welcomed();
+    },
+  };
+}
+
+const place = { topic: 't', topicId: 'id', partition: 0 };
+const at = (nextOffset, more) => ({ positions: [{ ...place, nextOffset, ...more }], undecodableRecords: '1' });
+const record = (offset) => ({ ...place, records: [{ offset, timestampMs: '0' }], nextOffset: offset + 1, creditRecords: '1', creditBytes: '1' });
+const offsetOf = async (next) => (await next).value.offset;
+
+{ // Progress waits behind records, uses no credit, and is where the stream resumes.
+  const { client, sent, tell, cut } = await scripted();
+  const reader = client.subscribe({ topics: ['t'], where: 'value > 1', select: ['a', 'b.c'] });
+  const loop = reader[Symbol.asyncIterator]();
+  tell('subscribed', at(0));
+  tell('records', record(5));
+  tell('progress', at(100));
+  assert.equal(reader.positions[0].offset, 0n);
+  assert.equal(await offsetOf(loop.next()), 5n);
+  assert.equal(reader.positions[0].offset, 6n);
+  loop.next();
+  await turn();
+  await cut();
+  const { start, offsets, where, select } = sent('subscribeFiltered')[1];
+  assert.deepEqual([start, offsets[0].offset, where, select], ['continue', '100', 'value > 1', 'a,b.c']);
+  assert.deepEqual([sent('credit').length, reader.undecodableRecords], [1, 1]);
+  client.close();
+}
+
+{ // A member that gets a partition back reads what was waiting when it lost it.
+  const { client, sent, tell } = await scripted();
+  const loop = client.subscribe({ topics: ['t'], where: 'value > 1', group: 'g' })[Symbol.asyncIterator]();
+  tell('subscribed', { positions: [] });
+  tell('assigned', at(0));
+  tell('records', record(5));
+  tell('progress', at(100));
+  tell('revoked', { partitions: [place] });
+  tell('progress', at(200));
+  tell('assigned', at(0));
+  tell('records', record(5));
+  tell('records', record(300));
+  assert.equal(await offsetOf(loop.next()), 5n);
+  assert.deepEqual(sent('commit').map((commit) => commit.offsets[0].offset), ['0']);
+  client.close();
+}
+
+// A table begins afresh after a gap, and if its topic has been replaced, but not while a record is in hand.
+for (const doubt of [(tell) => tell('gap', { ...place, fromOffset: '6', toOffset: '9', cause: 'compaction' }), (tell) => tell('subscribed', at(6, { topicId: 'new' }))]) {
+  const { client, sent, tell, cut } = await scripted();
+  const events = [];
+  const table = { topics: ['t'], start: 'table', onReset: () => events.push('reset'), onCaughtUp: () => events.push('caught up') };
+  const loop = client.subscribe(table)[Symbol.asyncIterator]();
+  tell('subscribed', at(0));
+  tell('records', record(5));
+  await loop.next();
+  await cut();
+  doubt(tell);
+  tell('records', record(9));
+  tell('caughtUp');
+  tell('unsubscribed');
+  tell('subscribed', at(0));
+  tell('records', record(2));
+  tell('caughtUp');
+  assert.deepEqual(events, []);
+  events.push(await offsetOf(loop.next()));
+  loop.next();
+  await turn();
+  assert.deepEqual(events, ['reset', 2n, 'caught up']);
+  assert.deepEqual(sent('subscribeFiltered').map(({ start, offsets }) => `${start} ${offsets?.[0]?.offset}`), ['table undefined', 'table 6', 'table undefined']);
+  client.close();
+}
+
+{ // A new table would meet a damaged batch again.
+  const { client, tell } = await scripted();
+  const events = [];
+  const loop = client.subscribe({ topics: ['t'], start: 'table', onReset: () => events.push('reset'), onGap: ({ cause }) => events.push(cause) })[Symbol.asyncIterator]();
+  tell('subscribed', at(0));
+  tell('gap', { ...place, fromOffset: '0', toOffset: '1', cause: 'damaged' });
+  tell('records', record(1));
+  events.push(await offsetOf(loop.next()));
+  assert.deepEqual(events, ['damaged', 1n]);
+  client.close();
+}
+
+{ // Nobody would clear this table.
+  const { client, tell } = await scripted();
+  const loop = client.subscribe({ topics: ['t'], start: 'table' })[Symbol.asyncIterator]();
+  tell('gap', { ...place, fromOffset: '6', toOffset: '9', cause: 'retention' });
+  await assert.rejects(loop.next(), { name: 'OFFSET_OUT_OF_RANGE', message: /onReset/ });
+  client.close();
+}
+
+{ // A lookup is sent again, a conditional write never.
+  const { client, sent, cut } = await scripted();
+  const write = assert.rejects(client.send('t', [{ key: 'k', value: 'v' }], { ifKeyOffset: 1n }), { name: 'UNKNOWN_OUTCOME' });
+  const lookup = assert.rejects(client.latest('t', 'k'), { name: 'CLOSED' });
+  await cut();
+  client.close();
+  await Promise.all([write, lookup]);
+  assert.deepEqual([sent('produceIf').length, sent('getLatest').length], [1, 2]);
+}
+
+{ // An older broker gets no message that it does not know.
+  const { client, sent } = await scripted([]);
+  const unsupported = { name: 'UNSUPPORTED_VERSION' };
+  await assert.rejects(client.subscribe({ topics: ['t'], select: 'a' })[Symbol.asyncIterator]().next(), unsupported);
+  await assert.rejects(client.latest('t', 'k'), unsupported);
+  await assert.rejects(client.send('t', [{ value: 'v' }], { ifEndOffset: 0 }), unsupported);
+  assert.deepEqual(['subscribeFiltered', 'getLatest', 'produceIf'].flatMap(sent), []);
+  client.close();
+}
+
+const millrace = new Millrace(url);
+const price = (key, cents) => ({ key, value: cents === null ? null : JSON.stringify({ cents, currency: 'EUR' }) });
+
+// Latest values and conditions.
+assert.equal(await millrace.latest('prices', 'ACME'), null);
+const [first] = await millrace.send('prices', [price('ACME', 1)], { ifKeyOffset: -1n });
+await assert.rejects(millrace.send('prices', [price('ACME', 2)], { ifKeyOffset: -1n }), { name: 'APPEND_CONDITION_FAILED', actualOffset: first.offset });
+await assert.rejects(millrace.send('prices', [price('ACME', 2)], { ifKeyOffset: undefined }), TypeError);
+await assert.rejects(millrace.latest('missing', 'ACME'), { name: 'UNKNOWN_TOPIC_OR_PARTITION' });
+const [second] = await millrace.send('prices', [price('ACME', 30)], { ifKeyOffset: first.offset });
+const { key, value, offset } = await millrace.latest('prices', 'ACME', { select: 'cents' });
+assert.deepEqual([key, value, offset], ['ACME', '{"cents":30}', second.offset]);
+await millrace.send('prices', [price('APEX', 5), price('BOLT', 7), price('ARGO', 9), price('ARGO', null)]);
+
+// A filter, and a bad one.
+for await (const found of millrace.subscribe({ topics: ['prices'], start: 'earliest', where: 'value.cents > 10', select: ['currency'] })) {
+  assert.deepEqual([found.offset, found.value], [second.offset, '{"currency":"EUR"}']);
+  break;
+}
+await assert.rejects(millrace.subscribe({ topics: ['prices'], where: 'key ==' })[Symbol.asyncIterator]().next(), { name: 'INVALID_REQUEST', message: /column/ });
+
+// A table, and a deletion when it is complete.
+const rows = [];
+let deletion;
+const onCaughtUp = () => {
+  deletion ??= millrace.send('prices', [price('APEX', null)]);
+};
+for await (const row of millrace.subscribe({ topics: ['prices'], start: 'table', where: "key STARTS WITH 'A'", select: 'cents', onCaughtUp })) {
+  rows.push(`${row.key} ${row.value} ${deletion ? 'after' : 'before'}`);
+  if (row.value === null) break;
+}
+await deletion;
+assert.deepEqual(rows.sort(), ['ACME {"cents":30} before', 'APEX null after', 'APEX {"cents":5} before']);
+
+{ // A member ends with one record in hand, and others and the progress behind it: the next member gets that record.
+  await millrace.send('prices', [{ key: 'ACME', value: '{"cents":40}' }, { key: 'ACME', value: 'no JSON' }]);
+  const options = { topics: ['prices'], start: 'earliest', where: "value.cents > 10 AND key = 'ACME'", group: 'dear' };
+  for (let i = 0; i < 2; i++) {
+    const member = millrace.subscribe(options);
+    assert.equal(await offsetOf(member[Symbol.asyncIterator]().next()), second.offset);
+    while (!member.undecodableRecords) await turn();
+    member.close();
+  }
+}
+
+{ // A key is deleted while its table is disconnected.
+  let socket;
+  let deleted;
+  class Held extends WebSocket {
+    async send(text) {
+      socket = this;
+      await deleted;
+      super.send(text);
+    }
+  }
+  const client = new Millrace(url, { WebSocket: Held });
+  const loop = client.subscribe({ topics: ['prices'], start: 'table', where: "key = 'BOLT'" })[Symbol.asyncIterator]();
+  assert.equal((await loop.next()).value.value, price('BOLT', 7).value);
+  socket.onclose({ code: 1006 });
+  deleted = millrace.send('prices', [price('BOLT', null)]);
+  assert.equal((await loop.next()).value.value, null);
+  client.close();
+}
+millrace.close();
