@@ -21,7 +21,9 @@ import io.millrace.client.TableListener;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.TopicPartition;
 import io.millrace.testing.Await;
+import io.millrace.testing.BrowserPage;
 import io.millrace.testing.SettingPairs;
+import io.vertx.core.json.JsonObject;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -426,5 +429,65 @@ class FilteredClientsIT {
     // then
     String said = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(node.waitFor()).as(said).isZero();
+  }
+
+  @Test
+  void shouldKeepTheDeparturesBoardLive() throws Exception {
+    assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
+    // given
+    String command =
+        Files.readAllLines(Path.of("README.md")).stream()
+            .filter(line -> line.startsWith("java docs/examples/"))
+            .collect(Collectors.joining())
+            .replaceFirst("http://\\S+", broker.uri("").toString());
+    ProcessBuilder shell = new ProcessBuilder("bash", "-c", "exec " + command);
+    shell.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+    Process airline = shell.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    try (BrowserPage page = BrowserPage.open(folder.resolve("profile"))) {
+      String said = airline.inputReader().readLine();
+      assertThat(said).startsWith("Open http://127.0.0.1:");
+
+      // when
+      page.send("Page.navigate", JsonObject.of("url", said.split(" ", -1)[1]));
+      page.awaitText("Live: ");
+      write(
+          "example-departures",
+          "PHX/XY1",
+          flight("XY1"),
+          "LAS/XY2",
+          flight("XY2"),
+          "PHX/XY3",
+          flight("<b>XY3"));
+
+      // then
+      page.awaitText("<b>XY3");
+      assertThat((String) page.eval("document.body.innerText"))
+          .contains("XY1", "MR", "boarding")
+          .doesNotContain("XY2");
+      write("example-departures", "PHX/XY1", null);
+      var unused = page.await("!document.body.innerText.includes('XY1')");
+      new ConsolePage(page).fill("select", "LAS");
+      page.awaitText("XY2");
+      assertThat((String) page.eval("document.body.innerText")).doesNotContain("XY3");
+      new ConsolePage(page).assertUsable("departures");
+      assertThat(Files.readAllLines(Path.of("docs/examples/departures.html"))).hasSizeLessThan(100);
+    } finally {
+      airline.destroyForcibly().waitFor();
+    }
+  }
+
+  private static String flight(String number) {
+    return JsonObject.of(
+            "number",
+            number,
+            "destination",
+            "SFO",
+            "time",
+            "23:00",
+            "expected",
+            "",
+            "status",
+            "scheduled")
+        .encode();
   }
 }
