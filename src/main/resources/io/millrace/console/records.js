@@ -48,16 +48,21 @@ function watch(url, wants, add) {
   const look = async () => {
     if (wants()) {
       try {
-        const piece = await request('GET', next ? `${url}&next=${encodeURIComponent(next)}` : `${url}&from=timestamp:${Date.now()}`);
-        if (!over) add(piece.records.map((r) => toRow(r)).reverse());
+        const piece = await request('GET', next ? `${url}&from=earliest${parameters({next})}` : `${url}&from=timestamp:${Date.now()}`);
+        if (!over) add({records: piece.records.map((r) => toRow(r)).reverse(), sampled: !piece.done});
         next = piece.done ? piece.next : '';
-      } catch { /* it is asked again */ }
+      } catch (error) {
+        over ||= !next && error.status === 400; // the search shows a bad query; all else is asked again
+      }
     }
     if (!over) cancel = later(look, LOOK_MS);
   };
   look();
   return () => { over = true; cancel(); };
 }
+
+/** @type {(fields: Record<string, string>) => string} */
+const parameters = (fields) => Object.entries(fields).map(([name, value]) => value && `&${name}=${encodeURIComponent(value)}`).join('');
 
 function useAddress(name, fields) {
   const own = useRef(location.hash);
@@ -75,8 +80,10 @@ export function Records({topic, query, writeLike}) {
   const [at, setAt] = useState({timestamp: '1 h ago', offset: '0', ...(query.get('at') && {[query.get('from')]: query.get('at')})});
   const [since, setSince] = useState(() => instant(at.timestamp));
   const [partition, setPartition] = useState(query.get('partition') || '');
-  const [typed, setTyped] = useState(query.get('match') || '');
-  const [match, setMatch] = useState(typed);
+  const [typed, setTyped] = useState(Object.fromEntries(['match', 'where', 'select'].map((field) => [field, query.get(field) || ''])));
+  const [asked, setAsked] = useState(typed);
+  const {match, where, select} = asked;
+  const narrowed = match || where;
   const [state, setState] = useState({records: [], busy: true});
   const [live, setLive] = useState({});
   const [open, setOpen] = useState(null);
@@ -104,7 +111,8 @@ export function Records({topic, query, writeLike}) {
   useEffect(() => { if (!still && waiting.current.length > 0) show([]); }, [still]);
 
   const from = way === 'timestamp' ? `timestamp:${since}` : way === 'offset' ? `offset:${at.offset || 0}` : way === 'live' ? 'newest' : way;
-  const find = `v1/topics/${encodeURIComponent(name)}/find?decode=schema&partition=${partition}&match=${encodeURIComponent(match)}`;
+  const findWhole = `v1/topics/${encodeURIComponent(name)}/find?decode=schema&partition=${partition}${parameters({match, where})}`;
+  const find = findWhole + parameters({select});
   const question = `${way} ${from} ${find}`;
   if (turned && turned.question !== question) setTurned(null);
   const turn = turned?.question === question ? turned : null;
@@ -120,7 +128,7 @@ export function Records({topic, query, writeLike}) {
     const signal = {stopped: false};
     const stop = () => { signal.stopped = true; };
     waiting.current = [];
-    if (way === 'live' && !match) {
+    if (way === 'live' && !narrowed && !select) {
       setState({records: [], busy: true});
       return stop;
     }
@@ -135,15 +143,16 @@ export function Records({topic, query, writeLike}) {
   useEffect(() => {
     if (way !== 'live') return undefined;
     const wants = () => now.current.wants;
-    if (match) return watch(find, wants, show);
-    return follow(name, {partitions: topic.partitions.length, partition: partition === '' ? undefined : Number(partition), first: PAGE, wants}, ({records, ...how}) => {
+    const add = ({records, ...how}) => {
       setLive(how);
       if (records.length > 0 || !how.lost) show(records);
-    });
-  }, [way, partition, match, name]);
+    };
+    if (narrowed || select) return watch(find, wants, add);
+    return follow(name, {partitions: topic.partitions.length, partition: partition === '' ? undefined : Number(partition), first: PAGE, wants}, add);
+  }, [way, find]);
 
   // The address leads back to what is shown, so it can be sent to somebody.
-  useAddress(name, {from: way === 'live' ? '' : way, at: at[way] || '', partition, match, open: open?.id || ''});
+  useAddress(name, {from: way === 'live' ? '' : way, at: at[way] || '', partition, ...asked, open: open?.id || ''});
   useEffect(() => {
     const [p, offset] = (query.get('open') || '').split(':');
     if (!offset) return;
@@ -191,39 +200,43 @@ export function Records({topic, query, writeLike}) {
     return live.sampled ? `A sample of ${short(topic.recordsInPerSecond)} a second` : state.busy ? ' ' : 'All that come';
   };
   const status = () => {
-    if (state.busy && match) return `Searching, ${short(state.scanned || 0)} so far`;
+    if (state.error) return ' ';
+    if (state.busy && narrowed) return `Searching, ${short(state.scanned || 0)} so far`;
     if (way === 'live') return liveStatus();
     if (way === 'timestamp' && !instant(at.timestamp)) return 'Say it like 15:28, 2 h ago or 2026-12-18 15:28';
-    if (state.end) return `No ${state.end} record${match && ' has that'}`;
+    if (state.end) return `No ${state.end} record${narrowed && ' has that'}`;
     return state.over ? `${plural(state.records.length, 'record')}${way === 'timestamp' && !turn ? ` from ${clock(since, true, false)} on` : ''}` : ' ';
   };
-  const nothing = () => match ? 'No record has that.' : way === 'live' ? 'No record yet. What is written appears here at once.' : way === 'newest' ? 'No record yet.' : 'No record from there on.';
+  const nothing = () => narrowed ? 'No record has that.' : way === 'live' ? 'No record yet. What is written appears here at once.' : way === 'newest' ? 'No record yet.' : 'No record from there on.';
   // Newer records can always come, older ones cannot.
   const isOldest = state.end === 'older' || (state.done && state.onward === 'older') || (!turn && way === 'earliest');
   const pager = (label) => html`<nav class="actions pager" aria-label=${label}>${(isNewestFirst ? ['Newer', 'Older'] : ['Older', 'Newer']).map((side) => html`<button class="quiet" disabled=${!state.older || (side === 'Older' && isOldest)}
     onClick=${() => { turnTo(side.toLowerCase()); scrollTo(0, 0); }}>${side}</button>`)}</nav>`;
-  const which = `The records${partition && ` of partition ${partition}`}${match && ` with "${match}"`}, from ${{timestamp: clock(since, true, false), offset: `offset ${at.offset || 0}`, earliest: 'the oldest'}[way] ?? 'the newest'} ${isNewestFirst ? 'back' : 'on'}`;
+  const field = (id, label, example) => html`<label key=${id} class="grow"><span class=${id === 'match' ? 'hidden' : ''}>${label}</span><input type="search" name=${id} spellcheck=${false} value=${typed[id]} placeholder=${example}
+    onInput=${({target: {value}}) => { setTyped({...typed, [id]: value}); if (!value) setAsked({...asked, [id]: ''}); }} /></label>`;
+  const which = `The ${select && 'whole '}records${partition && ` of partition ${partition}`}${match && ` with "${match}"`}${where && ` where ${where}`}, from ${{timestamp: clock(since, true, false), offset: `offset ${at.offset || 0}`, earliest: 'the oldest'}[way] ?? 'the newest'} ${isNewestFirst ? 'back' : 'on'}`;
   return html`
-    <form class="bar records-bar" onSubmit=${(e) => { e.preventDefault(); setMatch(typed.trim()); }}>
+    <form class="bar records-bar" onSubmit=${(e) => { e.preventDefault(); setAsked({match: typed.match.trim(), where: typed.where.trimEnd(), select: typed.select.trimEnd()}); }}>
       <fieldset class="segments"><legend class="hidden">Which records</legend>${WAYS.map(([value, label, before]) => html`<label key=${value}><input type="radio" name="way" checked=${way === value} onChange=${() => { setWay(value); setPaused(false); setOpen(null); }} /><span>${before && html`<b class="from">${before}</b>`}${label}</span></label>`)}</fieldset>
       ${way === 'timestamp' && html`<label key="time"><span class="hidden">Time</span><input class="offset" value=${at.timestamp} aria-invalid=${!instant(at.timestamp)} onInput=${(e) => setTime(e.target.value)} /></label>`}
       ${way === 'offset' && html`<label key="offset"><span class="hidden">Offset</span><input class="offset" inputmode="numeric" value=${at.offset} onChange=${(e) => setAt({...at, offset: e.target.value.replace(/\D/g, '')})} /></label>`}
       <label key="partition"><span class="hidden">Partition</span><select value=${partition} onChange=${(e) => setPartition(e.target.value)}><option value="">All partitions</option>${topic.partitions.map((p) => html`<option value=${p.partition}>Partition ${p.partition}</option>`)}</select></label>
-      <label key="match" class="grow"><span class="hidden">With this in key, value or headers</span><input type="search" value=${typed} placeholder="Text, key:MR441 or from:FRA" onInput=${(e) => { setTyped(e.target.value); if (!e.target.value) setMatch(''); }} /></label>
+      ${field('match', 'With this in key, value or headers', 'Text, key:MR441 or from:FRA')}
       <button>Search</button>
+      <div class="bar query">${field('where', 'Where', "key = 'PHX' AND value.delay > 15")}${field('select', 'Select', 'delay,gate.name')}</div>
     </form>
     <div class="status-line">${way === 'live' && html`<button class="quiet pause" disabled=${!!open} onClick=${() => setPaused(!paused)}>${paused ? 'Go on' : 'Pause'}</button>`}<span role="status">${status()}</span>${way !== 'live' && pager('Pages')}<button class="quiet" onClick=${() => setDownloads(true)}>Download…</button></div>
-    ${downloads && html`<${OnDemand} file="download" topic=${name} url="${find}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
+    ${downloads && html`<${OnDemand} file="download" topic=${name} url="${findWhole}&from=${from}" which=${which} close=${() => setDownloads(false)} />`}
     <${Failed} error=${state.error} />${state.missing?.map((m) => html`<p class="note">Partition ${m.partition} was not searched: <${Text} of=${m.message} /></p>`)}
     <div class="split ${open ? 'opened' : ''}" onKeyDown=${keys}>
       <div class="rows">
         <table class="records" ref=${table} onMouseEnter=${() => setHeld(true)} onMouseLeave=${() => setHeld(false)} onFocusIn=${() => setHeld(true)} onFocusOut=${() => setHeld(false)}><thead><tr><th class="time">Time</th><th class="num part p2">Part.</th><th class="num offset p2">Offset</th><th class="rkey">Key</th><th>Value</th><th class="num size p3">Size</th></tr></thead>
           <tbody>${state.records.map((r, i) => html`<${Row} key=${i} record=${r} current=${open?.id === r.id} choose=${setOpen} />`)}</tbody></table>
-        ${!state.busy && !state.error && state.records.length === 0 && (state.done || !match) && html`<p class="empty">${nothing()}</p>`}
+        ${!state.busy && !state.error && state.records.length === 0 && (state.done || !narrowed) && html`<p class="empty">${nothing()}</p>`}
         ${state.over && !state.busy && !state.done && !state.end && state.records.length < PAGE && way !== 'live' && html`<p class="more">Searched ${short(state.scanned)} records, as far as ${clock(state.reached, true, false)}. <button onClick=${() => turnTo(state.onward)}>Search further</button></p>`}
         ${way !== 'live' && state.records.length > 15 && pager('Pages, below the list')}
       </div>
-      ${open && html`<${Opened} key=${open.id} record=${open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} />`}
+      ${open && html`<${Opened} key=${open.id} record=${select ? {...open, isCut: true} : open} topic=${name} step=${step} close=${shut} writeLike=${writeLike} />`}
     </div>`;
 }
 
@@ -272,7 +285,7 @@ function Opened({record, topic, step, close, writeLike}) {
     <p class="actions">${whole && html`<${Copy} label="Copy as JSON" text=${() => asJson(r)} /><${Copy} label="Copy value" text=${() => v.text ?? r.valueBase64 ?? ''} />`}<${Copy} label="Copy link" text=${() => location.href} />${writeLike && html`<button onClick=${() => writeLike(r)}>Write one like it</button>`}</p>
     <h3>Key</h3><pre class="one">${inFull(r, 'key')}</pre>
     <div class="value-head"><h3>Headers</h3>${trace && traceUrl && html`<a href=${traceUrl.replace('{traceId}', encodeURIComponent(trace))} target="_blank" rel="noreferrer">Open trace</a>`}</div>${r.headers.length === 0 ? html`<p class="soft">none</p>` : html`<dl class="headers">${r.headers.map((h) => html`<div><dt><${Text} of=${h.name} /></dt><dd>${inFull(h, 'value')}</dd></div>`)}</dl>`}
-    <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(record.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
+    <div class="value-head"><h3>Value</h3><span class="soft">${v.kind === 'null' ? '' : bytes(r.size ?? v.size)}${r.valueSchemaId ?? r.schemaId ? `, schema ${r.valueSchemaId ?? r.schemaId}` : ''}</span>
       ${v.kind !== 'null' && html`<fieldset class="segments small"><legend class="hidden">Show the value as</legend>${shapes.map(([s, label]) => html`<label key=${s}><input type="radio" name="shape" checked=${s === chosen} onChange=${() => setShape(s)} /><span>${label}</span></label>`)}</fieldset>`}</div>
     ${r.schemaError && html`<p class="note"><${Text} of=${r.schemaError} /></p>`}
     ${v.kind === 'null' ? html`<p>No value: the key is deleted.</p>` : html`<pre class="whole" tabindex="0" aria-label="Value"><bdi>${content()}</bdi></pre>`}

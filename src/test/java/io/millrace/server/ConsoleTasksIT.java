@@ -310,6 +310,40 @@ class ConsoleTasksIT {
   }
 
   @Test
+  void shouldShowOnlyRecordsAndFieldsThatAreAskedFor() throws Exception {
+    // given
+    IntFunction<JsonObject> flight =
+        i -> JsonObject.of("valueJson", JsonObject.of("delay", i, "gate", "G" + i));
+    create("late", 1);
+    write("late", 130, flight);
+    console.visit("#/topics/late/records?from=earliest&select=gate&where=value.delay+%3E+");
+    assertThat(console.text(".failed")).contains("where, column 15");
+    var unused = page.errors();
+    console.assertUsable("records bad where");
+
+    // when
+    console.fill("[name=where]", "value.delay >= 70");
+    console.click("Search");
+
+    // then
+    List<String> first = awaitPage(List.of());
+    assertThat(first).hasSize(50).startsWith("{\"gate\":\"G70\"}");
+    assertThat(turn("Newer", first)).hasSize(10).startsWith("{\"gate\":\"G120\"}");
+    assertThat(page.eval("document.querySelector('.open').click()")).isNull();
+    page.awaitText("\"delay\": 120");
+    assertThat(console.text(".value-head .soft")).isEqualTo("27 B");
+    console.assertUsable("records where");
+    console.visit("#/topics/late/records?select=gate&where=value.delay+%3E+128");
+    page.awaitText("G129");
+    write("late", 2, i -> flight.apply(i == 0 ? 5 : 500));
+    page.awaitText("G500");
+    assertThat(
+            page.eval(
+                "[...document.querySelectorAll('td.value')].map((e) => e.textContent).join()"))
+        .isEqualTo("{\"gate\":\"G500\"},{\"gate\":\"G129\"}");
+  }
+
+  @Test
   void shouldReturnToThePageThatWasLeft() throws Exception {
     // given
     create("ties", 3);
