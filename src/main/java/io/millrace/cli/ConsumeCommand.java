@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
       "  millrace consume flights --max 3",
       "  millrace consume flights --from latest --follow --format json",
       "  millrace consume flights --via websocket --from last:10",
-      "  millrace consume flights --where \"key = 'ATL' AND value.delay > 15\"",
+      "  millrace consume flights --where \"key = 'PHX' AND value.delay > 15\"",
       "  millrace consume flights --select delay,destination",
       "  millrace consume prices --from table --follow",
       "  millrace consume flights --group delays --follow",

@@ -7,17 +7,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The examples of the README, and of the page that continues its tour in programs. */
+/** The examples of the README, and of the pages that continue its tour. */
 final class Readme {
-  private static final Path TOUR = Path.of("README.md");
-  private static final Path CLIENTS = Path.of("docs/clients.md");
+  static final Path TOUR = Path.of("README.md");
+  static final Path CLIENTS = Path.of("docs/clients.md");
+  static final Path APPLICATIONS = Path.of("docs/applications.md");
 
   private Readme() {}
 
   /** The lines of each fenced block of a language. */
-  static List<List<String>> blocks(String language) throws IOException {
+  static List<List<String>> blocks(Path page, String language) throws IOException {
     return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
-        .matcher(Files.readString(TOUR) + Files.readString(CLIENTS))
+        .matcher(Files.readString(page))
         .results()
         .map(block -> Arrays.asList(block.group(1).split("\n")))
         .toList();

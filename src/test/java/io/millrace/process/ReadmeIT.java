@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README's tour, run as it stands: each {@code $} line of a {@code console} block is given to a
- * shell, with the address of this test's broker added, and must print what the page says, where
- * {@code ...} is anything.
+ * The README's tour and docs/applications.md, run as they stand: each {@code $} line of a {@code
+ * console} block is given to a shell, with the address of this test's broker added, and must print
+ * what the page says, where {@code ...} is anything.
  */
 class ReadmeIT {
   private static final Path TOURS = Path.of("src", "test", "java", "io", "millrace", "process");
-  private static final int STEPS_AT_LEAST = 10;
+  private static final int STEPS_AT_LEAST = 15;
   private static final long STEP_SECONDS = 60;
 
   @TempDir private Path folder;
@@ -32,7 +32,8 @@ class ReadmeIT {
   @Test
   void shouldPrintWhatTheTourSays() throws Exception {
     // given
-    List<Step> steps = steps();
+    List<Step> steps = steps(Readme.TOUR);
+    steps.addAll(steps(Readme.APPLICATIONS));
     assertThat(steps).hasSizeGreaterThanOrEqualTo(STEPS_AT_LEAST);
     try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"))) {
       for (Step step : steps) {
@@ -72,7 +73,7 @@ class ReadmeIT {
     String exactlyOnce = unindented(Files.readAllLines(TOURS.resolve("ExactlyOnceTour.java")));
 
     // when
-    List<List<String>> blocks = Readme.blocks("java");
+    List<List<String>> blocks = Readme.blocks(Readme.CLIENTS, "java");
 
     // then
     assertThat(blocks).hasSize(2);
@@ -84,9 +85,9 @@ class ReadmeIT {
     return lines.stream().map(String::strip).collect(Collectors.joining("\n"));
   }
 
-  private static List<Step> steps() throws IOException {
+  private static List<Step> steps(Path page) throws IOException {
     List<Step> steps = new ArrayList<>();
-    for (List<String> block : Readme.blocks("console")) {
+    for (List<String> block : Readme.blocks(page, "console")) {
       for (String line : block) {
         if (line.startsWith("$ ")) {
           steps.add(new Step(line.substring(2), new ArrayList<>()));

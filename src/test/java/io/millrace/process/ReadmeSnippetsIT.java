@@ -3,7 +3,7 @@ package io.millrace.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.millrace.cli.CommandResult;
+import io.millrace.cli.TerminalRun;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,13 +13,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The {@code curl} lines and the JavaScript of docs/clients.md, run as they stand against a broker.
+ * The {@code curl} lines and the JavaScript of docs/clients.md and docs/applications.md, run as
+ * they stand against a broker.
  */
 class ReadmeSnippetsIT {
   private static final String ADDRESS = "127.0.0.1:8080";
@@ -33,16 +35,12 @@ class ReadmeSnippetsIT {
   @BeforeEach
   void startBroker() throws Exception {
     broker = BrokerProcess.start(folder.resolve("data"));
-    CommandResult created =
-        CommandRun.run(
-            "topic",
-            "create",
-            "flights",
-            "--partitions",
-            "1",
-            "-b",
-            "127.0.0.1:" + broker.tcpPort());
-    assertThat(created.exitCode()).as(created.err()).isZero();
+    run("topic", "create", "flights", "--partitions", "1");
+  }
+
+  private String run(String... words) {
+    Stream<String> address = Stream.of("-b", "127.0.0.1:" + broker.tcpPort());
+    return TerminalRun.run(Stream.concat(Stream.of(words), address).toArray(String[]::new));
   }
 
   @AfterEach
@@ -77,12 +75,19 @@ class ReadmeSnippetsIT {
         bash("node --experimental-websocket -e WebSocket").waitFor() == 0,
         "there is no Node with WebSocket");
     // given
-    List<List<String>> blocks = Readme.blocks("js");
+    List<List<String>> blocks = Readme.blocks(Readme.CLIENTS, "js");
     assertThat(blocks).hasSize(1);
+    List<String> lines = new ArrayList<>(blocks.get(0));
+    // The conditional write runs twice, once the client is made: for an absent key, and a present
+    // one.
+    for (List<String> block : Readme.blocks(Readme.APPLICATIONS, "js")) {
+      lines.add(2, "for (const turn of [1, 2]) {\n" + String.join("\n", block) + "\n}");
+    }
+    run("topic", "create", "prices", "--config", "key.index.enable=true");
     Path script = folder.resolve("readme.mjs");
     Files.writeString(
         script,
-        atBroker(String.join("\n", blocks.get(0)))
+        atBroker(String.join("\n", lines))
             .replaceFirst("'http://\\S*/millrace.js'", "'" + CLIENT.toUri() + "'"));
 
     // when
@@ -91,12 +96,13 @@ class ReadmeSnippetsIT {
 
     // then
     assertThat(printed).isEqualTo("JFK boarding");
+    assertThat(run("latest", "prices", "ACME")).isEqualTo("0@1\tACME\t14\n");
   }
 
   /** The commands of the block of {@code curl} lines, without their remarks. */
   private List<String> curlLines() throws IOException {
     List<String> commands = new ArrayList<>();
-    for (List<String> block : Readme.blocks("sh")) {
+    for (List<String> block : Readme.blocks(Readme.CLIENTS, "sh")) {
       String text = String.join("\n", block).replace("\\\n", " ");
       text.lines()
           .filter(line -> line.startsWith("curl "))
