@@ -17,14 +17,23 @@ final class Liveness {
     IDLE
   }
 
+  /** How often within the long timeout a client is pinged that gets records all the time. */
+  private static final int PINGS_PER_IDLE_TIMEOUT = 20;
+
   private final SessionLimits limits;
   private final long startedNanos;
   private long heardNanos;
   private long pingedNanos;
   private boolean hello;
   private boolean heartbeat;
+  private boolean hasGotRecords;
+  private long intervals;
 
-  Liveness(SessionLimits limits, long nowNanos) {
+  /**
+   * @param phase differs among sessions that begin together, so that their rare pings do not meet
+   */
+  Liveness(SessionLimits limits, long nowNanos, int phase) {
+    this.intervals = phase;
     this.limits = limits;
     this.startedNanos = nowNanos;
     this.heardNanos = nowNanos;
@@ -33,6 +42,10 @@ final class Liveness {
 
   void heard(long nowNanos) {
     heardNanos = nowNanos;
+  }
+
+  void onDelivered(long bytes) {
+    hasGotRecords |= bytes > 0;
   }
 
   void onHello(boolean promisesHeartbeat) {
@@ -68,10 +81,16 @@ final class Liveness {
     boolean due =
         silenceNanos > limits.pingIntervalNanos()
             && nowNanos - pingedNanos > limits.pingIntervalNanos();
-    if (due) {
-      pingedNanos = nowNanos;
-      return Action.PING;
+    if (!due) {
+      return Action.FINE;
     }
-    return Action.FINE;
+    pingedNanos = nowNanos;
+    // Records show that the server lives, so only the long timeout needs an answer.
+    long every =
+        Math.max(
+            1, limits.idleTimeoutNanos() / PINGS_PER_IDLE_TIMEOUT / limits.pingIntervalNanos());
+    boolean isSpared = hasGotRecords && !heartbeat && ++intervals % every != 0;
+    hasGotRecords = false;
+    return isSpared ? Action.FINE : Action.PING;
   }
 }

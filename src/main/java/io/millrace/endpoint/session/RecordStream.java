@@ -222,6 +222,7 @@ public final class RecordStream {
     cursor.proven = true;
     credit.use(records, bytes);
     session.throttle().onDelivered(bytes);
+    session.liveness.onDelivered(bytes);
     if (options.selfGranting()) {
       credit.grant(records, bytes);
     }

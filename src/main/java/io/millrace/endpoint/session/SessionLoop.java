@@ -66,6 +66,7 @@ public final class SessionLoop implements AutoCloseable {
   private final ProgressRounds progressRounds = new ProgressRounds();
   private final EndpointProducers producers = new EndpointProducers(this);
   private final Set<StreamSession> sessions = new LinkedHashSet<>();
+  private final SweepRounds sweepRounds;
   private final IsolationDetector isolation;
   private final AccessControl access;
   private final AdminServices admin;
@@ -82,6 +83,7 @@ public final class SessionLoop implements AutoCloseable {
             () -> new NodeId(services.nodeId().getAsInt()),
             services.metadata()::image);
     this.limits = SessionLimits.of(services.settings());
+    this.sweepRounds = new SweepRounds(sessions, limits);
     this.access =
         new AccessControl(
             services.settings(),
@@ -153,9 +155,7 @@ public final class SessionLoop implements AutoCloseable {
     if (isolation.hasBecomeIsolated(now) && !sessions.isEmpty()) {
       sendAway();
     }
-    for (StreamSession session : List.copyOf(sessions)) {
-      session.sweep(now);
-    }
+    sweepRounds.tick(now);
   }
 
   private void sendAway() {

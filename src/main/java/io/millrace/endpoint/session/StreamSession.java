@@ -59,7 +59,7 @@ public final class StreamSession implements FrameHandler {
   private final String peer;
   private ClientAccess access;
   private final SessionStreams streams;
-  private final Liveness liveness;
+  final Liveness liveness;
   private final Backpressure backpressure;
   private final SessionLogin login;
   private final SessionThrottle throttle = new SessionThrottle(this);
@@ -82,7 +82,7 @@ public final class StreamSession implements FrameHandler {
     this.access = access;
     this.peer = peer;
     this.streams = new SessionStreams(this);
-    this.liveness = new Liveness(loop.limits(), loop.nowNanos());
+    this.liveness = new Liveness(loop.limits(), loop.nowNanos(), loop.openSessions());
     this.backpressure = new Backpressure(loop.limits(), transport, this::sendThrottle);
     this.login = new SessionLogin(this);
   }

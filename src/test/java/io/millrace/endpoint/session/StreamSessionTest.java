@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
@@ -21,13 +22,17 @@ import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
+import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.protocol.stream.message.Welcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StreamSessionTest {
   @Test
@@ -150,6 +155,55 @@ final class StreamSessionTest {
       assertThat(silent.transport.closedWith).isNull();
       silent.pass(600_000);
       assertThat(silent.transport.closedWith).isEqualTo(CloseCode.IDLE_TIMEOUT);
+    }
+  }
+
+  @Test
+  void shouldPingAClientThatGetsRecordsOnlyForTheIdleTimeout() {
+    try (SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO)) {
+      // given
+      TopicImage topic = fixture.broker.indexedTopic("t", 1);
+      fixture.send(
+          Subscribe.newBuilder(SessionFixture.subscribe(1, "t", "latest"))
+              .setCreditRecords(100)
+              .setCreditBytes(1 << 20)
+              .build());
+
+      // when
+      for (int interval = 0; interval < 30; interval++) {
+        fixture.broker.appendKeyed(topic, 0, "k=v");
+        fixture.pass(2_100);
+      }
+      int whileBusy = fixture.transport.pings;
+      fixture.pass(2_100);
+
+      // then
+      assertThat(whileBusy).isEqualTo(2);
+      assertThat(fixture.transport.pings).isEqualTo(3);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5000, 256", "2100, 1000"})
+  void shouldSpreadPingsOverAsManyTicksAsTheTimeoutLeaves(String timeoutMs, int atOnce) {
+    try (SessionFixture fixture =
+        SessionFixture.greeted(WireFormat.AVRO, "stream.ping.timeout.ms", timeoutMs)) {
+      // given
+      List<FakeTransport> clients = new ArrayList<>(List.of(fixture.transport));
+      while (clients.size() < 1_000) {
+        clients.add(fixture.another().transport);
+      }
+
+      // when
+      fixture.pass(2_050);
+      int first = clients.stream().mapToInt(client -> client.pings).sum();
+      for (int tick = 0; tick < 3; tick++) {
+        fixture.pass(SessionLoop.TICK_MS);
+      }
+
+      // then
+      assertThat(first).isEqualTo(atOnce);
+      assertThat(clients).allMatch(client -> client.pings == 1);
     }
   }
 
