@@ -9,11 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** An event loop that a test runs code on, and waits for. */
 public final class TestLoop {
   public static final long PATIENCE_SECONDS = 20;
+
+  private static final long LONGEST_PAUSE_NANOS = 50_000_000;
 
   private final Context context;
 
@@ -47,14 +50,18 @@ public final class TestLoop {
         });
   }
 
-  /** Waits until this holds. */
+  /**
+   * Waits until this holds. It pauses for a tenth of the time so far, so that a short wait ends at
+   * once and a long one leaves the processor to others.
+   */
   public static void until(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long beganNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
+      long waitedNanos = System.nanoTime() - beganNanos;
+      if (waitedNanos > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
         throw new AssertionError("did not happen in " + PATIENCE_SECONDS + " s");
       }
-      Thread.onSpinWait();
+      LockSupport.parkNanos(Math.min(waitedNanos / 10, LONGEST_PAUSE_NANOS));
     }
   }
 
