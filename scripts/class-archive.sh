@@ -24,14 +24,11 @@ case ${1:-} in
   *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 2 ;;
 esac
 
-work=$(mktemp -d)
 node=
-archive=
 end() {
   [[ -z $node ]] || kill -9 "$node" 2>/dev/null || true
   rm -rf "$work" "$archive.$$"
 }
-trap end EXIT
 
 fail() {
   echo "class-archive.sh: $1; the last it said:" >&2
@@ -57,7 +54,10 @@ list_classes() {
   local port=$1 tcp=127.0.0.1:$(($1 + 2)) deadline=$((SECONDS + 120))
   shift
   : >"$work/log"
-  MILLRACE_JAVA_OPTS="-XX:DumpLoadedClassList=$work/classes" "$scripts/millrace" serve --data "$work/data" --set "tcp.port=$((port + 2))" \
+  # These processes end before the second compiler has paid for itself.
+  local brief=-XX:TieredStopAtLevel=1
+  local -x MILLRACE_JAVA_OPTS="$brief ${MILLRACE_JAVA_OPTS:-}"
+  MILLRACE_JAVA_OPTS="$brief -XX:DumpLoadedClassList=$work/classes" "$scripts/millrace" serve --data "$work/data" --set "tcp.port=$((port + 2))" \
     --set "http.port=$((port + 3))" --set "kafka.port=$((port + 4))" "$@" >"$work/log" 2>&1 &
   node=$!
   until grep -q 'is ready: ' "$work/log"; do
@@ -81,18 +81,26 @@ write_archive() {
   mv "$1.$$" "$1"
 }
 
-# make_archive FILE PORT ARGUMENT...: of what a node loads that is started so, if it is wanted.
+# make_archive FILE PORT ARGUMENT...: of what a node loads that is started so, if it is wanted. Run it in a shell of its own.
 make_archive() {
   archive=$1
   shift
   [[ $if_needed == no || ! $archive -nt $jar ]] || return 0
+  work=$(mktemp -d)
+  trap end EXIT
   rm -f "$archive"
   list_classes "$@"
   write_archive "$archive"
 }
 
-port=$(free_ports 5)
-make_archive "${jar%.jar}.jsa" "$port"
+# Side by side, because the JVM writes an archive on one thread.
+trap 'jobs -p | xargs kill 2>/dev/null || true' EXIT
+port=$(free_ports 10)
+make_archive "${jar%.jar}.jsa" $((port + 5)) &
+alone=$!
 # A cluster of one node, whose seed it is itself: so it comes to the classes that a node of a cluster needs.
 make_archive "${jar%.jar}-cluster.jsa" "$port" --bootstrap --set "cluster.seeds=127.0.0.1:$port" --set cluster.host=127.0.0.1 \
-  --set "cluster.port=$port" --set "cluster.bus.port=$((port + 1))"
+  --set "cluster.port=$port" --set "cluster.bus.port=$((port + 1))" &
+clustered=$!
+wait "$alone"
+wait "$clustered"
