@@ -104,6 +104,11 @@ class ReadmeIT {
     ProcessBuilder builder = new ProcessBuilder("bash", "-o", "pipefail", "-c", command);
     builder.redirectErrorStream(true).redirectOutput(printed.toFile());
     builder.environment().put("MILLRACE_JAR", BrokerProcess.JAR.toString());
+    builder
+        .environment()
+        .put(
+            "MILLRACE_JAVA_OPTS",
+            "-XX:TieredStopAtLevel=1 " + String.join(" ", SharedClasses.ofCommands()));
     builder.environment().put("LC_ALL", "C");
     Process process = builder.start();
     try {
