@@ -60,6 +60,8 @@ class ConsoleTasksIT {
             "0",
             "cluster.name",
             "flights-production-eu",
+            "log.checkpoint.interval.ms",
+            "100",
             "log.cleaner.backoff.ms",
             "100",
             "problem.delay.ms",
