@@ -67,7 +67,12 @@ sealed interface Condition {
   record Below(Field field, Datum literal, boolean isInclusive) implements OnField {
     @Override
     public Truth test(RecordFields record) {
-      int order = record.get(field).compareWith(literal);
+      Datum datum = record.get(field);
+      // As texts, 12:00:00.5Z would come before 12:00:00Z.
+      int order =
+          literal.asTime() instanceof Datum.Time limit && datum.asTime() instanceof Datum.Time own
+              ? own.value().compareTo(limit.value())
+              : datum.compareWith(literal);
       return order == Datum.INCOMPARABLE
           ? Truth.UNKNOWN
           : Truth.of(order < 0 || (order == 0 && isInclusive));

@@ -3,6 +3,9 @@ package io.millrace.filter;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +49,19 @@ sealed interface Datum {
     }
   }
 
+  /** What a text stands for that is a time with its zone, as ISO 8601 writes it. */
+  record Time(Instant value) implements Datum {}
+
   /** Bytes, usually UTF-8. Their order is that of the code points. */
   final class Text implements Datum {
+    private static final int MAX_TIME_LENGTH = 35;
+    private static final Pattern TIME =
+        Pattern.compile("[0-9-]{10}T[0-9:.]{5,18}(Z|[+-][0-9:]{5})");
+
     private final ByteBuffer bytes;
     private int hash;
     private @Nullable Datum number;
+    private @Nullable Datum time;
 
     Text(ByteBuffer bytes) {
       this.bytes = bytes;
@@ -95,6 +106,28 @@ sealed interface Datum {
     }
 
     @Override
+    public Datum asTime() {
+      if (time == null) {
+        time = parseTime();
+      }
+      return time;
+    }
+
+    private Datum parseTime() {
+      if (length() > MAX_TIME_LENGTH) {
+        return Opaque.OTHER;
+      }
+      CharSequence text = StandardCharsets.ISO_8859_1.decode(bytes());
+      try {
+        return TIME.matcher(text).matches()
+            ? new Time(OffsetDateTime.parse(text).toInstant())
+            : Opaque.OTHER;
+      } catch (DateTimeParseException e) {
+        return Opaque.OTHER; // Such as the 30th of February.
+      }
+    }
+
+    @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Text text && bytes.equals(text.bytes);
     }
@@ -125,5 +158,10 @@ sealed interface Datum {
     return this instanceof Bool own && literal instanceof Bool bool
         ? own.compareTo(bool)
         : INCOMPARABLE;
+  }
+
+  /** The {@link Time} that a text holds, or anything else. */
+  default Datum asTime() {
+    return this;
   }
 }

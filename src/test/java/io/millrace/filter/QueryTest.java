@@ -97,6 +97,21 @@ final class QueryTest {
     assertRefused(where, null, message);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "2026-01-31T12:00:00.500Z, 1",
+    "2026-01-31T12:00:00.000Z, 0",
+    "2026-01-31T12:30:00+01:00, 0",
+    "2026-01-31T07:00:01-05:00, 1",
+    "2026-02-30T12:00:00Z, 1",
+    "2026-01-30, 0"
+  })
+  void shouldOrderTimesAsTimesAndOtherTextsAsTexts(String time, int later) {
+    List<Given> records = List.of(new Given(0, "k", "{\"at\":\"" + time + "\"}", null));
+    assertThat(scan(Query.of("value.at > '2026-01-31T12:00:00Z'", null), records).records())
+        .isEqualTo(later);
+  }
+
   @Test
   void shouldRefuseBeyondEachLimitAndNotAtIt() {
     String comparisons = "key=1" + " OR key=1".repeat(63);
