@@ -16,9 +16,42 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
 const EXPIRED = 4014;
 
-const CONDITIONS = ['ifKeyOffset', 'ifEndOffset'];
 /** Messages that only servers with the feature keys know. */
 const OF_KEYS = ['getLatest', 'produceIf'];
+
+/** @typedef {{name: string, fits: (value: any) => boolean}} Kind the values that a member of a message can have */
+/** @type {Kind} */
+const TEXT = { name: 'a string', fits: (value) => typeof value === 'string' };
+/** @type {Kind} */
+const WHOLE = { name: 'a whole number', fits: (value) => typeof value !== 'object' && /^-?\d{1,19}$/.test(value) };
+/** @type {(name: string, fits: Kind['fits']) => Kind} */
+const listOf = (name, fits) => ({ name: `an array of ${name}`, fits: (value) => Array.isArray(value) && value.every(fits) });
+/** @type {(kind: Kind, names: string) => Record<string, Kind>} */
+const allOf = (kind, names) => Object.fromEntries(names.split(' ').map((name) => [name, kind]));
+
+const CONDITIONS = allOf(WHOLE, 'ifKeyOffset ifEndOffset');
+const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, ...allOf(WHOLE, 'creditRecords creditBytes') };
+const OF_QUEUES = { ...OF_STREAMS, fromEarliest: { name: 'a boolean', fits: (value) => typeof value === 'boolean' } };
+const OF_SUBSCRIPTIONS = {
+  ...OF_STREAMS,
+  partitions: listOf('whole numbers', WHOLE.fits),
+  offsets: listOf('positions', (each) => TEXT.fits(each?.topic) && WHOLE.fits(each.partition) && WHOLE.fits(each.offset)),
+  ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
+  ...allOf(WHOLE, 'timestampMs lastRecords memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
+};
+const OF_RECORDS = { topic: TEXT, select: TEXT, ...allOf(WHOLE, 'partition timestampMs') };
+
+/**
+ * Throws for members that the server would take for a broken message, and answer by closing the connection of all calls.
+ * @type {(members: object, kinds: Record<string, Kind>) => void}
+ */
+function check(members, kinds) {
+  for (const [name, value] of Object.entries(members)) {
+    if (value == null || typeof value === 'function') continue;
+    if (!Object.hasOwn(kinds, name)) throw new TypeError(`${name} is unknown, expected one of ${Object.keys(kinds).join(', ')}`);
+    if (!kinds[name].fits(value)) throw new TypeError(`${name} is ${toJson(value)}, expected ${kinds[name].name}`);
+  }
+}
 
 const utf8 = new TextEncoder();
 const toJson = (message) => JSON.stringify(message, (name, value) => (typeof value === 'bigint' ? String(value) : value));
@@ -40,6 +73,7 @@ function write(name, value) {
 }
 
 function toPlainRecord({ key, value, headers = [], partition, timestampMs }) {
+  check({ partition, timestampMs }, OF_RECORDS);
   const named = headers.map((header) => ({ name: header.name, ...write('value', header.value) }));
   return { ...write('key', key), ...write('value', value), headers: named, partition, timestampMs };
 }
@@ -98,6 +132,7 @@ export class Millrace {
 
   subscribe(options) {
     if (this.#closed) throw this.#closed;
+    check({ ...options, select: joined(options.select) }, OF_SUBSCRIPTIONS);
     const id = ++this.#lastId;
     const reader = new Reader(options, (message) => this.#send({ ...message, streamId: id }), () => this.#readers.delete(id), () => this.#welcomed.features.includes('filters'));
     this.#readers.set(id, reader);
@@ -108,6 +143,7 @@ export class Millrace {
   /** @param {import('./millrace.js').QueueSubscription} options */
   work(options) {
     if (this.#closed) throw this.#closed;
+    check(options, OF_QUEUES);
     const streamId = ++this.#lastId;
     const worker = new QueueWorker(options, {
       send: (message) => this.#send({ ...message, streamId }),
@@ -126,7 +162,8 @@ export class Millrace {
    * @param {import('./millrace.js').LatestOptions} options
    */
   async latest(topic, key, { partition, select } = {}) {
-    if (key == null) throw new TypeError('latest needs a key');
+    if (topic == null || key == null) throw new TypeError('latest needs a topic and a key');
+    check({ topic, partition, select: joined(select) }, OF_RECORDS);
     const reply = await this.#request({ type: 'getLatest', topic, ...write('key', key), partition, select: joined(select) }, true);
     const offset = BigInt(reply.offset);
     return offset < 0n ? null : { ...toRecord({ topic, partition: reply.partition, offset }, reply), key };
@@ -135,8 +172,11 @@ export class Millrace {
   async send(topic, records, condition = {}) {
     // An offset that is undefined by mistake must not make the write unconditional.
     const names = Object.keys(condition);
-    const wrong = names.find((name) => !CONDITIONS.includes(name) || condition[name] == null);
-    if (wrong) throw new TypeError(`${wrong} is ${condition[wrong]}, expected an offset as ${CONDITIONS.join(' or ')}`);
+    if (typeof condition !== 'object' || !names.every((name) => WHOLE.fits(condition[name]))) {
+      throw new TypeError(`the condition must be an object with an offset as ${Object.keys(CONDITIONS).join(' or ')}`);
+    }
+    check(condition, CONDITIONS);
+    if (!TEXT.fits(topic)) throw new TypeError(`topic is ${topic}, expected ${TEXT.name}`);
     const reply = await this.#request({ type: names.length ? 'produceIf' : 'produceRecords', topic, records: records.map(toPlainRecord), ...condition });
     const { type, results, message } = reply;
     if (type === 'conditionFailed') {
