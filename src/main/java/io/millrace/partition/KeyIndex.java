@@ -144,7 +144,7 @@ public final class KeyIndex {
     if (partition.leading() == null) {
       pending.restartAt(-1);
     }
-    endOffset = Math.max(endOffset, log.startOffset());
+    endOffset = indexedEnd();
     long keysBefore = table.keys();
     boolean isSwept = table.removeBelow(log.startOffset());
     if (table.keys() != keysBefore || state == State.BUILDING) {
@@ -172,7 +172,7 @@ public final class KeyIndex {
     }
     isReading = true;
     isReadOutdated = false;
-    long fromOffset = Math.max(endOffset, log.startOffset());
+    long fromOffset = indexedEnd();
     ReadOutcome outcome = log.readCommitted(fromOffset, BLOCK_BYTES, stableOffset);
     TopicPartition name = partition.name();
     return Optional.of(() -> KeyBlock.read(node, name, outcome, fromOffset));
@@ -283,7 +283,7 @@ public final class KeyIndex {
       whenFound.accept(KeyResult.failed(stable.error(), stable.reason()));
     } else if (unusable != null) {
       whenFound.accept(KeyResult.failed(unusable.error(), unusable.reason()));
-    } else if (Math.max(endOffset, log.startOffset()) >= stable.offset()) {
+    } else if (indexedEnd() >= stable.offset()) {
       whenFound.accept(offsetsOf(digests));
     } else {
       waiting.add(new Lookup(stable.offset(), deadlineNanos, () -> offsetsOf(digests), whenFound));
@@ -328,7 +328,7 @@ public final class KeyIndex {
       offsets.add(offsetOf(digests[at], digests[at + 1]));
     }
     node.onLookups(offsets.size());
-    return KeyResult.found(Math.max(endOffset, log.startOffset()), offsets);
+    return KeyResult.found(indexedEnd(), offsets);
   }
 
   private long offsetOf(long first, long second) {
@@ -385,7 +385,7 @@ public final class KeyIndex {
       return unusable;
     }
     long[] digest = node.digests(List.of(key));
-    long indexedEnd = Math.max(endOffset, log.startOffset());
+    long indexedEnd = indexedEnd();
     pending.continueAt(log.endOffset());
     PendingKeys.Latest latest = pending.latest(digest[0], digest[1], indexedEnd);
     if (latest == null) {
@@ -416,5 +416,10 @@ public final class KeyIndex {
 
   private static String describe(long offset) {
     return offset == KeyOffsets.ABSENT ? "absent" : "at offset " + offset;
+  }
+
+  /** The offset below which no record is left to read. */
+  private long indexedEnd() {
+    return Math.max(endOffset, log.startOffset());
   }
 }

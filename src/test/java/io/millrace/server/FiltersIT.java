@@ -2,8 +2,11 @@ package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.record.KeyHash;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.Socket;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries over HTTP and server-sent events, with schemas, transactions and tickets. */
 class FiltersIT {
@@ -231,6 +235,45 @@ class FiltersIT {
         .isEqualTo(400);
     for (String route : List.of("/v1/topics/orders/find", "/v1/cluster")) {
       assertThat(get(route, bearer).statusCode()).as(route).isIn(403, 404);
+    }
+    assertThat(lines(get("/v1/topics/orders/find", bearer)).get(0))
+        .contains("with a ticket that limits records");
+  }
+
+  @Test
+  void shouldWriteUnderAConditionWhereAnotherPartitionerHasPutTheKey() throws Exception {
+    // given
+    String topic = "/v1/topics/hashed";
+    broker.post(topic, "{\"partitions\":3,\"settings\":{\"key.index.enable\":\"true\"}}");
+    int usual = KeyHash.partitionFor(StandardCharsets.UTF_8.encode("k"), 3);
+    broker.post(topic + "/records", ownedBy(7, (usual + 1) % 3));
+    String write = topic + "/records?ifKeyOffset=";
+    String next = "[{\"key\":\"k\",\"value\":\"next\"}]";
+
+    // when
+    HttpResponse<String> asAbsent = broker.send("POST", write + -1, next);
+    broker.post(write + 0, next);
+
+    // then
+    assertThat(asAbsent.body()).contains("APPEND_CONDITION_FAILED", "\"actualOffset\":\"0\"");
+    assertThat(broker.get(topic + "/keys/k").getString("value")).isEqualTo("next");
+    broker.post(topic + "/records", ownedBy(8, usual));
+    assertThat(broker.send("POST", write + 1, next).body()).contains("KEY_IN_SEVERAL_PARTITIONS");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orders/keys/100%", "100%", "orders/records?where=key='%zz'"})
+  void shouldNameAStrayPercentSign(String path) throws Exception {
+    URI server = broker.uri("/");
+    try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+      String request =
+          "GET /v1/topics/%s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s\r\nConnection: close\r\n\r\n"
+              .formatted(path, server.getAuthority(), broker.authorization());
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      assertThat(socket.getInputStream())
+          .asString(StandardCharsets.UTF_8)
+          .startsWith("HTTP/1.1 400")
+          .contains("write it as %25");
     }
   }
 

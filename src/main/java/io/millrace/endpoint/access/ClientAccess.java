@@ -291,8 +291,14 @@ public final class ClientAccess {
           case CLUSTER -> ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
           case TRANSACTIONAL_ID -> ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         };
+    String refused =
+        client.principal() + " may not " + Needs.to(operation, type) + " '" + name + "'";
+    boolean isUnfiltered =
+        type == ResourceType.TOPIC
+            && identity().mayDo(operation, type, name)
+            && !isInScope(operation, type, name);
     return new StreamException(
-        code, client.principal() + " may not " + Needs.to(operation, type) + " '" + name + "'");
+        code, isUnfiltered ? refused + " in this way with a ticket that limits records" : refused);
   }
 
   /**

@@ -15,6 +15,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class HttpErrors {
   private static final long LINGER_MS = 200;
   private static final String EVENT_STREAM = "text/event-stream";
+  private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
   private static final int EVENTS_RETRY_MS = 1_000;
 
   /** Errors with the status 409. */
@@ -75,6 +77,12 @@ final class HttpErrors {
       return;
     }
     StreamException error = errorOf(status, failure);
+    if (error.code() == ErrorCode.UNKNOWN_SERVER_ERROR
+        && STRAY_PERCENT.matcher(context.request().uri()).find()) {
+      error =
+          new StreamException(
+              ErrorCode.INVALID_REQUEST, "the URL has a % that begins no escape; write it as %25");
+    }
     if (error.code() == ErrorCode.UNKNOWN_SERVER_ERROR) {
       LOG.error("request failed method={} status={}", context.request().method(), status, failure);
     }

@@ -11,6 +11,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.KeyOffsets;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.ConditionFailed;
@@ -24,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.IntFunction;
 
 /**
  * One produceIf request. A conflict tells a key's offset, so that condition needs the right to
@@ -61,7 +63,15 @@ public final class ConditionalRequest {
     loop.image().require(Feature.KEY_INDEX, "write under a condition");
     session.requireNotDraining();
     Promise<PlainPart> done = Promise.promise();
-    PlainPart part = onlyPart(condition(), done);
+    ClientCondition condition = condition();
+    long deadlineNanos = Request.deadline(loop, message.getTimeoutMs());
+    IntFunction<PlainPart> newPart =
+        partition -> {
+          PlainPart part = new PlainPart(partition, Acks.ALL, deadlineNanos, done::complete);
+          part.require(condition);
+          return part;
+        };
+    PlainPart usual = onlyPart(newPart);
     long costBytes = PlainRequest.costBytes(frame.readableBytes(), message.getRecords().size());
     loop.producers().reserve(costBytes);
     Request request = Request.begin(session, message, frame.readableBytes());
@@ -72,7 +82,45 @@ public final class ConditionalRequest {
           frame.release();
         };
     done.future().onSuccess(settled -> answer(settled, request, release));
-    loop.producers().of(topic.partitionId(part.partition)).add(part);
+    partitionOfKey(usual.partition, deadlineNanos)
+        .map(found -> found == usual.partition ? usual : onlyPart(hashed -> newPart.apply(found)))
+        .onSuccess(part -> loop.producers().of(topic.partitionId(part.partition)).add(part))
+        .onFailure(
+            cause -> {
+              release.run();
+              request.fail(cause);
+            });
+  }
+
+  /**
+   * The partition that has the key, unless a record names one: writers such as librdkafka hash keys
+   * differently, and in another partition the key would seem absent.
+   */
+  private Future<Integer> partitionOfKey(int usual, long deadlineNanos) {
+    List<PlainRecord> records = message.getRecords();
+    if (topic.partitions().size() == 1
+        || records.stream().anyMatch(record -> record.getPartition() != null)) {
+      return Future.succeededFuture(usual);
+    }
+    return loop.services()
+        .keys()
+        .find(topic, OptionalInt.empty(), List.of(records.get(0).getKey()), deadlineNanos)
+        .map(
+            all -> {
+              access.requireStill(WRITE, TOPIC, message.getTopic());
+              List<Integer> having =
+                  all.stream()
+                      .filter(one -> one.offsets().get(0) != KeyOffsets.ABSENT)
+                      .map(KeyOffsets::partition)
+                      .toList();
+              if (having.size() > 1) {
+                throw new StreamException(
+                    ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
+                    "the key is in several partitions of '%s'; name one in the records"
+                        .formatted(topic.name()));
+              }
+              return having.isEmpty() ? usual : having.get(0);
+            });
   }
 
   private ClientCondition condition() {
@@ -98,20 +146,12 @@ public final class ConditionalRequest {
     throw invalid("expected either ifKeyOffset or ifEndOffset");
   }
 
-  private PlainPart onlyPart(ClientCondition condition, Promise<PlainPart> done) {
-    long deadlineNanos = Request.deadline(loop, message.getTimeoutMs());
-    Map<Integer, PlainPart> parts =
-        PlainRequest.split(
-            loop,
-            topic,
-            message.getRecords(),
-            partition -> new PlainPart(partition, Acks.ALL, deadlineNanos, done::complete));
+  private PlainPart onlyPart(IntFunction<PlainPart> newPart) {
+    Map<Integer, PlainPart> parts = PlainRequest.split(loop, topic, message.getRecords(), newPart);
     if (parts.size() > 1) {
       throw invalid("the records are for the partitions " + parts.keySet() + ", expected one");
     }
-    PlainPart part = parts.values().iterator().next();
-    part.require(condition);
-    return part;
+    return parts.values().iterator().next();
   }
 
   private static StreamException invalid(String text) {
