@@ -477,6 +477,44 @@
 # Maximum speed at which each compaction thread reads and writes. [long, bytes/s, 1024 or more; live]
 #log.cleaner.io.max.bytes.per.second: 9223372036854775807
 
+# ---- The object store ----
+
+# s3://BUCKET/PREFIX, or a directory that all nodes share. If empty, a single node uses remote in data.dir, which is no backup. [string, any text]
+#remote.storage.url: ""
+
+# URL of a store with S3's API, such as https://s3.example.com; empty for AWS. [string, any text]
+#remote.storage.s3.endpoint: ""
+
+# Region of the bucket. [string, letters, digits and -]
+#remote.storage.s3.region: "us-east-1"
+
+# Whether the bucket is named in the path instead of the host, as many stores need. [boolean, true or false]
+#remote.storage.s3.path.style: false
+
+# File with aws_access_key_id and aws_secret_access_key below [default]; changes take effect at once. [string, any text]
+#remote.storage.s3.credentials.file: ""
+
+# Whether credentials come from AWS's default chain instead: environment, ~/.aws, or the role of the pod or instance. [boolean, true or false]
+#remote.storage.s3.credentials.chain: false
+
+# Time for which the store may be silent. An upload has as long for each 8 MiB. [int, ms, 100 to 3600000]
+#remote.storage.s3.timeout.ms: 30000
+
+# Maximum average speed of this node's uploads. [long, bytes/s, 1 or more]
+#remote.log.manager.copy.max.bytes.per.second: 9223372036854775807
+
+# Maximum average speed of this node's downloads. [long, bytes/s, 1 or more]
+#remote.log.manager.fetch.max.bytes.per.second: 9223372036854775807
+
+# Space in data.dir for history that was downloaded for readers. [long, bytes, 1048576 or more]
+#remote.cache.bytes: 1073741824
+
+# Longest time that new records wait for their upload, and time between backups. [long, ms, 100 to 86400000]
+#remote.upload.interval.ms: 300000
+
+# Time for which older backups are kept, and with them deleted records and topics. [long, ms, 0 or more]
+#remote.backup.retention.ms: 86400000
+
 # ---- Replication ----
 
 # A follower that is not caught up for this long leaves the in-sync replicas; up to a quarter later where no records wait for it. [int, ms, 100 to 3600000]

@@ -30,6 +30,11 @@ public final class ByteRateLimit {
     return left > 0;
   }
 
+  /** The time from the last call until the debt is paid; at least 1. */
+  public long nanosUntilSome() {
+    return (long) Math.max(1, Math.ceil(-left / bytesPerSecond * NANOS_PER_SECOND));
+  }
+
   private void fill(long nowNanos) {
     double earned = (nowNanos - filledNanos) / NANOS_PER_SECOND * bytesPerSecond;
     left = Math.min(bytesPerSecond, left + earned);

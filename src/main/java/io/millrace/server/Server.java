@@ -79,6 +79,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final MetadataLogStep metadataLog;
   private final MetadataStep metadata;
   private final AccessStep access;
+  private final StoreStep store;
   private final LinkStep links;
   private final EventLoopClients clients;
   private final Endpoints endpoints;
@@ -106,6 +107,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.loops = new VertxStep(settings, data);
     JoinStep joining = new JoinStep(settings, data, loops, limits, this::image);
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
+    this.store = new StoreStep(settings, loops);
     this.links = new LinkStep(settings, loops, metadataLog::self, this::image, this::clients);
     ShardsStep shards =
         new ShardsStep(
@@ -167,6 +169,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         loops,
         joining,
         metadataLog,
+        store,
         shards,
         metadata,
         new GatewayStep(loops, metadataLog, shards, metadata, limits),

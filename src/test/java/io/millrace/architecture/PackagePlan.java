@@ -93,10 +93,13 @@ final class PackagePlan {
               .importing("log", "log.segment", "record", "model.*"),
           row("log.inspect", "reads and checks the files of a log without opening it")
               .importing("log", "log.segment", "log.directory", "record", "model.*"),
+          row("tier", "history in an object store: the port to it, objects, uploads, reads")
+              .importing("log", "log.retention", "record", "model.*"),
+          row("tier.directory", "the object store in a directory").importing("tier", "log"),
           row("replication", "leader and follower roles, in-sync replicas, high watermark")
               .importing("record", "model.*"),
           row("partition", "one partition: its log, its role, its waiting acks and fetches")
-              .importing("log", "log.keys", "replication", "record", "model.*"),
+              .importing("log", "log.keys", "replication", "tier", "record", "model.*"),
           row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
               .importing("partition", "log", "log.segment", "log.directory", "model.*"),
           row("link", "what a mirror fetches and appends; which topics and ACLs come along")
@@ -183,6 +186,7 @@ final class PackagePlan {
                   "partition",
                   "link",
                   "share",
+                  "tier",
                   "replication",
                   "log.*",
                   "record",

@@ -1,0 +1,65 @@
+package io.millrace.model.config;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** The settings of the object store, which holds the history and the backup of tiered topics. */
+public final class RemoteSettings {
+  public static final Setting<String> STORAGE_URL =
+      Setting.text("remote.storage.url", "")
+          .doc(
+              "s3://BUCKET/PREFIX, or a directory that all nodes share. If empty, a single node"
+                  + " uses remote in data.dir, which is no backup.");
+  public static final Setting<String> S3_ENDPOINT =
+      Setting.text("remote.storage.s3.endpoint", "")
+          .doc("URL of a store with S3's API, such as https://s3.example.com; empty for AWS.");
+  public static final Setting<String> S3_REGION =
+      Setting.text("remote.storage.s3.region", "us-east-1")
+          .restricted("letters, digits and -", text -> text.matches("[A-Za-z0-9-]{1,63}"))
+          .doc("Region of the bucket.");
+  public static final Setting<Boolean> S3_PATH_STYLE =
+      Setting.bool("remote.storage.s3.path.style", false)
+          .doc("Whether the bucket is named in the path instead of the host, as many stores need.");
+  public static final Setting<String> S3_CREDENTIALS_FILE =
+      Setting.text("remote.storage.s3.credentials.file", "")
+          .doc(
+              "File with aws_access_key_id and aws_secret_access_key below [default]; changes take"
+                  + " effect at once.");
+  public static final Setting<Boolean> S3_CREDENTIALS_CHAIN =
+      Setting.bool("remote.storage.s3.credentials.chain", false)
+          .doc(
+              "Whether credentials come from AWS's default chain instead: environment, ~/.aws, or"
+                  + " the role of the pod or instance.");
+  public static final Setting<Integer> S3_TIMEOUT_MS =
+      Setting.integer("remote.storage.s3.timeout.ms", 30_000, 100, 3_600_000)
+          .doc("Time for which the store may be silent. An upload has as long for each 8 MiB.");
+  public static final Setting<Long> COPY_MAX_BYTES_PER_SECOND =
+      Setting.longInteger(
+              "remote.log.manager.copy.max.bytes.per.second", Long.MAX_VALUE, 1, Long.MAX_VALUE)
+          .doc("Maximum average speed of this node's uploads.");
+  public static final Setting<Long> FETCH_MAX_BYTES_PER_SECOND =
+      Setting.longInteger(
+              "remote.log.manager.fetch.max.bytes.per.second", Long.MAX_VALUE, 1, Long.MAX_VALUE)
+          .doc("Maximum average speed of this node's downloads.");
+  public static final Setting<Long> CACHE_BYTES =
+      Setting.longInteger("remote.cache.bytes", 1L << 30, 1 << 20, Long.MAX_VALUE)
+          .doc("Space in data.dir for history that was downloaded for readers.");
+  public static final Setting<Long> UPLOAD_INTERVAL_MS =
+      Setting.longInteger("remote.upload.interval.ms", 300_000, 100, 86_400_000)
+          .doc("Longest time that new records wait for their upload, and time between backups.");
+  public static final Setting<Long> BACKUP_RETENTION_MS =
+      Setting.longInteger("remote.backup.retention.ms", 86_400_000, 0, Long.MAX_VALUE)
+          .doc("Time for which older backups are kept, and with them deleted records and topics.");
+
+  static final List<Setting<?>> ALL = Setting.constantsOf(RemoteSettings.class);
+
+  private RemoteSettings() {}
+
+  /** The place of a node's store; empty for a node of a cluster that names none. */
+  public static String urlOf(SettingValues settings) {
+    String url = settings.get(STORAGE_URL);
+    return url.isEmpty() && settings.get(ClusterSettings.CLUSTER_SEEDS).isEmpty()
+        ? Path.of(settings.get(ServerSettings.DATA_DIR), "remote").toString()
+        : url;
+  }
+}

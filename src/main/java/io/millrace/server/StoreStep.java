@@ -1,0 +1,57 @@
+package io.millrace.server;
+
+import io.millrace.log.NioDisk;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.tier.NodeStore;
+import io.millrace.tier.ObjectStore;
+import io.millrace.tier.directory.DirectoryStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The start step of the object store, which it does not touch: a start never waits for it. */
+final class StoreStep implements StartStep {
+  /** Each page reads its folders anew. */
+  private static final int DIRECTORY_PAGE_SIZE = 10_000;
+
+  private final SettingValues settings;
+  private final VertxStep loops;
+  private @Nullable NodeStore store;
+
+  StoreStep(SettingValues settings, VertxStep loops) {
+    this.settings = settings;
+    this.loops = loops;
+  }
+
+  @Override
+  public String name() {
+    return "object store";
+  }
+
+  NodeStore store() {
+    return Objects.requireNonNull(store, "the object store's step has not started");
+  }
+
+  @Override
+  public void start() {
+    store = new NodeStore(this::open, settings, loops.metrics(), TimeSource.SYSTEM);
+  }
+
+  private ObjectStore open() throws IOException {
+    String url = RemoteSettings.urlOf(settings);
+    if (url.isEmpty()) {
+      throw new IOException(
+          RemoteSettings.STORAGE_URL + " is empty; name the same store on all nodes of a cluster");
+    }
+    return DirectoryStore.open(
+        new NioDisk(), Path.of(url), DIRECTORY_PAGE_SIZE, TimeSource.SYSTEM.wallClockMs());
+  }
+
+  @Override
+  public void stop() {
+    store().close();
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * The object store in a directory.
+ *
+ * <p>May import: tier and log.
+ *
+ * <p>Threading: thread-safe; every call blocks.
+ */
+@org.jspecify.annotations.NullMarked
+package io.millrace.tier.directory;
