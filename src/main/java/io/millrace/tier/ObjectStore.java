@@ -45,6 +45,19 @@ public interface ObjectStore extends AutoCloseable {
   /** The first names that begin with the prefix and sort after {@code after}; both may be empty. */
   Page list(String prefix, String after) throws IOException;
 
+  /** Lists all names that begin with the prefix, in order; the visitor may delete those it saw. */
+  default void forEach(String prefix, Visitor visitor) throws IOException {
+    String after = "";
+    for (boolean hasMore = true; hasMore; ) {
+      Page page = list(prefix, after);
+      for (String name : page.names()) {
+        visitor.visit(name);
+        after = name;
+      }
+      hasMore = page.hasMore();
+    }
+  }
+
   /** Deletes any number of objects; missing ones are ignored. */
   void delete(List<String> names) throws IOException;
 
@@ -58,6 +71,12 @@ public interface ObjectStore extends AutoCloseable {
    * @param names in ascending order; not empty if there are more
    */
   record Page(List<String> names, boolean hasMore) {}
+
+  /** The receiver of a listing. */
+  @FunctionalInterface
+  interface Visitor {
+    void visit(String name) throws IOException;
+  }
 
   /** The bytes of an object. */
   interface Content {

@@ -145,6 +145,8 @@ final class PackagePlan {
           row("metadata.raft", "the metadata log of a cluster: Raft")
               .importing("metadata", "metadata.codec", "metadata.file", "model.*")
               .using(MICRORAFT),
+          row("tier.backup", "the backup in the object store: owners, catalogs, the sweep")
+              .importing("tier", "metadata", "metadata.codec", "metadata.file", "model.*"),
           row("node", "what a node knows of itself at a start; rejoin and recover")
               .importing(
                   "log",

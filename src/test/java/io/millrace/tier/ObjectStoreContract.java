@@ -169,12 +169,8 @@ public abstract class ObjectStoreContract {
   }
 
   protected List<String> names(String prefix) throws IOException {
-    ObjectStore.Page page = store.list(prefix, "");
-    List<String> names = new ArrayList<>(page.names());
-    while (page.hasMore()) {
-      page = store.list(prefix, names.get(names.size() - 1));
-      names.addAll(page.names());
-    }
+    List<String> names = new ArrayList<>();
+    store.forEach(prefix, names::add);
     return names;
   }
 }

@@ -1,0 +1,159 @@
+package io.millrace.tier.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.metadata.ImageApplier;
+import io.millrace.metadata.MetadataRecord;
+import io.millrace.metadata.MetadataState;
+import io.millrace.metadata.codec.MetadataRecordCodec;
+import io.millrace.metadata.codec.UnreadableRecordException;
+import io.millrace.metadata.file.ProposalBytes;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.tier.backup.Catalog.Position;
+import io.millrace.tier.backup.Catalog.SchemaEntry;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The format of a catalog before compression, big-endian. Bytes and UTF-8 texts follow their length
+ * (4), and lists their count (4).
+ *
+ * <pre>
+ *   magic MRTC (4) | version, 1 (2) | image as bytes, see {@link ProposalBytes}
+ *   positions: group | is a queue (1) | topic | partition (4) | offset (8) | leader epoch (4)
+ *              | metadata
+ *   schemas:   key | has a value (1) | value, if so
+ *   late:      topic | partition (4)
+ * </pre>
+ */
+final class CatalogCodec {
+  private static final int MAGIC = 0x4d525443;
+  private static final int VERSION = 1;
+  private static final ProposalBytes RECORDS = new ProposalBytes(new MetadataRecordCodec());
+
+  private interface Reader<T> {
+    T read(DataInputStream in) throws IOException;
+  }
+
+  private CatalogCodec() {}
+
+  static void encode(Catalog catalog, DataOutputStream out) throws IOException {
+    out.writeInt(MAGIC);
+    out.writeShort(VERSION);
+    writeBytes(ByteBuffer.wrap(bytesOf(catalog.image())), out);
+    out.writeInt(catalog.positions().size());
+    for (Position position : catalog.positions()) {
+      writeBytes(UTF_8.encode(position.group()), out);
+      out.writeBoolean(position.isQueue());
+      writePartition(position.partition(), out);
+      out.writeLong(position.offset());
+      out.writeInt(position.leaderEpoch());
+      writeBytes(UTF_8.encode(position.metadata()), out);
+    }
+    out.writeInt(catalog.schemas().size());
+    for (SchemaEntry entry : catalog.schemas()) {
+      writeBytes(entry.key(), out);
+      out.writeBoolean(entry.value() != null);
+      if (entry.value() != null) {
+        writeBytes(entry.value(), out);
+      }
+    }
+    out.writeInt(catalog.late().size());
+    for (TopicPartition partition : catalog.late()) {
+      writePartition(partition, out);
+    }
+  }
+
+  /** Keys sign log-ins, so whoever reads the bucket must not get them. */
+  private static byte[] bytesOf(ClusterImage image) {
+    List<MetadataRecord> records = new ArrayList<>(new MetadataState(image, 0, 0, 0).toRecords());
+    records.removeIf(
+        record ->
+            record instanceof MetadataRecord.KeyStored
+                || record instanceof MetadataRecord.LinkChanged
+                || record instanceof MetadataRecord.MirrorChanged);
+    return RECORDS.encode(records, image.metadataVersion());
+  }
+
+  private static void writePartition(TopicPartition partition, DataOutputStream out)
+      throws IOException {
+    writeBytes(UTF_8.encode(partition.topic().value()), out);
+    out.writeInt(partition.partition());
+  }
+
+  private static void writeBytes(ByteBuffer buffer, DataOutputStream out) throws IOException {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    out.writeInt(bytes.length);
+    out.write(bytes);
+  }
+
+  /** Reads a stream to its end. */
+  static Catalog decode(Catalog.Id id, DataInputStream in) throws IOException {
+    if (in.readInt() != MAGIC || in.readShort() != VERSION) {
+      throw new IOException("it has another magic or version");
+    }
+    try {
+      Catalog catalog =
+          new Catalog(
+              id,
+              ImageApplier.restore(id.index(), RECORDS.decodeRecords(readBytes(in))).cluster(),
+              readList(in, CatalogCodec::readPosition),
+              readList(in, CatalogCodec::readSchema),
+              readList(in, CatalogCodec::readPartition));
+      if (in.read() >= 0) {
+        throw new IOException("bytes follow its end");
+      }
+      return catalog;
+    } catch (UnreadableRecordException | RuntimeException e) {
+      // Records and names that break their rules throw as they would in the metadata log.
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static Position readPosition(DataInputStream in) throws IOException {
+    return new Position(
+        readText(in),
+        in.readBoolean(),
+        readPartition(in),
+        in.readLong(),
+        in.readInt(),
+        readText(in));
+  }
+
+  private static SchemaEntry readSchema(DataInputStream in) throws IOException {
+    return new SchemaEntry(readBytes(in), in.readBoolean() ? readBytes(in) : null);
+  }
+
+  private static TopicPartition readPartition(DataInputStream in) throws IOException {
+    return TopicPartition.of(readText(in), in.readInt());
+  }
+
+  private static <T> List<T> readList(DataInputStream in, Reader<T> reader) throws IOException {
+    List<T> all = new ArrayList<>();
+    for (long left = Integer.toUnsignedLong(in.readInt()); left > 0; left--) {
+      all.add(reader.read(in));
+    }
+    return all;
+  }
+
+  private static String readText(DataInputStream in) throws IOException {
+    return UTF_8.decode(readBytes(in)).toString();
+  }
+
+  /** Allocates for the bytes that are there, not for those that the length claims. */
+  private static ByteBuffer readBytes(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    byte[] bytes = in.readNBytes(Math.max(0, length));
+    if (bytes.length != length) {
+      throw new EOFException();
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+}
