@@ -117,6 +117,6 @@ public final class MirrorTopics {
                 i ->
                     LinkChange.FollowSource.isNear(
                         epochs.get(i), mirror.partitions().get(i).leaderEpoch()))
-        || !link.settingChanges(mirror.settings(), source.settings()).isEmpty();
+        || !link.settingChanges(mirror.name(), mirror.settings(), source.settings()).isEmpty();
   }
 }

@@ -109,6 +109,10 @@ final class BrokerSettingRules {
           next.get(request),
           request.name());
     }
+    String tiered = TopicDefaults.brokerWide(TopicSettings.REMOTE_STORAGE_ENABLE);
+    if (Boolean.parseBoolean(changes.get(tiered))) {
+      TierSettingRules.requireStore(image, next);
+    }
     String overrides = ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name();
     if (isSet(changes, overrides)) {
       ListenerSettings.connectionOverrides(

@@ -10,6 +10,9 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.control.PartitionResult;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.NodeSettings;
@@ -37,6 +40,7 @@ public final class Controller {
   private final BrokerSettingRules brokerSettings;
   private final AccessRules access;
   private final LinkRules links;
+  private final TierRules tiers;
   private final BrokerDecisions brokers;
   private final StateMemory memory;
   private MetadataState committed = MetadataState.empty();
@@ -67,6 +71,7 @@ public final class Controller {
     this.brokerSettings = new BrokerSettingRules(settings);
     this.access = new AccessRules(settings, random);
     this.links = new LinkRules(settings, topics);
+    this.tiers = new TierRules(settings);
     this.brokers = new BrokerDecisions(this, settings, access);
   }
 
@@ -251,6 +256,24 @@ public final class Controller {
     RuleResult<Integer> result = links.change(latest, name, change);
     // A switch must be possible whatever memory is left.
     return decide(change instanceof LinkChange.FollowSource ? withinBudget(result) : result);
+  }
+
+  /**
+   * Moves pointers into the object store. No budget refuses that: disks would fill.
+   *
+   * @return a result for each commit, in their order
+   */
+  public Decision<List<PartitionResult>> commitTier(List<TierCommit> commits) {
+    return decide(tiers.commit(latest, commits));
+  }
+
+  /**
+   * Changes what the cluster knows of its object store.
+   *
+   * @return the number of records; refused with UNSUPPORTED_VERSION or POLICY_VIOLATION
+   */
+  public Decision<Integer> changeTier(TierChange change) {
+    return decide(tiers.change(latest, change));
   }
 
   /** Makes the random keys that the cluster does not have yet; returns how many. */

@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
@@ -10,6 +11,8 @@ import io.millrace.model.access.User;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TierOwner;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
@@ -75,6 +78,14 @@ public sealed interface MetadataRecord {
     R on(LinkDeleted record);
 
     R on(MirrorChanged record);
+
+    R on(TierCommitted record);
+
+    R on(TierRemoved record);
+
+    R on(TierOwnerChanged record);
+
+    R on(TierFoldersChanged record);
 
     R on(PartitionsAdded record);
 
@@ -339,6 +350,44 @@ public sealed interface MetadataRecord {
 
   /** A topic became a mirror, or its origin changed as a whole. */
   record MirrorChanged(TopicId topicId, MirrorImage mirror) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A partition got its first or another pointer into the object store. */
+  record TierCommitted(PartitionId partition, TierPointer pointer) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A topic is no longer tiered: its pointers went, and their folders were released. */
+  record TierRemoved(TopicId topicId) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** The cluster's right to the object store changed. */
+  record TierOwnerChanged(TierOwner owner) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** Folders of the object store were released; others were swept, or are in use again. */
+  record TierFoldersChanged(List<String> released, List<String> forgotten)
+      implements MetadataRecord {
+    public TierFoldersChanged {
+      released = List.copyOf(released);
+      forgotten = List.copyOf(forgotten);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

@@ -23,6 +23,10 @@ import io.millrace.metadata.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.MetadataRecord.QuotasChanged;
 import io.millrace.metadata.MetadataRecord.RetentionDeclared;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
+import io.millrace.metadata.MetadataRecord.TierCommitted;
+import io.millrace.metadata.MetadataRecord.TierFoldersChanged;
+import io.millrace.metadata.MetadataRecord.TierOwnerChanged;
+import io.millrace.metadata.MetadataRecord.TierRemoved;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
@@ -31,6 +35,7 @@ import io.millrace.metadata.MetadataRecord.UserDeleted;
 import io.millrace.metadata.MetadataRecord.UserStored;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.model.Feature;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.BrokerImage;
@@ -39,6 +44,8 @@ import io.millrace.model.image.DeletedTopics;
 import io.millrace.model.image.GroupImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.QuorumImage;
+import io.millrace.model.image.TierImage;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.MirrorImage;
 import java.util.ArrayList;
@@ -185,7 +192,8 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
 
   @Override
   public Boolean on(TopicDeleted record) {
-    cluster = cluster.withoutTopic(topic(record.topicId()).id());
+    TopicImage topic = topic(record.topicId());
+    cluster = cluster.withTiers(cluster.tiers().without(topic)).withoutTopic(topic.id());
     rememberDeleted(record.topicId());
     return true;
   }
@@ -313,6 +321,35 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean on(TierCommitted record) {
+    PartitionId id = record.partition();
+    check(cluster.partition(id).isPresent(), "there is no partition " + id);
+    TierPointer next = record.pointer();
+    TierPointer before = cluster.tier(id).orElse(next);
+    check(
+        next.folder().equals(before.folder())
+            && next.round() >= before.round()
+            && next.startOffset() >= before.startOffset(),
+        "the pointer of " + id + " goes back");
+    return replace(cluster.tiers().with(id, next));
+  }
+
+  @Override
+  public Boolean on(TierRemoved record) {
+    return replace(cluster.tiers().without(topic(record.topicId())));
+  }
+
+  @Override
+  public Boolean on(TierOwnerChanged record) {
+    return replace(cluster.tiers().withOwner(record.owner()));
+  }
+
+  @Override
+  public Boolean on(TierFoldersChanged record) {
+    return replace(cluster.tiers().withReleased(record.released(), record.forgotten()));
+  }
+
+  @Override
   public Boolean on(PartitionsAdded record) {
     TopicImage topic = topic(record.topicId());
     List<PartitionImage> partitions = new ArrayList<>(topic.partitions());
@@ -377,6 +414,14 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
     return cluster
         .topic(id)
         .orElseThrow(() -> new IllegalStateException("metadata log: there is no topic " + id));
+  }
+
+  private boolean replace(TierImage tiers) {
+    check(
+        cluster.supports(Feature.TIERED_STORAGE),
+        "version " + cluster.metadataVersion() + " has no tiered storage");
+    cluster = cluster.withTiers(tiers);
+    return true;
   }
 
   private void replace(

@@ -7,6 +7,7 @@ import io.millrace.model.access.User;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
+import io.millrace.model.image.TierImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaEntity;
 import java.util.Collection;
@@ -32,6 +33,9 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
   /** The fetch and the status of a mirror's partition. */
   private static final long MIRROR_BYTES = 1_000;
 
+  /** A pointer into the object store, with the longest names of a folder and a manifest. */
+  private static final long POINTER_BYTES = 800;
+
   private static final long ENTRY_BYTES = 400;
 
   /** The name of a topic is in the paths of each partition's files. */
@@ -44,6 +48,8 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
     ImageChanges changes = next.changesSince(image);
     long topics =
         topicBytes
+            + sizeOf(next.tiers())
+            - sizeOf(image.tiers())
             + sum(changes.created(), MetadataSize::sizeOf)
             - sum(changes.deleted(), MetadataSize::sizeOf)
             + sum(changes.changed(), change -> sizeOf(change.now()) - sizeOf(change.before()));
@@ -61,6 +67,10 @@ record MetadataSize(ClusterImage image, long topicBytes, long settingBytes) {
         + sizeOf(topic.settings())
         + (topic.mirror().isPresent() ? (2L + topic.partitions().size()) * MIRROR_BYTES : 0)
         + topic.partitions().size() * (PARTITION_BYTES + NAMES_PER_PARTITION * name);
+  }
+
+  private static long sizeOf(TierImage tiers) {
+    return tiers.pointerCount() * POINTER_BYTES + tiers.releasedFolders().size() * ENTRY_BYTES;
   }
 
   private static long sizeOf(SettingValues settings) {

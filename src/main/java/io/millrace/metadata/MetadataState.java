@@ -13,6 +13,9 @@ import io.millrace.metadata.MetadataRecord.MirrorChanged;
 import io.millrace.metadata.MetadataRecord.QuotasChanged;
 import io.millrace.metadata.MetadataRecord.RetentionDeclared;
 import io.millrace.metadata.MetadataRecord.SnapshotBegun;
+import io.millrace.metadata.MetadataRecord.TierCommitted;
+import io.millrace.metadata.MetadataRecord.TierFoldersChanged;
+import io.millrace.metadata.MetadataRecord.TierOwnerChanged;
 import io.millrace.metadata.MetadataRecord.TopicCreated;
 import io.millrace.metadata.MetadataRecord.TopicReplicationChanged;
 import io.millrace.metadata.MetadataRecord.UserStored;
@@ -23,6 +26,7 @@ import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.StoredSettings;
+import io.millrace.model.image.TierImage;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +92,7 @@ public record MetadataState(
     }
     cluster.links().values().forEach(link -> records.add(new LinkChanged(link)));
     cluster.topics().forEach(topic -> addRecords(topic, records));
+    addRecords(cluster.tiers(), records);
     if (cluster.supports(Feature.SAFE_OPERATIONS) && !cluster.deletedTopics().ids().isEmpty()) {
       records.add(new DeletedTopicsListed(List.copyOf(cluster.deletedTopics().ids())));
     }
@@ -118,6 +123,16 @@ public record MetadataState(
       records.add(new QuotasChanged(cluster.quotas().quotas()));
     }
     return records;
+  }
+
+  private static void addRecords(TierImage tiers, List<MetadataRecord> records) {
+    if (!tiers.owner().isUnclaimed()) {
+      records.add(new TierOwnerChanged(tiers.owner()));
+    }
+    tiers.pointers().forEach((id, pointer) -> records.add(new TierCommitted(id, pointer)));
+    if (!tiers.releasedFolders().isEmpty()) {
+      records.add(new TierFoldersChanged(List.copyOf(tiers.releasedFolders()), List.of()));
+    }
   }
 
   private void addRecords(TopicImage topic, List<MetadataRecord> records) {

@@ -82,7 +82,9 @@ final class MirrorRules {
     }
     draft.add(
         topics.alter(
-            draft.state(), name, link.settingChanges(topic(name).settings(), source.settings())));
+            draft.state(),
+            name,
+            link.settingChanges(name, topic(name).settings(), source.settings())));
     raiseEpochs(
         topic(name),
         partition -> {
@@ -159,7 +161,7 @@ final class MirrorRules {
       MirrorImage mirror = topic.readOnlyMirror().orElse(null);
       if (mirror != null) {
         store(topic, mirror.of(link.name(), link.overrides().keySet()));
-        draft.add(topics.alter(draft.state(), topic.name(), link.overrides()));
+        draft.add(topics.alter(draft.state(), topic.name(), link.overridesOf(topic.name())));
       }
     }
   }

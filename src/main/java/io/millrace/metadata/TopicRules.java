@@ -136,6 +136,10 @@ final class TopicRules {
     }
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new TopicSettingsChanged(topic.id(), changes));
+    if (!next.get(TopicSettings.REMOTE_STORAGE_ENABLE)
+        && state.cluster().tiers().hasPointers(topic)) {
+      records.add(new MetadataRecord.TierRemoved(topic.id()));
+    }
     if (changes.containsKey(TopicSettings.MIN_INSYNC_REPLICAS.name())) {
       records.addAll(
           new EligibilityRules(settings).onTopicChanged(state.cluster(), topic, next).records());

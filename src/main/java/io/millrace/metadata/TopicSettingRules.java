@@ -11,6 +11,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import java.util.Map;
 import java.util.Set;
@@ -83,6 +84,7 @@ final class TopicSettingRules {
               + name
               + ": a leader that lacks decisions would end committed transactions otherwise");
     }
+    checkTiers(state.cluster(), name, now, changes);
     if (!state.cluster().supports(Feature.SETTING_HINTS)) {
       changes.forEach(
           (changed, value) -> {
@@ -144,6 +146,23 @@ final class TopicSettingRules {
           ErrorCode.INVALID_CONFIG,
           "%s, which the server must be able to write; its %s must be at least %s"
               .formatted(StateTopics.describe(name), size, size.defaultValue()));
+    }
+  }
+
+  private void checkTiers(
+      ClusterImage image, TopicName name, SettingValues now, Map<String, String> changes) {
+    if (image.supports(Feature.TIERED_STORAGE)) {
+      new TierSettingRules(broker).check(image, name, now, changes);
+      return;
+    }
+    SettingValues next = now.with(changes);
+    for (Setting<?> setting : TopicSettings.all()) {
+      String value = changes.get(setting.name());
+      if (value != null
+          && TopicSettings.isOfTiers(setting)
+          && !next.get(setting).equals(setting.defaultValue())) {
+        throw unreadable(setting.name(), value);
+      }
     }
   }
 

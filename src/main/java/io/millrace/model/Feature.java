@@ -43,7 +43,10 @@ public enum Feature {
   QUEUES(7),
 
   /** Topics may have a key index, and clients may append under conditions. */
-  KEY_INDEX(7);
+  KEY_INDEX(7),
+
+  /** Topics keep their history in an object store, from which a cluster can be restored. */
+  TIERED_STORAGE(7);
 
   private final int version;
 

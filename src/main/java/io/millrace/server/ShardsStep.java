@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.TypedBus;
+import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
@@ -16,12 +17,16 @@ import io.millrace.model.image.UnservedPartitions;
 import io.millrace.partition.storage.DirectoryLogs;
 import io.millrace.partition.storage.RecoverySummary;
 import io.millrace.verticle.shard.BatchCheck;
+import io.millrace.verticle.shard.BatchedTierCommits;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShardEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
+import io.millrace.verticle.shard.TierCommits;
 import io.millrace.verticle.shard.TopicMeters;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +63,7 @@ final class ShardsStep implements StartStep {
   private @Nullable DirectoryLogs logs;
   private @Nullable TopicMeters topicMeters;
   private @Nullable NodeKeyIndexes keyIndexes;
+  private @Nullable BatchedTierCommits tierCommits;
 
   /**
    * @param replication the shards' connection to the cluster, requested when they start
@@ -120,6 +126,21 @@ final class ShardsStep implements StartStep {
     return Objects.requireNonNull(keyIndexes, "the shards have not started");
   }
 
+  TierCommits tierCommits() {
+    return Objects.requireNonNull(tierCommits, "the shards have not started");
+  }
+
+  private BatchedTierCommits openTierCommits() {
+    Vertx vertx = loops.vertx();
+    Context context = vertx.getOrCreateContext();
+    Supplier<MetadataClient> metadata = () -> shares.clients().get().metadata();
+    return new BatchedTierCommits(
+        () -> metadata.get().image(),
+        command -> metadata.get().execute(command),
+        (delayMs, task) ->
+            context.runOnContext(now -> vertx.setTimer(Math.max(1, delayMs), id -> task.run())));
+  }
+
   @Override
   public void start() throws Exception {
     OpenFiles.ofProcess().warning().ifPresent(LOG::warn);
@@ -139,6 +160,7 @@ final class ShardsStep implements StartStep {
     keyIndexes =
         new NodeKeyIndexes(
             settings, shares.memory(), loops.metrics(), new SecureRandom()::nextLong);
+    tierCommits = openTierCommits();
     ReplicationEnvironment parts = replication.get();
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
@@ -182,6 +204,9 @@ final class ShardsStep implements StartStep {
 
   @Override
   public void stop() throws Exception {
+    if (tierCommits != null) {
+      tierCommits.close();
+    }
     List<Future<Void>> stops = deployments.stream().map(loops.vertx()::undeploy).toList();
     Futures.await(
         Future.join(stops),

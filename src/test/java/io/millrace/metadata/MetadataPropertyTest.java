@@ -4,13 +4,22 @@ import static io.millrace.model.access.ScramMechanism.SCRAM_SHA_256;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.KeyPurpose;
 import io.millrace.model.access.User;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
@@ -27,7 +36,7 @@ import net.jqwik.api.Property;
 
 /** Random requests, commits, losses and elections; whatever comes, the rules hold. */
 class MetadataPropertyTest {
-  private static final int STEPS = 120;
+  private static final int STEPS = 170;
   private static final List<String> CHANGES = List.of("", "1", "5000", "not a number");
   private static final List<String> TIMEOUTS = List.of("", "50000", "60000", "not a number");
 
@@ -44,12 +53,19 @@ class MetadataPropertyTest {
       random = new SplittableRandom(seed);
       controller =
           new Controller(
-              BrokerSettings.of(Map.of("max.partitions", "60", "metadata.pending.max", "8")),
+              BrokerSettings.of(
+                  Map.of(
+                      "max.partitions",
+                      "60",
+                      "metadata.pending.max",
+                      "8",
+                      "topic.defaults.remote.storage.enable",
+                      "true")),
               new SplittableRandom(seed + 1));
     }
 
     void step() {
-      switch (random.nextInt(14)) {
+      switch (random.nextInt(20)) {
         case 0 -> take(controller.initialize("c" + random.nextInt(2)));
         case 1 -> take(controller.registerBroker(new NodeId(random.nextInt(4))));
         case 2, 3, 4 ->
@@ -63,6 +79,9 @@ class MetadataPropertyTest {
         case 9 -> take(controller.allocateProducerIds(new NodeId(random.nextInt(4))));
         case 10 -> elect();
         case 11 -> take(chance() ? controller.makeKeys() : controller.changeAccess(accessChange()));
+        case 12, 13, 14 -> take(controller.commitTier(tierCommits()));
+        case 15 -> take(controller.alterTopic(name(), tierSettings()));
+        case 16 -> take(controller.changeTier(tierChange()));
         default -> commit(1 + random.nextInt(3));
       }
     }
@@ -83,6 +102,43 @@ class MetadataPropertyTest {
 
     Map<String, String> timeout() {
       return Map.of("consumer.session.timeout.ms", TIMEOUTS.get(random.nextInt(TIMEOUTS.size())));
+    }
+
+    Map<String, String> tierSettings() {
+      return Map.of(
+          "remote.storage.enable", List.of("", "true", "false").get(random.nextInt(3)),
+          "remote.log.delete.on.disable", String.valueOf(random.nextBoolean()),
+          "cleanup.policy", chance() ? "compact" : "");
+    }
+
+    TierChange tierChange() {
+      return random.nextBoolean()
+          ? new TierChange.SetOwner(random.nextInt(2))
+          : new TierChange.ForgetFolders(
+              state.cluster().tiers().releasedFolders().stream().limit(1).toList());
+    }
+
+    /** The commits of leaders that know the committed state, which may be behind. */
+    List<TierCommit> tierCommits() {
+      List<TierCommit> commits = new ArrayList<>();
+      for (TopicImage topic : state.cluster().topics()) {
+        PartitionImage partition =
+            topic.partitions().get(random.nextInt(topic.partitions().size()) / 4);
+        PartitionId id = topic.partitionId(partition.partition());
+        int start = random.nextInt(50);
+        TierPointer next =
+            state
+                .cluster()
+                .tier(id)
+                .map(
+                    now ->
+                        chance()
+                            ? now.startingAtLeast(start)
+                            : TierFixture.next(now, start, random.nextInt(100)))
+                .orElse(TierPointer.request(start));
+        commits.add(new TierCommit(id, partition.leaderEpoch(), next));
+      }
+      return commits;
     }
 
     AccessChange accessChange() {
@@ -192,6 +248,7 @@ class MetadataPropertyTest {
       List<Object> acls,
       List<Object> keys,
       List<Object> quotas,
+      List<Object> tiers,
       long term,
       long lastProposal,
       long nextProducerId) {}
@@ -207,6 +264,10 @@ class MetadataPropertyTest {
         List.copyOf(state.cluster().access().acls()),
         List.copyOf(state.cluster().access().keys(KeyPurpose.TICKETS)),
         List.copyOf(state.cluster().quotas().quotas()),
+        List.of(
+            state.cluster().tiers().owner(),
+            state.cluster().tiers().pointers(),
+            List.copyOf(state.cluster().tiers().releasedFolders())),
         state.controllerTerm(),
         state.lastProposal(),
         state.nextProducerId());
@@ -230,7 +291,30 @@ class MetadataPropertyTest {
     assertThat(state.cluster().partitionCount()).isEqualTo(partitions).isLessThanOrEqualTo(60);
   }
 
+  private static void checkTiers(ClusterImage before, ClusterImage now) {
+    Set<String> folders = new HashSet<>(now.tiers().releasedFolders());
+    for (Map.Entry<PartitionId, TierPointer> each : now.tiers().pointers().entrySet()) {
+      SettingValues own = now.topic(each.getKey().topicId()).orElseThrow().settings();
+      assertThat(own.get(TopicSettings.REMOTE_STORAGE_ENABLE)).isTrue();
+      assertThat(folders.add(each.getValue().folder())).isTrue();
+    }
+    for (Map.Entry<PartitionId, TierPointer> each : before.tiers().pointers().entrySet()) {
+      TierPointer earlier = each.getValue();
+      assertThat(folders).contains(earlier.folder());
+      TierPointer later = now.tier(each.getKey()).orElse(null);
+      if (later != null) {
+        TopicId id = each.getKey().topicId();
+        boolean isCompacted = TieredTopics.isCompacted(now.topic(id).orElseThrow().settings());
+        assertThat(TieredTopics.isCompacted(before.topic(id).orElseThrow().settings()))
+            .isEqualTo(isCompacted);
+        assertThat(later.round() - earlier.round()).isBetween(0L, 1L);
+        assertThat(isCompacted || later.endOffset() >= earlier.endOffset()).isTrue();
+      }
+    }
+  }
+
   private static void checkGrowth(MetadataState before, MetadataState now) {
+    checkTiers(before.cluster(), now.cluster());
     assertThat(now.index()).isEqualTo(before.index() + 1);
     assertThat(now.controllerTerm()).isGreaterThanOrEqualTo(before.controllerTerm());
     assertThat(now.nextProducerId()).isGreaterThanOrEqualTo(before.nextProducerId());

@@ -54,10 +54,11 @@ final class TopicSettingRulesTest {
     "compression.gzip.level, 9, -1",
     "compression.lz4.level, 1, 9",
     "compression.zstd.level, 19, 3",
+    "remote.storage.enable, true, false",
     "local.retention.ms, 1000, -2",
     "remote.log.copy.disable, true, false"
   })
-  void shouldKeepAHintOnceAllNodesTakeMoreThanItsDefault(
+  void shouldKeepASettingOnceAllNodesTakeMoreThanItsDefault(
       String name, String value, String defaultText) {
     // given
     Map<String, String> changes = Map.of(name, value);
@@ -68,7 +69,9 @@ final class TopicSettingRulesTest {
     assertThat(rules.changes(version(6), FLIGHTS, NOTHING_SET, declared)).isEqualTo(declared);
     assertThatThrownBy(() -> rules.changes(version(6), FLIGHTS, NOTHING_SET, changes))
         .hasMessageContaining("upgrade them first");
-    assertThat(rules.changes(version(7), FLIGHTS, NOTHING_SET.with(changes), Map.of(name, "")))
+    SettingValues stored =
+        NOTHING_SET.with(changes).with(Map.of("remote.log.delete.on.disable", "true"));
+    assertThat(rules.changes(version(7), FLIGHTS, stored, Map.of(name, "")))
         .containsEntry(name, "");
   }
 

@@ -24,6 +24,10 @@ import io.millrace.metadata.record.ProducerIdsAllocated;
 import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
+import io.millrace.metadata.record.TierCommitted;
+import io.millrace.metadata.record.TierFoldersChanged;
+import io.millrace.metadata.record.TierOwnerChanged;
+import io.millrace.metadata.record.TierRemoved;
 import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
 import io.millrace.metadata.record.TopicReplicationChanged;
@@ -102,6 +106,10 @@ final class RecordDecoding {
               new Kind<>(
                   LinkDeleted::new, record -> new MetadataRecord.LinkDeleted(record.getName())),
               new Kind<>(MirrorChanged::new, LinkRecords::mirrorChanged),
+              new Kind<>(TierCommitted::new, TierRecords::committed),
+              new Kind<>(TierRemoved::new, TierRecords::removed),
+              new Kind<>(TierOwnerChanged::new, TierRecords::ownerChanged),
+              new Kind<>(TierFoldersChanged::new, TierRecords::foldersChanged),
               new Kind<>(PartitionsAdded::new, RecordDecoding::partitionsAdded),
               new Kind<>(PartitionsChanged::new, RecordDecoding::partitionsChanged),
               new Kind<>(ProducerIdsAllocated::new, RecordDecoding::producerIdsAllocated),

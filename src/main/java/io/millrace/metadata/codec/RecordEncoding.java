@@ -25,6 +25,8 @@ import io.millrace.metadata.record.QuotaState;
 import io.millrace.metadata.record.QuotasChanged;
 import io.millrace.metadata.record.RetentionDeclared;
 import io.millrace.metadata.record.SnapshotBegun;
+import io.millrace.metadata.record.TierFoldersChanged;
+import io.millrace.metadata.record.TierRemoved;
 import io.millrace.metadata.record.TopicCreated;
 import io.millrace.metadata.record.TopicDeleted;
 import io.millrace.metadata.record.TopicReplicationChanged;
@@ -231,6 +233,26 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.MirrorChanged record) {
     return LinkRecords.encode(record.topicId(), record.mirror());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.TierCommitted record) {
+    return TierRecords.encode(record.partition(), record.pointer());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.TierRemoved record) {
+    return new TierRemoved(record.topicId().toString());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.TierOwnerChanged record) {
+    return TierRecords.encode(record.owner());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.TierFoldersChanged record) {
+    return new TierFoldersChanged(record.released(), record.forgotten());
   }
 
   @Override

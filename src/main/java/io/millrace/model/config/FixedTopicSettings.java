@@ -21,11 +21,7 @@ final class FixedTopicSettings {
                   Setting.list("leader.replication.throttled.replicas", List.of())
                       .doc("Replicas that are throttled on the leader during a reassignment."),
                   Setting.list("follower.replication.throttled.replicas", List.of())
-                      .doc("Replicas that are throttled on the follower during a reassignment.")),
-              onlyDefault(
-                  "tiered storage is not supported",
-                  Setting.bool("remote.storage.enable", false)
-                      .doc("Whether closed segments are also kept in tiered storage.")))
+                      .doc("Replicas that are throttled on the follower during a reassignment.")))
           .flatMap(Function.identity())
           .toList();
 

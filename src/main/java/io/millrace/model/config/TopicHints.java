@@ -28,24 +28,12 @@ final class TopicHints {
               .doc("Compression level of zstd on the server."),
           FILE_DELETE_DELAY_MS,
           PREALLOCATE,
-          Setting.bool("remote.log.copy.disable", false)
-              .doc("Whether copying to tiered storage is stopped."),
-          Setting.bool("remote.log.delete.on.disable", false)
-              .doc("Whether tiered segments are deleted when tiered storage is disabled."),
           Setting.longInteger("remote.copy.lag.ms", 0, -1, Long.MAX_VALUE)
               .doc("Minimum age of a closed segment before it is copied to tiered storage."),
           Setting.longInteger("remote.copy.lag.bytes", -1, -1, Long.MAX_VALUE)
               .doc(
                   "Minimum size of the log after a closed segment before it is copied to"
-                      + " tiered storage."),
-          Setting.longInteger("local.retention.ms", -2, -2, Long.MAX_VALUE)
-              .doc(
-                  "How long tiered segments are also kept on the broker; -2 for"
-                      + " retention.ms."),
-          Setting.longInteger("local.retention.bytes", -2, -2, Long.MAX_VALUE)
-              .doc(
-                  "Maximum size of tiered segments also kept on the broker; -2 for"
-                      + " retention.bytes."));
+                      + " tiered storage."));
 
   private TopicHints() {}
 }

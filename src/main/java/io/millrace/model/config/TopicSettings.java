@@ -10,6 +10,9 @@ import java.util.stream.Stream;
  * changed while the topic is in use.
  */
 public final class TopicSettings {
+  /** The value of a local limit that stands for the limit of retention. */
+  public static final long AS_RETENTION = -2;
+
   private static final long DAY_MS = 24L * 60 * 60 * 1000;
   private static final int REPLICAS_FOR_TWO = 3;
 
@@ -17,6 +20,7 @@ public final class TopicSettings {
   private static final String SAFETY = "Safety";
   private static final String RECORDS = "Records";
   private static final String FILES = "Files";
+  private static final String TIERS = "Object store";
 
   public static final Setting<Integer> MAX_MESSAGE_BYTES =
       Setting.integer("max.message.bytes", 1_048_588, 0, Integer.MAX_VALUE)
@@ -134,6 +138,30 @@ public final class TopicSettings {
               "Compaction starts when this fraction of the closed segments has not been compacted"
                   + " yet.");
 
+  public static final Setting<Boolean> REMOTE_STORAGE_ENABLE =
+      Setting.bool("remote.storage.enable", false)
+          .in(TIERS)
+          .doc("Whether records are uploaded to the object store, as history and as a backup.");
+  public static final Setting<Long> LOCAL_RETENTION_MS =
+      Setting.longInteger("local.retention.ms", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
+          .in(TIERS)
+          .doc(
+              "How long uploaded segments also stay on the nodes; -1 for ever, -2 for retention.ms.");
+  public static final Setting<Long> LOCAL_RETENTION_BYTES =
+      Setting.longInteger("local.retention.bytes", AS_RETENTION, AS_RETENTION, Long.MAX_VALUE)
+          .in(TIERS)
+          .doc(
+              "Uploaded segments leave a node while a partition is larger there; -1 for no limit, -2 for retention.bytes.");
+  public static final Setting<Boolean> REMOTE_LOG_COPY_DISABLE =
+      Setting.bool("remote.log.copy.disable", false)
+          .in(TIERS)
+          .doc("Whether uploads are stopped; what is uploaded stays readable.");
+  public static final Setting<Boolean> REMOTE_LOG_DELETE_ON_DISABLE =
+      Setting.bool("remote.log.delete.on.disable", false)
+          .in(TIERS)
+          .doc(
+              "Whether remote.storage.enable may be turned off, which deletes the records that only the object store has.");
+
   public static final Setting<Boolean> SCHEMA_REGISTRY =
       Setting.bool("schema.registry", false)
           .in(RECORDS)
@@ -243,9 +271,14 @@ public final class TopicSettings {
     return TopicHints.ALL.contains(setting);
   }
 
-  /** True if the setting is a hint that earlier releases of Kafka do not know. */
-  public static boolean isRecentHint(Setting<?> setting) {
-    return isHint(setting) && !TopicHints.OLD.contains(setting);
+  /** True for the hints and the settings of tiers that earlier releases of Kafka do not know. */
+  public static boolean isRecent(Setting<?> setting) {
+    return (isHint(setting) && !TopicHints.OLD.contains(setting)) || isOfTiers(setting);
+  }
+
+  /** True for the settings of tiered storage, of which earlier releases take only the defaults. */
+  public static boolean isOfTiers(Setting<?> setting) {
+    return setting.area().equals(TIERS);
   }
 
   /** True if this sets a hint to another value than its default, which earlier releases refuse. */

@@ -120,6 +120,19 @@ public sealed interface ControllerCommand {
   /** Changes a link to another cluster; answered by {@link ControllerResult.Done}. */
   record ChangeLink(String name, LinkChange change) implements ControllerCommand {}
 
+  /**
+   * Moves pointers into the object store, one after the other; answered by {@link
+   * ControllerResult.PartitionsDone}, in the same order.
+   */
+  record CommitTier(List<TierCommit> commits) implements ControllerCommand {
+    public CommitTier {
+      commits = List.copyOf(commits);
+    }
+  }
+
+  /** Answered by {@link ControllerResult.Done}. */
+  record ChangeTier(TierChange change) implements ControllerCommand {}
+
   /** Answered by {@link ControllerResult.TopicChanged}. */
   record CreatePartitions(TopicName name, int totalPartitions) implements ControllerCommand {}
 

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -47,6 +48,7 @@ public final class ClusterImage {
   private final QuotaImage quotas;
   private final StoredSettings storedSettings;
   private final Map<String, LinkImage> links;
+  private final TierImage tiers;
 
   /** The parts of an image that is being made; at first those of the empty one. */
   private static final class Builder {
@@ -64,6 +66,7 @@ public final class ClusterImage {
     QuotaImage quotas = QuotaImage.EMPTY;
     StoredSettings storedSettings = StoredSettings.NONE;
     Map<String, LinkImage> links = Map.of();
+    TierImage tiers = TierImage.EMPTY;
   }
 
   private ClusterImage(Builder parts) {
@@ -81,6 +84,7 @@ public final class ClusterImage {
     quotas = parts.quotas;
     storedSettings = parts.storedSettings;
     links = parts.links;
+    tiers = parts.tiers;
   }
 
   private ClusterImage with(Consumer<Builder> change) {
@@ -99,6 +103,7 @@ public final class ClusterImage {
     parts.quotas = quotas;
     parts.storedSettings = storedSettings;
     parts.links = links;
+    parts.tiers = tiers;
     change.accept(parts);
     return new ClusterImage(parts);
   }
@@ -301,6 +306,23 @@ public final class ClusterImage {
         .toList();
   }
 
+  public TierImage tiers() {
+    return tiers;
+  }
+
+  /** The partition's pointer into the object store. It alone says whether a partition is tiered. */
+  public Optional<TierPointer> tier(PartitionId id) {
+    return tiers.pointer(id);
+  }
+
+  /** The cluster's owner number; empty unless it may write to the object store and delete there. */
+  public OptionalInt tierOwner() {
+    TierOwner owner = tiers.owner();
+    return owner.number() == TierOwner.NO_NUMBER || owner.isRestoring()
+        ? OptionalInt.empty()
+        : OptionalInt.of(owner.number());
+  }
+
   /** The number of partitions of all topics. */
   public int partitionCount() {
     return topics.partitionCount();
@@ -420,6 +442,10 @@ public final class ClusterImage {
     Map<String, LinkImage> next = new TreeMap<>(links);
     next.compute(name, (same, before) -> link);
     return with(parts -> parts.links = Collections.unmodifiableMap(next));
+  }
+
+  public ClusterImage withTiers(TierImage newTiers) {
+    return with(parts -> parts.tiers = newTiers);
   }
 
   public ClusterImage withAccess(AccessImage newAccess) {

@@ -13,6 +13,7 @@ import io.millrace.model.config.SettingScope;
 import io.millrace.model.config.SettingSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
@@ -99,7 +100,8 @@ public final class NodeSettings {
 
   public SettingValues ofTopic(TopicImage topic) {
     boolean holdsState = StateTopics.holdsState(topic.name(), topic.settings());
-    return topic.settings().orElse(holdsState ? values().stateTopics() : topicDefaults());
+    return TieredTopics.inForce(
+        topic.name(), topic.settings(), holdsState ? values().stateTopics() : topicDefaults());
   }
 
   public SettingValues ofGroup(GroupImage group) {
@@ -123,7 +125,11 @@ public final class NodeSettings {
 
   /** As {@link #levels(Setting)}, for a setting of this topic. */
   public List<SettingLevel> levels(TopicImage topic, Setting<?> setting) {
-    return withOwn(SettingSource.TOPIC, topic.settings(), setting, levelsOfTopicDefault(setting));
+    List<SettingLevel> ofBroker =
+        TieredTopics.ignoresDefault(setting, topic.name(), topic.settings(), topicDefaults())
+            ? List.of(new SettingLevel(SettingSource.DEFAULT, setting.defaultText()))
+            : levelsOfTopicDefault(setting);
+    return withOwn(SettingSource.TOPIC, topic.settings(), setting, ofBroker);
   }
 
   /** As {@link #levels(Setting)}, for a setting of this group. */

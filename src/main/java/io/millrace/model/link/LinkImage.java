@@ -61,10 +61,20 @@ public record LinkImage(
   }
 
   /** The changes that give a mirror with these settings those of its source, and the overrides. */
-  public Map<String, String> settingChanges(SettingValues mirror, Map<String, String> ofSource) {
+  public Map<String, String> settingChanges(
+      TopicName name, SettingValues mirror, Map<String, String> ofSource) {
     Map<String, String> wanted = new HashMap<>();
-    FOLLOWED_SETTINGS.forEach(name -> wanted.put(name, ofSource.getOrDefault(name, "")));
-    wanted.putAll(overrides);
+    FOLLOWED_SETTINGS.forEach(each -> wanted.put(each, ofSource.getOrDefault(each, "")));
+    wanted.putAll(overridesOf(name));
     return mirror.effective(wanted);
+  }
+
+  /** The overrides for one mirror: that of the schemas is never tiered. */
+  public Map<String, String> overridesOf(TopicName mirror) {
+    Map<String, String> own = new HashMap<>(overrides);
+    if (mirror.equals(InternalTopics.SCHEMAS)) {
+      own.remove(TopicSettings.REMOTE_STORAGE_ENABLE.name());
+    }
+    return own;
   }
 }

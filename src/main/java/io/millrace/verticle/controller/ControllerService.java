@@ -62,6 +62,9 @@ final class ControllerService {
     } else if (command instanceof ControllerCommand.AlterPartition alter) {
       return decide(c -> c.brokers().alterIsr(alter.nodeId(), alter.incarnation(), alter.changes()))
           .map(results -> new ControllerResult.PartitionsDone(results, version()));
+    } else if (command instanceof ControllerCommand.CommitTier commit) {
+      return decide(c -> c.commitTier(commit.commits()))
+          .map(results -> new ControllerResult.PartitionsDone(results, version()));
     } else if (command instanceof ControllerCommand.ReassignPartitions reassign) {
       return decide(c -> c.brokers().reassign(reassign.targets()))
           .map(results -> new ControllerResult.PartitionsDone(results, version()));
@@ -133,6 +136,9 @@ final class ControllerService {
           .map(group -> new ControllerResult.Done(1, version()));
     } else if (command instanceof ControllerCommand.ChangeAccess access) {
       return decide(c -> c.changeAccess(access.change())).compose(this::onceApplied);
+    } else if (command instanceof ControllerCommand.ChangeTier tier) {
+      return decide(c -> c.changeTier(tier.change()))
+          .map(count -> new ControllerResult.Done(count, version()));
     } else if (command instanceof ControllerCommand.ChangeLink link) {
       return decide(c -> c.changeLink(link.name(), link.change()))
           .map(count -> new ControllerResult.Done(count, version()));

@@ -30,10 +30,13 @@ import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
@@ -142,6 +145,14 @@ class ControllerWireTest {
         new ControllerCommand.AlterBrokerSettings(Optional.of(NODE), Map.of("a", "1"), true),
         new ControllerCommand.AlterBrokerSettings(Optional.empty(), Map.of("a", ""), false),
         new ControllerCommand.AlterReplicationFactor(TOPIC, 2),
+        new ControllerCommand.CommitTier(
+            List.of(
+                new TierCommit(
+                    new PartitionId(new TopicId(1, 2), 3),
+                    9,
+                    new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
+        new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
+        new ControllerCommand.ChangeTier(new TierChange.ForgetFolders(List.of("f"))),
         new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
         new ControllerCommand.BrokerStatus(
             new HeartbeatRequest(

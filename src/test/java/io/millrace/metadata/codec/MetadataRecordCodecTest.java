@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.metadata.MetadataRecord;
 import io.millrace.metadata.MetadataState;
 import io.millrace.model.NodeId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.ClusterKey;
@@ -21,6 +22,8 @@ import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.TierOwner;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.quota.Quota;
 import io.millrace.model.quota.QuotaEntity;
 import io.millrace.testing.TestAccess;
@@ -88,6 +91,11 @@ class MetadataRecordCodecTest {
         new MetadataRecord.BrokerSettingsChanged(Optional.of(NODE), Map.of("max.connections", "")),
         new MetadataRecord.LinkChanged(TestLinks.LINK),
         new MetadataRecord.LinkDeleted("east"),
+        new MetadataRecord.TierCommitted(
+            new PartitionId(new TopicId(1, 2), 3), new TierPointer("f", 4, "m", 5, 6, 7, 8)),
+        new MetadataRecord.TierRemoved(new TopicId(1, 2)),
+        new MetadataRecord.TierOwnerChanged(new TierOwner(2, "catalog", true)),
+        new MetadataRecord.TierFoldersChanged(List.of("a", "b"), List.of("c")),
         new MetadataRecord.MirrorChanged(new TopicId(1, 2), TestLinks.MIRROR),
         new MetadataRecord.MirrorChanged(new TopicId(1, 2), TestLinks.PROMOTED),
         new MetadataRecord.RetentionDeclared(

@@ -35,7 +35,6 @@ final class TopicSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "remote.storage.enable, FALSE, true, tiered storage is not supported",
     "max.decompressed.message.bytes, 2147483639, 1000, decompression.max.bytes",
     "leader.replication.throttled.replicas, '', 0:1, replication.throttle.bytes.per.sec"
   })

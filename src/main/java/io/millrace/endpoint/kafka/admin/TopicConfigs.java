@@ -81,7 +81,7 @@ final class TopicConfigs {
               setting,
               TopicSettings.isOnlyHere(setting)
                   || TopicSettings.isFixed(setting)
-                  || ((TopicSettings.isRecentHint(setting) || setting == TopicSettings.DEAD_LETTERS)
+                  || ((TopicSettings.isRecent(setting) || setting == TopicSettings.DEAD_LETTERS)
                       && !isSet),
               told(setting, node.levels(topic, setting), replicas)));
     }

@@ -1,0 +1,171 @@
+package io.millrace.metadata;
+
+import io.millrace.metadata.MetadataRecord.TierCommitted;
+import io.millrace.metadata.MetadataRecord.TierFoldersChanged;
+import io.millrace.metadata.MetadataRecord.TierOwnerChanged;
+import io.millrace.metadata.MetadataRecord.TopicSettingsChanged;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.PartitionResult;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TierOwner;
+import io.millrace.model.image.TierPointer;
+import io.millrace.model.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rules for pointers into the object store and for its owner. They are the only fencing of
+ * uploads: a pointer moves only for the current leader epoch, and by one round at a time.
+ */
+final class TierRules {
+  /** So that the name of a folder stays within the 255 bytes of a file name. */
+  private static final int MAX_TOPIC_IN_FOLDER = 180;
+
+  private final NodeSettings settings;
+
+  TierRules(NodeSettings settings) {
+    this.settings = settings;
+  }
+
+  RuleResult<List<PartitionResult>> commit(MetadataState state, List<TierCommit> commits) {
+    RecordDraft draft = new RecordDraft(state);
+    List<PartitionResult> results = new ArrayList<>();
+    for (TierCommit commit : commits) {
+      PartitionId id = commit.partition();
+      try {
+        TierPointer next = decide(draft, commit);
+        if (!draft.image().tier(id).equals(Optional.of(next))) {
+          draft.add(new TierCommitted(id, next));
+        }
+        results.add(PartitionResult.done(id));
+      } catch (StreamException e) {
+        results.add(new PartitionResult(id, e.code(), String.valueOf(e.getMessage())));
+      }
+    }
+    return new RuleResult.Grant<>(draft.granted().records(), next -> results);
+  }
+
+  private TierPointer decide(RecordDraft draft, TierCommit commit) {
+    ClusterImage image = draft.image();
+    image.require(Feature.TIERED_STORAGE, "use tiered storage");
+    PartitionId id = commit.partition();
+    int epoch =
+        image
+            .partition(id)
+            .orElseThrow(
+                () ->
+                    new StreamException(
+                        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no partition " + id))
+            .leaderEpoch();
+    if (epoch != commit.leaderEpoch()) {
+      throw new StreamException(
+          ErrorCode.FENCED_LEADER_EPOCH,
+          "the leader epoch is %s, not %s".formatted(epoch, commit.leaderEpoch()));
+    }
+    TopicImage topic = image.topic(id.topicId()).orElseThrow();
+    TierPointer next = commit.next();
+    TierPointer now = image.tier(id).orElse(null);
+    if (next.equals(TierPointer.request(next.startOffset()))) {
+      return now == null ? first(draft, topic, id.partition(), next.startOffset()) : now;
+    } else if (now == null || !now.folder().equals(next.folder())) {
+      throw outdated(next);
+    } else if (next.round() == now.round() && next.manifest().equals(now.manifest())) {
+      return now.startingAtLeast(next.startOffset());
+    } else if (next.round() != now.round() + 1) {
+      throw outdated(next);
+    }
+    requireOwner(image);
+    if (next.manifest().isEmpty()
+        || (next.endOffset() < now.endOffset()
+            && !TieredTopics.isCompacted(settings.ofTopic(topic)))) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "%s cannot follow %s: a round needs a manifest, and the end must not fall"
+              .formatted(next, now));
+    }
+    return next.startingAtLeast(now.startOffset());
+  }
+
+  private TierPointer first(RecordDraft draft, TopicImage topic, int partition, long startOffset) {
+    SettingValues inForce = settings.ofTopic(topic);
+    if (!inForce.get(TopicSettings.REMOTE_STORAGE_ENABLE)) {
+      throw refused("topic '" + topic.name() + "' is not tiered");
+    }
+    int owner = requireOwner(draft.image());
+    Map<String, String> pinned = TierSettingRules.pinned(topic.settings(), inForce);
+    if (!pinned.isEmpty()) {
+      draft.add(new TopicSettingsChanged(topic.id(), pinned));
+    }
+    String name = topic.name().value();
+    String folder =
+        "%s%s-%s-%s-%s-%s"
+            .formatted(
+                TierPointer.FOLDERS,
+                owner,
+                draft.state().index() + 1,
+                name.substring(0, Math.min(name.length(), MAX_TOPIC_IN_FOLDER)),
+                partition,
+                topic.id());
+    return new TierPointer(folder, 0, "", startOffset, startOffset, -1, 0);
+  }
+
+  private static int requireOwner(ClusterImage image) {
+    return image
+        .tierOwner()
+        .orElseThrow(() -> refused("this cluster does not own the object store"));
+  }
+
+  RuleResult<Integer> change(MetadataState state, TierChange change) {
+    RecordDraft draft = new RecordDraft(state);
+    try {
+      state.cluster().require(Feature.TIERED_STORAGE, "use tiered storage");
+      if (change instanceof TierChange.SetOwner set) {
+        setOwner(draft, set.number());
+      } else {
+        forget(draft, ((TierChange.ForgetFolders) change).folders());
+      }
+    } catch (StreamException e) {
+      return new RuleResult.Deny<>(e.code(), String.valueOf(e.getMessage()));
+    }
+    return draft.granted();
+  }
+
+  private static void setOwner(RecordDraft draft, int number) {
+    TierOwner now = draft.image().tiers().owner();
+    if (number < 0 || !(now.isUnclaimed() || now.number() == number)) {
+      throw refused(
+          "this cluster cannot become owner %s of the object store: it %s"
+              .formatted(number, now.isReadOnly() ? "only reads it" : "is owner " + now.number()));
+    } else if (now.isUnclaimed()) {
+      draft.add(new TierOwnerChanged(new TierOwner(number, "", false)));
+    }
+  }
+
+  private static void forget(RecordDraft draft, List<String> folders) {
+    List<String> known =
+        folders.stream().filter(draft.image().tiers().releasedFolders()::contains).toList();
+    if (!known.isEmpty()) {
+      draft.add(new TierFoldersChanged(List.of(), known));
+    }
+  }
+
+  private static StreamException outdated(TierPointer next) {
+    return new StreamException(
+        ErrorCode.INVALID_UPDATE_VERSION, next + " does not follow the partition's pointer");
+  }
+
+  private static StreamException refused(String sentence) {
+    return new StreamException(ErrorCode.POLICY_VIOLATION, sentence);
+  }
+}

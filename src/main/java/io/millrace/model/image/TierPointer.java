@@ -1,0 +1,39 @@
+package io.millrace.model.image;
+
+/**
+ * The part of a partition that is in the object store. Only what a committed pointer leads to
+ * counts as uploaded.
+ *
+ * @param folder the folder of its objects, which the controller has chosen
+ * @param round the number of the last upload; 0 before the first
+ * @param manifest the name of that round's manifest; empty in round 0
+ * @param startOffset the log start offset; the pointer is empty unless it is below the end
+ * @param endOffset one more than the last uploaded offset
+ * @param lastEpoch the leader epoch of the last uploaded record; -1 for none
+ * @param sizeBytes the size of the uploaded records
+ */
+public record TierPointer(
+    String folder,
+    long round,
+    String manifest,
+    long startOffset,
+    long endOffset,
+    int lastEpoch,
+    long sizeBytes) {
+  /** The beginning of the name of every folder. */
+  public static final String FOLDERS = "partitions/";
+
+  /** So many pointers or folders with the longest names fit into an entry of the metadata log. */
+  public static final int MAX_PER_COMMAND = 500;
+
+  /** The request for the first pointer of a log that starts at this offset. */
+  public static TierPointer request(long startOffset) {
+    return new TierPointer("", 0, "", startOffset, startOffset, -1, 0);
+  }
+
+  /** A copy that starts at this offset or later. */
+  public TierPointer startingAtLeast(long offset) {
+    return new TierPointer(
+        folder, round, manifest, Math.max(startOffset, offset), endOffset, lastEpoch, sizeBytes);
+  }
+}
