@@ -359,7 +359,7 @@ public final class MirrorPartition {
   /** The offset below which records are to be deleted now, as the source has deleted them. */
   public OptionalLong newStartOffset() {
     long start = Math.min(deletableBefore, partition.lastStableOffset());
-    return isCopying() && start > log.startOffset() && partition.mirror().canCommit()
+    return isCopying() && start > partition.tier().wantedStart() && partition.mirror().canCommit()
         ? OptionalLong.of(start)
         : OptionalLong.empty();
   }

@@ -78,7 +78,9 @@ final class MirrorWriter {
     for (int i = 0; i < HOLES_AT_ONCE && log.endOffset() < offset; i++) {
       long base = log.endOffset();
       long last = base + Math.min(offset - base, BATCH_SPAN) - 1;
-      append(BatchRewriter.inPlaceOf(base, last, Math.max(0, log.latestEpoch()), timestampMs));
+      append(
+          BatchRewriter.inPlaceOf(
+              base, last, Math.max(0, partition.tier().latestEpoch()), timestampMs));
     }
     return log.endOffset() >= offset;
   }

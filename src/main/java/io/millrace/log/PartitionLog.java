@@ -164,7 +164,28 @@ public interface PartitionLog {
    * whose records are all older than its leader's log. Before running the task, the caller must
    * checkpoint the new log start offset, which takes effect at once.
    */
-  LogTask<?> startOverAt(long offset);
+  default LogTask<?> startOverAt(long offset) {
+    return startOverAt(offset, ByteBuffer.allocate(0));
+  }
+
+  /**
+   * Starts over as above, and then knows the producers of the records before the offset.
+   *
+   * @param producers of an {@link UploadPoint} at this offset; without bytes for none
+   */
+  LogTask<?> startOverAt(long offset, ByteBuffer producers);
+
+  /** The offset below which compaction has been through this log. */
+  long compactedEndOffset();
+
+  /** About the size of the records from this offset on. */
+  long sizeBytesFrom(long offset);
+
+  /**
+   * The end of the log, or of a closed segment if more than {@code maxBytes} lie between the offset
+   * and that segment's end.
+   */
+  UploadPoint uploadPoint(long fromOffset, long maxBytes);
 
   /**
    * Raises the log start offset (DeleteRecords) and removes whole segments below it. The returned
@@ -205,6 +226,14 @@ public interface PartitionLog {
     /** Null if the batch may be written; otherwise the outcome of its append. */
     @Nullable AppendOutcome check(ByteBuffer batch);
   }
+
+  /**
+   * An offset between two batches at which the state of the producers is known.
+   *
+   * @param lastEpoch of the batch before it
+   * @param producers returns their snapshot, or no bytes if it is lost
+   */
+  record UploadPoint(long offset, int lastEpoch, LogTask<ByteBuffer> producers) {}
 
   /** A record's offset and timestamp. */
   record TimestampOffset(long timestampMs, long offset, int leaderEpoch) {}

@@ -27,6 +27,12 @@ public sealed interface ReadOutcome {
    */
   record Cold(LogTask<ReadOutcome> task) implements ReadOutcome {}
 
+  /** The records are in the object store, and have not arrived; the reason says why. */
+  record Pending(String reason) implements ReadOutcome {}
+
+  /** The object with the records is damaged or missing; the local log is not to blame. */
+  record Unreadable(String reason) implements ReadOutcome {}
+
   /** There are no records at or after the offset and below the limit. */
   record Nothing() implements ReadOutcome {}
 

@@ -88,6 +88,11 @@ final class ConsumerFetches {
   void fireAll() {
     stableOffset = 0;
     undecidedBytes = 0;
+    wakeAll();
+  }
+
+  /** Wakes all, since their reads may have another result now. */
+  void wakeAll() {
     uncommitted.fireAll();
     committed.fireAll();
     if (sessions != null) {

@@ -68,11 +68,7 @@ final class FollowerRole {
       return truncate(lost.offset(), Cut.LOST_BY_LEADER);
     }
     if (step instanceof FollowerStep.StartOverAt startOver) {
-      FollowerAction.Truncate next =
-          new FollowerAction.Truncate(
-              log.startOverAt(startOver.offset()), Cut.DIVERGED, replica.highWatermark());
-      replica.onTruncated(startOver.offset());
-      return new Result.Next(next);
+      return new Result.Next(startOverAt(startOver.offset(), ByteBuffer.allocate(0)));
     }
     if (step instanceof FollowerStep.Broken broken) {
       return new Result.Broken(broken.reason());
@@ -83,7 +79,20 @@ final class FollowerRole {
             : new FollowerAction.Fetch());
   }
 
-  private Result truncate(long offset, Cut cut) {
+  FollowerAction startOverAt(long offset, ByteBuffer producers) {
+    FollowerAction next =
+        new FollowerAction.Truncate(
+            log.startOverAt(offset, producers), Cut.DIVERGED, replica.highWatermark());
+    replica.onTruncated(offset);
+    return next;
+  }
+
+  /** Removes the last batch, which is known to differ from the leader's. */
+  FollowerAction cutLastBatch() {
+    return truncate(log.endOffset() - 1, divergence).following();
+  }
+
+  private Result.Next truncate(long offset, Cut cut) {
     FollowerAction next =
         new FollowerAction.Truncate(log.truncateTo(offset), cut, replica.highWatermark());
     replica.onTruncated(offset);

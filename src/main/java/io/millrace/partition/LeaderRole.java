@@ -70,8 +70,13 @@ final class LeaderRole {
         Set.copyOf(next.eligibleLeaderReplicas()));
   }
 
-  /** The refusal of a fetch that gets no batches, if it is refused. */
-  Optional<ReplicaReply> refuse(NodeId follower, long brokerEpoch, ReplicaFetch fetch) {
+  /**
+   * The refusal of a fetch that gets no batches, if it is refused.
+   *
+   * @param isKnownPrefix whether the follower's log is known not to diverge
+   */
+  Optional<ReplicaReply> refuse(
+      NodeId follower, long brokerEpoch, ReplicaFetch fetch, boolean isKnownPrefix) {
     if (!image.replicas().contains(follower)) {
       return failed(
           ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -92,6 +97,8 @@ final class LeaderRole {
     boolean isEmpty = fetch.lastFetchedEpoch() < 0;
     if (fetch.fetchOffset() < first || (isEmpty && fetch.fetchOffset() > log.endOffset())) {
       return Optional.of(outOfRange(fetch, first));
+    } else if (isKnownPrefix) {
+      return Optional.empty();
     }
     return isEmpty ? Optional.empty() : diverging(fetch);
   }

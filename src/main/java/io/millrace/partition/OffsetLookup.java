@@ -12,6 +12,9 @@ public sealed interface OffsetLookup {
   /**
    * The lookup must read files: run the task, and pass its result to {@link
    * PartitionReader#finishLookup}.
+   *
+   * @param isRemote whether it waits for the object store
    */
-  record Search(LogTask<Optional<TimestampOffset>> task) implements OffsetLookup {}
+  record Search(LogTask<Optional<TimestampOffset>> task, boolean isRemote)
+      implements OffsetLookup {}
 }

@@ -15,12 +15,12 @@ import io.millrace.model.config.StateTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.PartitionImage;
-import io.millrace.record.ReadResult;
 import io.millrace.replication.LeaderReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,8 +58,10 @@ public final class Partition {
   private final ReplicaRepair repair;
   private final ReplicaRole role;
   private final PartitionMirror mirror;
+  private final PartitionTier tier;
   private SettingValues settings;
   private boolean isWrittenByServer;
+  private boolean isClosed;
   private @Nullable KeyIndex keyIndex;
   private @Nullable PartitionImage followed;
   private @Nullable PartitionImage afterTruncation;
@@ -88,6 +90,7 @@ public final class Partition {
     this.acknowledgements = new Acknowledgements(environment.lease());
     this.replication = new PartitionReplication(this);
     this.mirror = new PartitionMirror(this, time);
+    this.tier = new PartitionTier(this);
     this.repair = new ReplicaRepair(this, environment);
     this.flush = new FlushState(log, settings);
     this.reader = new PartitionReader(this, log);
@@ -120,6 +123,10 @@ public final class Partition {
   /** The partition as a copy of another cluster's. */
   public PartitionMirror mirror() {
     return mirror;
+  }
+
+  public PartitionTier tier() {
+    return tier;
   }
 
   /** Null unless the topic has key.index.enable. */
@@ -172,6 +179,11 @@ public final class Partition {
     return repair.mayLead() && offline.isEmpty();
   }
 
+  /** Whether it is elected, and can serve. */
+  boolean isChosen() {
+    return !isClosed && followed != null && followed.isLedBy(environment.self()) && canLead();
+  }
+
   /** Why the partition is offline, if it is. */
   public Optional<String> offline() {
     return offline;
@@ -218,7 +230,7 @@ public final class Partition {
   public void follow(PartitionImage image, SettingValues topicSettings) {
     changed();
     configure(topicSettings);
-    log.configure(topicSettings);
+    tier.configure();
     flush.configure(topicSettings);
     if (replication.isTruncating()) {
       afterTruncation = image; // The log's end is not known before.
@@ -236,7 +248,7 @@ public final class Partition {
       awaitsOtherLeader = true;
     }
     boolean isChosen = image.isLedBy(environment.self());
-    boolean leads = isChosen && canLead();
+    boolean leads = isChosen && canLead() && tier.reachesPointer();
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
       stopRole("the partition's leader changed before the batch was committed");
@@ -284,11 +296,17 @@ public final class Partition {
     }
   }
 
+  /** Applies the last image again, since the log may now be fit to lead. */
+  void followAgain() {
+    follow(Objects.requireNonNull(followed), settings);
+  }
+
   /** Called before the partition is closed or deleted: answers all that wait. */
   public void close() {
     long safeEndOffset = offline.isPresent() ? log.durableEndOffset() : log.endOffset();
     closedProgress = new PartitionLogs.Progress(safeEndOffset, highWatermark(), log.startOffset());
     stopRole("the partition was closed before the batch was committed");
+    isClosed = true;
     changed();
   }
 
@@ -409,43 +427,14 @@ public final class Partition {
     stopRole("the partition's disk failed before the batch was committed");
   }
 
-  /**
-   * Raises the log start offset, at most to the last stable offset, for which -1 stands: no replica
-   * may lose the beginning of an open transaction.
-   */
+  /** See {@link PartitionRetention#deleteRecords}. */
   public RecordDeletion deleteRecords(long beforeOffset) {
-    Optional<ReadResult> refused = reader.refuse(-1, false);
-    if (refused.isPresent()) {
-      return new RecordDeletion.Refused(refused.get().error(), refused.get().reason());
-    }
-    long stable = lastStableOffset();
-    long end = highWatermark();
-    long target = beforeOffset == -1 ? stable : beforeOffset;
-    Optional<RecordDeletion.Refused> wrong =
-        mirror
-            .refuseDeletion()
-            .or(() -> RecordDeletion.refusal(name.topic(), settings, target, stable, end));
-    if (wrong.isPresent()) {
-      return wrong.get();
-    }
-    LogTask<?> task = log.deleteRecordsBefore(Math.max(target, log.startOffset()));
-    changed();
-    consumerFetches.fireAll();
-    return new RecordDeletion.Raised(log.startOffset(), task);
+    return new PartitionRetention(this).deleteRecords(beforeOffset);
   }
 
-  /**
-   * Deletes old segments below the last stable offset; the task removes the files. If that needs an
-   * fsync first, one becomes due now.
-   */
+  /** See {@link PartitionRetention#enforce}. */
   public LogTask<?> enforceRetention() {
-    LogTask<?> task = log.enforceRetention(time.wallClockMs(), lastStableOffset());
-    consumerFetches.onLogStart(log.startOffset());
-    changed();
-    if (log.retentionAwaitsFlush()) {
-      requestFlush();
-    }
-    return task;
+    return new PartitionRetention(this).enforce(time.wallClockMs());
   }
 
   /** Makes an fsync due now, whatever flush.ms is: something waits for it. */

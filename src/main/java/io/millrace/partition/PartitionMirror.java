@@ -87,6 +87,10 @@ public final class PartitionMirror {
 
   /** Deletes records that the source has deleted; the offset is at most the last stable one. */
   public LogTask<?> deleteBefore(long offset) {
+    if (partition.tier().needsCommitToStartAt(offset)) {
+      partition.tier().wantStart(offset);
+      return () -> offset;
+    }
     LogTask<?> task = partition.log().deleteRecordsBefore(offset);
     partition.changed();
     partition.consumerFetches().fireAll();
@@ -135,7 +139,7 @@ public final class PartitionMirror {
     PartitionLog log = partition.log();
     long copiedEnd = log.endOfEpoch(ending.firstEpoch() - 1).endOffset();
     List<ByteBuffer> markers = new ArrayList<>();
-    if (log.endOffset() > 0 && log.latestEpoch() < ending.firstEpoch()) {
+    if (log.endOffset() > 0 && partition.tier().latestEpoch() < ending.firstEpoch()) {
       markers.add(PromotionMarker.toBatch(time.wallClockMs()));
     }
     for (ActiveProducer producer : openTransactions()) {

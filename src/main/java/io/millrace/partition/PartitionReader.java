@@ -13,6 +13,7 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The read side of a partition: fetches and offset lookups, which change nothing. Consumers see
@@ -45,7 +46,7 @@ public final class PartitionReader {
     if (early.isPresent()) {
       return new PartitionRead.Ready(early.get());
     }
-    ReadOutcome outcome = log.read(offset, maxBytes, end);
+    ReadOutcome outcome = partition.tier().read(offset, maxBytes, end, false);
     return outcome instanceof ReadOutcome.Cold cold
         ? new PartitionRead.Cold(cold.task())
         : new PartitionRead.Ready(finishRead(outcome));
@@ -62,7 +63,7 @@ public final class PartitionReader {
     if (early.isPresent()) {
       return new PartitionRead.Ready(committed(early.get(), List.of(), false));
     }
-    ReadOutcome outcome = log.readCommitted(offset, maxBytes, end);
+    ReadOutcome outcome = partition.tier().read(offset, maxBytes, end, true);
     return outcome instanceof ReadOutcome.Cold cold
         ? new PartitionRead.Cold(cold.task())
         : new PartitionRead.Ready(finishCommitted(outcome));
@@ -115,7 +116,13 @@ public final class PartitionReader {
 
   /** A description of this replica's log, whether it leads or not. */
   public LogDescription describe() {
-    return log.describe();
+    LogDescription local = log.describe();
+    return new LogDescription(
+        local.sizeBytes(),
+        partition.tier().startOffset(),
+        local.logEndOffset(),
+        local.lastEpoch(),
+        local.producers());
   }
 
   /** Turns the outcome of a read, or of a cold read's task, into the result. */
@@ -123,7 +130,17 @@ public final class PartitionReader {
     if (outcome instanceof ReadOutcome.Batches batches) {
       return ready(ErrorCode.NONE, "", Optional.of(batches.slice()));
     }
+    if (outcome instanceof ReadOutcome.Pending pending) {
+      return ready(ErrorCode.NONE, pending.reason(), Optional.empty());
+    }
+    if (outcome instanceof ReadOutcome.Unreadable unreadable) {
+      return ready(ErrorCode.STORAGE_ERROR, unreadable.reason(), Optional.empty());
+    }
     if (outcome instanceof ReadOutcome.OutOfRange range) {
+      if (partition.tier().keepsHistory()
+          && range.logStartOffset() > partition.tier().startOffset()) {
+        return ready(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionTier.MOVED, Optional.empty());
+      }
       String reason =
           "the log holds offsets " + range.logStartOffset() + " to " + range.logEndOffset();
       return ready(ErrorCode.OFFSET_OUT_OF_RANGE, reason, Optional.empty());
@@ -144,7 +161,7 @@ public final class PartitionReader {
         reason,
         slice,
         isLeading() || isFollowing() ? partition.highWatermark() : -1,
-        log.startOffset(),
+        partition.tier().startOffset(),
         isLeading() ? partition.leaderEpoch() : -1);
   }
 
@@ -178,7 +195,36 @@ public final class PartitionReader {
   public OffsetResult earliest() {
     return refuse(-1, false)
         .map(PartitionReader::failedLookup)
-        .orElseGet(() -> found(log.startOffset()));
+        .orElseGet(() -> found(partition.tier().startOffset()));
+  }
+
+  /** The first offset of the local log. */
+  public OffsetResult earliestLocal() {
+    return refuse(-1, false)
+        .map(PartitionReader::failedLookup)
+        .orElseGet(() -> found(Math.max(log.startOffset(), partition.tier().startOffset())));
+  }
+
+  /**
+   * About the time of a record that only the object store has, or -1; the offset is -1 for any
+   * other record.
+   */
+  public OffsetResult timeInHistory(long offset, Isolation isolation) {
+    Optional<ReadResult> refused = refuse(-1, false);
+    PartitionTier tier = partition.tier();
+    if (refused.isPresent()) {
+      return failedLookup(refused.get());
+    } else if (offset < tier.startOffset() || offset >= log.startOffset()) {
+      return notFound(isolation);
+    }
+    return new OffsetResult(
+        ErrorCode.NONE,
+        "",
+        offset,
+        tier.timeAt(offset),
+        -1,
+        tier.startOffset(),
+        visibleEnd(isolation));
   }
 
   /** The end of what such a reader sees; it never goes back when the leader changes. */
@@ -230,7 +276,9 @@ public final class PartitionReader {
     Optional<ReadResult> refused = refuse(-1, false);
     return refused.isPresent()
         ? new OffsetLookup.Found(failedLookup(refused.get()))
-        : new OffsetLookup.Search(log.offsetForTimestamp(timestampMs));
+        : partition
+            .tier()
+            .search(OptionalLong.of(timestampMs), log.offsetForTimestamp(timestampMs));
   }
 
   /** The first of the records that have the newest timestamp. */
@@ -238,7 +286,7 @@ public final class PartitionReader {
     Optional<ReadResult> refused = refuse(-1, false);
     return refused.isPresent()
         ? new OffsetLookup.Found(failedLookup(refused.get()))
-        : new OffsetLookup.Search(log.offsetForNewestTimestamp());
+        : partition.tier().search(OptionalLong.empty(), log.offsetForNewestTimestamp());
   }
 
   /** As above, for a record at or above the end of what such a reader sees. */
@@ -255,7 +303,7 @@ public final class PartitionReader {
 
   private OffsetResult notFound(Isolation isolation) {
     return new OffsetResult(
-        ErrorCode.NONE, "", -1, -1, -1, log.startOffset(), visibleEnd(isolation));
+        ErrorCode.NONE, "", -1, -1, -1, partition.tier().startOffset(), visibleEnd(isolation));
   }
 
   private OffsetResult found(long offset) {
@@ -265,7 +313,13 @@ public final class PartitionReader {
   private OffsetResult found(
       ErrorCode error, String reason, long offset, long timestampMs, int epoch) {
     return new OffsetResult(
-        error, reason, offset, timestampMs, epoch, log.startOffset(), partition.highWatermark());
+        error,
+        reason,
+        offset,
+        timestampMs,
+        epoch,
+        partition.tier().startOffset(),
+        partition.highWatermark());
   }
 
   private static OffsetResult failedLookup(ReadResult refused) {

@@ -1,5 +1,6 @@
 package io.millrace.partition;
 
+import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
@@ -121,6 +122,11 @@ public final class PartitionReplication {
       truncating = next instanceof FollowerAction.Truncate;
       return next;
     }
+    FollowerAction fromStore = partition.tier().insteadOf(answer, following);
+    if (fromStore != null) {
+      truncating = fromStore instanceof FollowerAction.Truncate;
+      return fromStore;
+    }
     FollowerRole.Result result = following.onAnswer(answer, batches);
     if (result instanceof FollowerRole.Result.Appended appended) {
       return onReplicated(following, answer, appended);
@@ -146,7 +152,8 @@ public final class PartitionReplication {
     if (appended.highWatermarkMoved()) {
       partition.onCommitted(appended.bytes(), following.replica().highWatermark());
     }
-    Optional<FollowerAction> deletion = following.followStart(answer.logStartOffset());
+    Optional<FollowerAction> deletion =
+        following.followStart(partition.tier().startToFollow(answer));
     if (deletion.isPresent()) {
       partition.changed();
       partition.consumerFetches().onChanged();
@@ -160,6 +167,23 @@ public final class PartitionReplication {
    */
   public boolean takeRefilled() {
     return partition.repair().takeRefilled();
+  }
+
+  /**
+   * Begins to remove the records from an offset on, or all if the log is to start over above its
+   * end, for an elected replica that does not lead yet.
+   *
+   * @param producers for a log that starts over
+   */
+  FollowerAction.Truncate moveEndTo(long offset, ByteBuffer producers) {
+    PartitionLog log = partition.log();
+    long highWatermark = partition.highWatermark();
+    boolean isCut = offset <= log.endOffset();
+    LogTask<?> task = isCut ? log.truncateTo(offset) : log.startOverAt(offset, producers);
+    truncating = true;
+    partition.role().onTruncated();
+    return new FollowerAction.Truncate(
+        task, isCut ? PartitionLogs.Cut.UNCLEAN : PartitionLogs.Cut.DIVERGED, highWatermark);
   }
 
   /** Called when the task of a {@link FollowerAction.Truncate} has run. */
@@ -207,7 +231,8 @@ public final class PartitionReplication {
               partition.leaderEpoch(),
               fetch));
     }
-    Optional<ReplicaReply> refused = leading.refuse(replica, brokerEpoch, fetch);
+    Optional<ReplicaReply> refused =
+        leading.refuse(replica, brokerEpoch, fetch, partition.tier().endsAtPointer(fetch));
     if (refused.isPresent()) {
       return ReplicaRead.without(refused.get());
     }

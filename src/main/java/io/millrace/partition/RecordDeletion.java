@@ -26,6 +26,9 @@ public sealed interface RecordDeletion {
    */
   record Raised(long logStartOffset, LogTask<?> task) implements RecordDeletion {}
 
+  /** Nothing was changed: {@link PartitionTier#commitStart} comes first, then the request again. */
+  record ByPointer(long logStartOffset) implements RecordDeletion {}
+
   /**
    * Why the records before an offset cannot be deleted: the topic holds the state of the server or
    * keeps the last record of each key, or the offset is beyond what is committed and decided.

@@ -71,6 +71,11 @@ final class ReplicaRole {
     }
   }
 
+  /** Called without a role, when the log's end has been moved. */
+  void onTruncated() {
+    lastHighWatermark = Math.max(log.startOffset(), Math.min(lastHighWatermark, log.endOffset()));
+  }
+
   void stop() {
     lastHighWatermark = highWatermark();
     leader = null;

@@ -230,6 +230,12 @@ public final class BatchHeader {
     setProducer(buffer, at, producerId, producerEpoch, baseSequence);
   }
 
+  /** Makes a finished batch one without a producer or transaction, and updates the CRC. */
+  public static void removeProducer(ByteBuffer buffer, int at) {
+    buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) & ~TRANSACTIONAL_BIT));
+    setProducer(buffer, at, NO_PRODUCER_ID, NO_PRODUCER_EPOCH, NO_SEQUENCE);
+  }
+
   /** Updates the CRC of a batch that is completely in the buffer. */
   public static void updateCrc(ByteBuffer buffer, int at) {
     buffer.putInt(at + CRC, computeCrc(buffer, at, sizeBytes(buffer, at)));

@@ -60,6 +60,24 @@ public record ReadResult(
     return new ReadResult(error, reason, Optional.empty(), -1, -1, -1);
   }
 
+  /** Whether there are records that have not arrived from the object store; the reason says why. */
+  public boolean isPending() {
+    return error == ErrorCode.NONE && !reason.isEmpty();
+  }
+
+  /** The same result for a reader that waits no longer: a retriable error if it is pending. */
+  public ReadResult unlessPending() {
+    return isPending()
+        ? new ReadResult(
+            ErrorCode.OFFSET_NOT_AVAILABLE,
+            reason,
+            slice,
+            highWatermark,
+            logStartOffset,
+            leaderEpoch)
+        : this;
+  }
+
   /** Releases the records; returns the result without them. */
   public ReadResult releaseRecords() {
     slice.ifPresent(RecordSlice::release);

@@ -120,7 +120,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             this::transactions,
             new SchemaValidation(schemas)::refuse,
             links.mirrors(),
-            new ShareEnvironment(memory, () -> clients().ofShareLeaders()));
+            new ShareEnvironment(memory, () -> clients().ofShareLeaders()),
+            store);
     this.metadata =
         new MetadataStep(
             settings,

@@ -8,6 +8,7 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.keys.NodeKeyIndexes;
+import io.millrace.log.retention.RetentionClock;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
@@ -16,6 +17,9 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.partition.storage.DirectoryLogs;
 import io.millrace.partition.storage.RecoverySummary;
+import io.millrace.tier.Manifests;
+import io.millrace.tier.NodeTier;
+import io.millrace.tier.TierStatus;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.BatchedTierCommits;
 import io.millrace.verticle.shard.LogVerticle;
@@ -23,10 +27,13 @@ import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShardEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
 import io.millrace.verticle.shard.TierCommits;
+import io.millrace.verticle.shard.TierEnvironment;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +62,7 @@ final class ShardsStep implements StartStep {
   private final BatchCheck check;
   private final Mirrors mirrors;
   private final ShareEnvironment shares;
+  private final StoreStep store;
   private final List<String> deployments = new ArrayList<>();
   private final List<Admission> admissions;
   private final UnservedPartitions unserved = new UnservedPartitions();
@@ -64,6 +72,7 @@ final class ShardsStep implements StartStep {
   private @Nullable TopicMeters topicMeters;
   private @Nullable NodeKeyIndexes keyIndexes;
   private @Nullable BatchedTierCommits tierCommits;
+  private @Nullable TierStatus tierStatus;
 
   /**
    * @param replication the shards' connection to the cluster, requested when they start
@@ -80,8 +89,10 @@ final class ShardsStep implements StartStep {
       Supplier<TransactionClient> transactions,
       BatchCheck check,
       Mirrors mirrors,
-      ShareEnvironment shares) {
+      ShareEnvironment shares,
+      StoreStep store) {
     this.shares = shares;
+    this.store = store;
     this.settings = settings;
     this.data = data;
     this.loops = loops;
@@ -130,6 +141,26 @@ final class ShardsStep implements StartStep {
     return Objects.requireNonNull(tierCommits, "the shards have not started");
   }
 
+  TierStatus tierStatus() {
+    return Objects.requireNonNull(tierStatus, "the shards have not started");
+  }
+
+  /** Empties the cache of history, whose files nothing describes after a restart. */
+  private NodeTier openTier() throws IOException {
+    Path cache = data.directory().path().resolve("remote-cache");
+    data.disk().delete(cache);
+    return new NodeTier(
+        store.store().uploads(),
+        store.store().downloads(),
+        new Manifests(),
+        data.disk(),
+        cache,
+        tierStatus(),
+        TimeSource.SYSTEM,
+        new RetentionClock(TimeSource.SYSTEM),
+        new SecureRandom()::nextLong);
+  }
+
   private BatchedTierCommits openTierCommits() {
     Vertx vertx = loops.vertx();
     Context context = vertx.getOrCreateContext();
@@ -161,6 +192,8 @@ final class ShardsStep implements StartStep {
         new NodeKeyIndexes(
             settings, shares.memory(), loops.metrics(), new SecureRandom()::nextLong);
     tierCommits = openTierCommits();
+    tierStatus = new TierStatus(loops.metrics());
+    TierEnvironment tiers = new TierEnvironment(openTier(), tierCommits);
     ReplicationEnvironment parts = replication.get();
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
@@ -181,7 +214,8 @@ final class ShardsStep implements StartStep {
               check,
               unserved,
               mirrors,
-              shares);
+              shares,
+              tiers);
       deployments.add(loops.deploy(new LogVerticle(environment), "starting a shard"));
     }
   }

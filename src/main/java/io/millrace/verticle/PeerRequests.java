@@ -116,7 +116,11 @@ final class PeerRequests {
   private void read(ShardRequest.Read read) {
     partitions.fetch(
         new FetchRequest(
-            read.entries(), 0, maxBytes(read), read.imageVersion(), read.deadlineNanos()),
+            read.entries(),
+            FetchRequest.AT_ONCE,
+            maxBytes(read),
+            read.imageVersion(),
+            read.deadlineNanos()),
         found -> {
           long sizeBytes = sizeBytes(found);
           boolean watch = !isFailed(found) && sizeBytes < read.waitFor().minBytes();

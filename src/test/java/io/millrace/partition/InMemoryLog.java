@@ -10,12 +10,14 @@ import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BufferSlice;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,10 @@ public final class InMemoryLog implements PartitionLog {
   private boolean closed;
   private int idleCloses;
   private long expiredBefore;
+  private boolean keepsNothing;
+
+  /** The batches below it are served to nobody, and only stand for the state of the producers. */
+  private long goneBefore;
 
   /** Every read needs a task from now on. */
   public void setCold(boolean isCold) {
@@ -63,7 +69,9 @@ public final class InMemoryLog implements PartitionLog {
   public long firstOffset() {
     return batches.isEmpty()
         ? startOffset
-        : Math.min(startOffset, BatchHeader.baseOffset(ByteBuffer.wrap(batches.get(0)), 0));
+        : Math.max(
+            goneBefore,
+            Math.min(startOffset, BatchHeader.baseOffset(ByteBuffer.wrap(batches.get(0)), 0)));
   }
 
   @Override
@@ -374,10 +382,33 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> startOverAt(long offset) {
+  public long compactedEndOffset() {
+    return 0;
+  }
+
+  @Override
+  public long sizeBytesFrom(long offset) {
+    return batchesFrom(offset).stream().mapToLong(batch -> batch.length).sum();
+  }
+
+  /** Its snapshot of the producers is all its batches. */
+  @Override
+  public UploadPoint uploadPoint(long fromOffset, long maxBytes) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    batches.forEach(all::writeBytes);
+    return new UploadPoint(endOffset, latestEpoch, () -> ByteBuffer.wrap(all.toByteArray()));
+  }
+
+  @Override
+  public LogTask<?> startOverAt(long offset, ByteBuffer producers) {
     return () -> {
       batches.clear();
+      for (int at = 0; at < producers.limit(); at += BatchHeader.sizeBytes(producers, at)) {
+        batches.add(
+            Arrays.copyOfRange(producers.array(), at, at + BatchHeader.sizeBytes(producers, at)));
+      }
       transactions.replay(batches);
+      goneBefore = offset;
       epochStarts.clear();
       latestEpoch = -1;
       startOffset = offset;
@@ -443,7 +474,23 @@ public final class InMemoryLog implements PartitionLog {
 
   @Override
   public LogTask<?> enforceRetention(long nowMs, long highWatermark) {
+    if (keepsNothing) {
+      dropBefore(Math.min(highWatermark, durableEndOffset));
+    }
     return expiredBefore > startOffset ? deleteRecordsBefore(expiredBefore) : () -> startOffset;
+  }
+
+  private void dropBefore(long offset) {
+    List<byte[]> kept = batchesFrom(offset);
+    long first =
+        kept.isEmpty() ? endOffset : BatchHeader.baseOffset(ByteBuffer.wrap(kept.get(0)), 0);
+    goneBefore = Math.max(goneBefore, first);
+    startOffset = Math.max(startOffset, goneBefore);
+    while (epochStarts.size() > 1
+        && epochStarts.higherEntry(epochStarts.firstKey()).getValue() <= first) {
+      epochStarts.pollFirstEntry();
+    }
+    epochStarts.replaceAll((epoch, start) -> Math.max(start, goneBefore));
   }
 
   /** Lets the next pass of retention delete the records before this offset. */
@@ -462,7 +509,9 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public void configure(SettingValues topicSettings) {}
+  public void configure(SettingValues topicSettings) {
+    keepsNothing = topicSettings.get(TopicSettings.RETENTION_BYTES) == 0;
+  }
 
   @Override
   public LogTask<?> close() {

@@ -70,6 +70,7 @@ import io.millrace.verticle.link.LinkVerticle;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.NoQueues;
+import io.millrace.verticle.shard.NoTiers;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ReplicationVerticle;
 import io.millrace.verticle.shard.ShardEnvironment;
@@ -404,7 +405,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       BatchCheck.NONE,
                       unserved,
                       mirrors,
-                      NoQueues.environment())))
+                      NoQueues.environment(),
+                      NoTiers.environment())))
           .onFailure(this::giveUp);
     }
   }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,19 @@ import org.jspecify.annotations.Nullable;
  * records, each shard keeps watching its partitions; new records in any of them, or the deadline,
  * start the next round. The round after the deadline answers with the available records.
  *
+ * <p>A fetch without a minimum waits too if all its records are still in the object store, and gets
+ * a retriable error if they do not arrive: its sender might take nothing for an empty range.
+ *
  * <p>Threading: the loop that made it.
  */
 final class FetchCall implements PartitionClient.Waiting {
+  private static final long DOWNLOAD_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final LoopBus loop;
   private final ShardPorts ports;
   private final FetchRequest request;
+  private int minBytes;
+  private long deadlineNanos;
   private List<ShardSplit<FetchRequest.Entry>> splits;
   private long splitVersion;
   private @Nullable Consumer<FetchReply> whenDone;
@@ -37,6 +45,8 @@ final class FetchCall implements PartitionClient.Waiting {
     this.loop = loop;
     this.ports = ports;
     this.request = request;
+    this.minBytes = request.minBytes();
+    this.deadlineNanos = request.deadlineNanos();
     this.whenDone = whenDone;
     this.splits = split();
   }
@@ -83,7 +93,7 @@ final class FetchCall implements PartitionClient.Waiting {
     if (splitVersion != ports.version()) {
       splits = split();
     }
-    lastRound = request.minBytes() <= 0 || request.deadlineNanos() - loop.nowNanos() <= 0;
+    lastRound = minBytes <= 0 || deadlineNanos - loop.nowNanos() <= 0;
     missing = splits.size();
     List<FetchPart> round = new ArrayList<>(splits.size());
     for (ShardSplit<FetchRequest.Entry> split : splits) {
@@ -107,13 +117,12 @@ final class FetchCall implements PartitionClient.Waiting {
     if (lastRound) {
       return ShardRequest.WaitFor.NOTHING;
     }
-    int wakeBytes = Math.max(1, request.minBytes() / splits.size());
-    return new ShardRequest.WaitFor(
-        request.minBytes(), wakeBytes, splits.size() == 1, hardDeadlineNanos());
+    int wakeBytes = Math.max(1, minBytes / splits.size());
+    return new ShardRequest.WaitFor(minBytes, wakeBytes, splits.size() == 1, hardDeadlineNanos());
   }
 
   private long hardDeadlineNanos() {
-    return request.deadlineNanos() + loop.limits().readGraceMs() * 1_000_000L;
+    return deadlineNanos + loop.limits().readGraceMs() * 1_000_000L;
   }
 
   /** Called when a part of the round has its first reply. */
@@ -121,7 +130,12 @@ final class FetchCall implements PartitionClient.Waiting {
     if (--missing > 0 || whenDone == null) {
       return;
     }
-    if (lastRound || isEnough()) {
+    if (minBytes == 0 && isOnlyPending()) {
+      minBytes = 1;
+      deadlineNanos = loop.nowNanos() + DOWNLOAD_NANOS;
+      nextRound();
+      return;
+    } else if (lastRound || isEnough()) {
       answer();
       return;
     }
@@ -134,7 +148,7 @@ final class FetchCall implements PartitionClient.Waiting {
     if (hasNews) {
       nextRound();
     } else if (areWatching) {
-      parts.forEach(part -> part.waitUntil(request.deadlineNanos()));
+      parts.forEach(part -> part.waitUntil(deadlineNanos));
     } else {
       answer(); // A shard that cannot watch would never wake this fetch.
     }
@@ -164,9 +178,23 @@ final class FetchCall implements PartitionClient.Waiting {
 
   /** Called when the only shard has read again by itself. */
   void onRead() {
-    if (whenDone != null && missing == 0) {
+    if (whenDone != null && missing == 0 && isOnlyPending()) {
+      nextRound();
+    } else if (whenDone != null && missing == 0) {
       answer();
     }
+  }
+
+  /** Whether the round has nothing to tell but that records are being downloaded. */
+  private boolean isOnlyPending() {
+    boolean isPending = false;
+    for (FetchPart part : parts) {
+      if (part.sizeBytes() > 0 || part.isFailed()) {
+        return false;
+      }
+      isPending |= part.isPending();
+    }
+    return isPending;
   }
 
   private boolean isEnough() {
@@ -177,12 +205,13 @@ final class FetchCall implements PartitionClient.Waiting {
       }
       sum += part.sizeBytes();
     }
-    return sum >= request.minBytes();
+    return sum >= minBytes;
   }
 
   private void answer() {
     Consumer<FetchReply> callback = whenDone;
     toDone();
+    boolean isInVain = minBytes > request.minBytes() && isOnlyPending();
     List<FetchRequest.Entry> news = new ArrayList<>();
     boolean isWatched = request.session().isPresent();
     List<@Nullable ReadResult> results =
@@ -193,18 +222,19 @@ final class FetchCall implements PartitionClient.Waiting {
     }
     parts.forEach(FetchPart::drop);
     if (callback != null) {
-      callback.accept(new FetchReply(bounded(results), news, isWatched));
+      callback.accept(new FetchReply(bounded(results, isInVain), news, isWatched));
     }
   }
 
   /**
    * Keeps the results in order up to {@code maxBytes}; the first one with records is always kept.
    */
-  private List<ReadResult> bounded(List<@Nullable ReadResult> results) {
+  private List<ReadResult> bounded(List<@Nullable ReadResult> results, boolean isInVain) {
     List<ReadResult> kept = new ArrayList<>(results.size());
     long sum = 0;
     for (ReadResult result : results) {
       ReadResult found = result == null ? unanswered() : result;
+      found = isInVain ? found.unlessPending() : found;
       int sizeBytes = sizeBytes(found);
       if (sum > 0 && sizeBytes > 0 && sum + sizeBytes > request.maxBytes()) {
         found = found.releaseRecords();

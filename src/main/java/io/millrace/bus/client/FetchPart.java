@@ -74,6 +74,15 @@ final class FetchPart extends ShardCall {
     return false;
   }
 
+  boolean isPending() {
+    for (ReadResult result : results) {
+      if (result.isPending()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   long sizeBytes() {
     long sum = 0;
     for (ReadResult result : results) {

@@ -160,7 +160,7 @@ public final class ProgressFinder {
                         Math.max(each.firstUnread(), each.first().offset()),
                         supported(each.isolation())))
             .toList();
-    return new RecordTimes(partitions, metadata.image().version(), deadlineNanos)
+    return new RecordTimes(partitions, metadata.image(), deadlineNanos)
         .find(starts)
         .map(
             found -> {

@@ -107,7 +107,7 @@ public final class QueueFinder {
                         statuses.get(i).waitingOffset(),
                         Isolation.UNCOMMITTED))
             .toList();
-    return new RecordTimes(partitions, metadata.image().version(), deadlineNanos)
+    return new RecordTimes(partitions, metadata.image(), deadlineNanos)
         .find(starts)
         .map(
             found -> {

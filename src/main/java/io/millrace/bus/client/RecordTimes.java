@@ -1,9 +1,12 @@
 package io.millrace.bus.client;
 
 import io.millrace.bus.request.FetchRequest;
+import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.group.FirstRecord;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
@@ -12,14 +15,17 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The search for the first record at offsets, and so for its time. It reads a batch at each, and
- * more only where that holds no record for the reader.
+ * more only where that holds no record for the reader. The time of a record that only the object
+ * store has is estimated, so that no lag costs a download.
  *
  * <p>Threading: the event loop of its client.
  */
@@ -32,7 +38,7 @@ public final class RecordTimes {
   private static final List<Integer> READ_BYTES = List.of(1, 1, 64 << 10, 1 << 20);
 
   private final PartitionClient partitions;
-  private final long imageVersion;
+  private final ClusterImage image;
   private final long deadlineNanos;
 
   /**
@@ -50,9 +56,9 @@ public final class RecordTimes {
    */
   public record Found(FirstRecord first, long startOffset, long endOffset) {}
 
-  public RecordTimes(PartitionClient partitions, long imageVersion, long deadlineNanos) {
+  public RecordTimes(PartitionClient partitions, ClusterImage image, long deadlineNanos) {
     this.partitions = partitions;
-    this.imageVersion = imageVersion;
+    this.image = image;
     this.deadlineNanos = deadlineNanos;
   }
 
@@ -106,6 +112,61 @@ public final class RecordTimes {
   }
 
   private Future<List<Found>> read(List<Start> starts, int maxBytes) {
+    List<Start> uploaded = starts.stream().filter(this::isUploaded).toList();
+    if (uploaded.isEmpty()) {
+      return fetch(starts, maxBytes);
+    }
+    return estimate(uploaded)
+        .compose(
+            known -> {
+              List<Start> rest = starts.stream().filter(each -> !known.containsKey(each)).toList();
+              return fetch(rest, maxBytes)
+                  .map(
+                      read -> {
+                        for (int i = 0; i < rest.size(); i++) {
+                          known.put(rest.get(i), read.get(i));
+                        }
+                        return new ArrayList<>(starts.stream().map(known::get).toList());
+                      });
+            });
+  }
+
+  private boolean isUploaded(Start start) {
+    return image
+        .tier(start.partition())
+        .filter(pointer -> start.offset() >= 0 && start.offset() < pointer.endOffset())
+        .isPresent();
+  }
+
+  /** The results for those starts whose records only the object store has. */
+  private Future<Map<Start, Found>> estimate(List<Start> starts) {
+    List<OffsetsRequest.Entry> entries =
+        starts.stream()
+            .map(
+                at ->
+                    OffsetsRequest.Entry.timeInHistory(at.partition(), at.offset(), at.isolation()))
+            .toList();
+    return partitions
+        .offsets(new OffsetsRequest(entries, image.version(), deadlineNanos))
+        .map(
+            reply -> {
+              Map<Start, Found> known = new HashMap<>();
+              for (int i = 0; i < starts.size(); i++) {
+                OffsetResult result = reply.results().get(i);
+                long timeMs =
+                    result.timestampMs() < 0 ? FirstRecord.UNKNOWN_MS : result.timestampMs();
+                if (result.offset() >= 0) {
+                  FirstRecord first = new FirstRecord(result.offset(), timeMs);
+                  known.put(
+                      starts.get(i),
+                      new Found(first, result.logStartOffset(), result.highWatermark()));
+                }
+              }
+              return known;
+            });
+  }
+
+  private Future<List<Found>> fetch(List<Start> starts, int maxBytes) {
     List<FetchRequest.Entry> entries =
         starts.stream()
             .map(
@@ -116,7 +177,7 @@ public final class RecordTimes {
     Promise<List<Found>> done = Promise.promise();
     var unused =
         partitions.fetch(
-            new FetchRequest(entries, 0, Integer.MAX_VALUE, imageVersion, deadlineNanos),
+            new FetchRequest(entries, 0, Integer.MAX_VALUE, image.version(), deadlineNanos),
             reply -> {
               List<Found> found = new ArrayList<>();
               for (int i = 0; i < starts.size(); i++) {

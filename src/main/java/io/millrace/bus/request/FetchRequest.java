@@ -22,6 +22,9 @@ public record FetchRequest(
     long imageVersion,
     long deadlineNanos,
     Optional<Session> session) {
+  /** The minimum of a fetch that does not even wait for downloads from the object store. */
+  public static final int AT_ONCE = -1;
+
   /** A fetch of these entries alone. */
   public FetchRequest(
       List<Entry> entries, int minBytes, int maxBytes, long imageVersion, long deadlineNanos) {

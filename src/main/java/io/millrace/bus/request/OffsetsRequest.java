@@ -18,8 +18,17 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
    */
   public static final long MAX_TIMESTAMP = -3;
 
+  /**
+   * The timestamp that stands for the first offset of the local log, as in the Kafka protocol; only
+   * for tiered partitions, since older nodes do not know it.
+   */
+  public static final long EARLIEST_LOCAL = -4;
+
   /** The timestamp that stands for the end of a leader epoch; used only on this bus. */
   public static final long END_OF_EPOCH = -100;
+
+  /** The leader epoch that marks the question of {@link Entry#timeInHistory}. */
+  public static final int TIME_IN_HISTORY = -2;
 
   /**
    * One partition.
@@ -40,6 +49,14 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
 
     public Entry(PartitionId partition, long timestampMs) {
       this(partition, timestampMs, -1);
+    }
+
+    /**
+     * Asks a tiered partition for about the time of a record, which takes no download. The result's
+     * offset is -1 unless only the object store has the record; its timestamp is -1 if not known.
+     */
+    public static Entry timeInHistory(PartitionId partition, long offset, Isolation isolation) {
+      return new Entry(partition, offset, TIME_IN_HISTORY, isolation);
     }
   }
 }

@@ -24,7 +24,7 @@ record Lag(long records, long ms) {
         cursors.stream()
             .map(cursor -> new RecordTimes.Start(cursor.partition, cursor.position, isolation))
             .toList();
-    new RecordTimes(loop.partitions(), loop.image().version(), loop.requestDeadline())
+    new RecordTimes(loop.partitions(), loop.image(), loop.requestDeadline())
         .find(starts)
         .onSuccess(found -> whenMeasured.accept(of(starts, found, loop.time().wallClockMs())));
   }

@@ -1,11 +1,11 @@
 package io.millrace.log.segment;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /**
  * The reset of a log to another start offset: durably deletes all records, for a follower whose
- * records are all older than its leader's log. The state of idempotent producers is deleted as
- * well.
+ * records are all older than its leader's log. The state of idempotent producers is replaced.
  *
  * <p>The new log start offset was checkpointed before: after a crash, {@link LogOpening} finds a
  * log that ends before its start offset, or none, and has the same result.
@@ -15,8 +15,13 @@ import java.io.IOException;
 final class LogReset {
   private final LogState state;
   private final long offset;
+  private final ByteBuffer producers;
 
-  LogReset(LogState state, long offset) {
+  /**
+   * @param producers their snapshot at the offset; without bytes for none
+   */
+  LogReset(LogState state, long offset, ByteBuffer producers) {
+    this.producers = producers;
     this.state = state;
     this.offset = offset;
   }
@@ -54,8 +59,30 @@ final class LogReset {
     segments.reset(first);
     state.window().truncateTo(0, windowBase);
     state.setEpochs(EpochTable.EMPTY);
-    state.setProducers(new ProducerState(state.limits()));
+    state.setProducers(storeProducers());
     state.setCompacted(CompactionCheckpoint.NONE);
     state.pending().wasReset(offset);
+  }
+
+  /** Without its producers a log only cannot tell their resent batches, so damage is no failure. */
+  private ProducerState storeProducers() throws IOException {
+    ProducerState known = new ProducerState(state.limits());
+    if (!producers.hasRemaining()) {
+      return known;
+    }
+    try {
+      known =
+          ProducerSnapshot.decode(
+              producers.duplicate(), offset, state.limits(), state.time().monotonicNanos());
+    } catch (IOException e) {
+      SegmentLogger.LOG.warn(
+          "{}: starting without producers, whose snapshot is damaged: {}",
+          state.request().partition(),
+          e.getMessage());
+      return known;
+    }
+    CheckedFile.replace(state.disk(), SegmentFiles.producers(state.directory(), offset), producers);
+    state.disk().syncDirectory(state.directory());
+    return known;
   }
 }

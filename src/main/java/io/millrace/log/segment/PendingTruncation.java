@@ -2,6 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.LogTask;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ final class PendingTruncation {
   /** Removes whole segments, from the first damaged one on. */
   LogTask<?> cutDamage(long damagedFrom) {
     if (damagedFrom < state.segments().first().baseOffset()) {
-      return reset(damagedFrom, state.health()::onDamageCut);
+      return reset(damagedFrom, ByteBuffer.allocate(0), state.health()::onDamageCut);
     }
     long end = Math.min(damagedFrom, state.endOffset());
     state.setStartOffset(Math.min(state.startOffset(), end));
@@ -79,20 +80,20 @@ final class PendingTruncation {
         });
   }
 
-  LogTask<?> startOverAt(long offset) {
+  LogTask<?> startOverAt(long offset, ByteBuffer producers) {
     if (offset <= state.endOffset()) {
       throw new IllegalArgumentException(
           "reset to offset " + offset + ", the log ends at " + state.endOffset());
     }
-    return reset(offset, () -> {});
+    return reset(offset, producers, () -> {});
   }
 
-  private LogTask<?> reset(long offset, Runnable whenDone) {
+  private LogTask<?> reset(long offset, ByteBuffer producers, Runnable whenDone) {
     state.setStartOffset(offset);
     return begin(
         new Result(offset, EpochTable.NO_EPOCH, 0),
         () -> {
-          new LogReset(state, offset).run();
+          new LogReset(state, offset, producers).run();
           whenDone.run();
         });
   }

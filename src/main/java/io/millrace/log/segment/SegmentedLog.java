@@ -314,8 +314,23 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> startOverAt(long offset) {
-    return truncation.startOverAt(offset);
+  public LogTask<?> startOverAt(long offset, ByteBuffer producers) {
+    return truncation.startOverAt(offset, producers);
+  }
+
+  @Override
+  public long compactedEndOffset() {
+    return state.compacted().firstDirtyOffset();
+  }
+
+  @Override
+  public long sizeBytesFrom(long offset) {
+    return truncation.isRunning() ? 0 : new UploadPoints(state).sizeBytesFrom(offset);
+  }
+
+  @Override
+  public UploadPoint uploadPoint(long fromOffset, long maxBytes) {
+    return new UploadPoints(state).next(fromOffset, maxBytes);
   }
 
   @Override

@@ -49,7 +49,7 @@ final class CompactionScheduler {
 
   /**
    * The offset up to which a partition may be compacted: its records are committed, transactions
-   * are decided, all is below the recovery point, and its key index has read them.
+   * are decided, all is below the recovery point and uploaded, and its key index has read them.
    */
   private long limit(PartitionId id) {
     HostedPartition partition = hosted.get(id);
@@ -57,6 +57,7 @@ final class CompactionScheduler {
       return 0;
     }
     long end = Math.min(partition.partition().lastStableOffset(), checkpointedEnds.applyAsLong(id));
+    end = Math.min(end, partition.partition().tier().compactionLimit());
     KeyIndex keys = partition.partition().keyIndex();
     return keys == null ? end : Math.min(end, keys.compactionLimit());
   }

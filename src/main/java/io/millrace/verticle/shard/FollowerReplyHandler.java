@@ -144,8 +144,7 @@ final class FollowerReplyHandler {
   }
 
   /** An earlier checkpoint must not overwrite the new recovery point, so it finishes first. */
-  private void truncate(
-      HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
+  void truncate(HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
     Partition partition = hosted.partition();
     LogTask<?> truncation = truncation(partition, truncate);
     if (truncate.cut() == PartitionLogs.Cut.LOST_BY_LEADER) {

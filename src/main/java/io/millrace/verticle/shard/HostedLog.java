@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the shard's thread.
  */
 final class HostedLog implements ShareLog {
+  /** A read of history fails after so many waits, each at most a tick of {@link TierScheduler}. */
+  private static final int DOWNLOAD_WAITS = 16;
+
   private final Partition partition;
   private final ShardPartitions partitions;
   private final Tasks tasks;
@@ -50,13 +53,20 @@ final class HostedLog implements ShareLog {
   public void read(long offset, int maxBytes, Isolation isolation, Consumer<ReadResult> whenRead) {
     FetchRequest.Entry entry =
         new FetchRequest.Entry(partition.id(), offset, -1, maxBytes, isolation);
-    new ReadPass(
-            partitions,
-            tasks,
-            List.of(entry),
-            maxBytes,
-            pass -> whenRead.accept(pass.results().get(0)))
-        .run();
+    read(entry, DOWNLOAD_WAITS, whenRead);
+  }
+
+  private void read(FetchRequest.Entry entry, int waits, Consumer<ReadResult> whenRead) {
+    Consumer<ReadPass> whenDone =
+        pass -> {
+          ReadResult result = pass.results().get(0);
+          if (result.isPending() && waits > 0) {
+            partition.tier().afterDownload(() -> read(entry, waits - 1, whenRead));
+          } else {
+            whenRead.accept(result.unlessPending());
+          }
+        };
+    new ReadPass(partitions, tasks, List.of(entry), entry.maxBytes(), whenDone).run();
   }
 
   @Override

@@ -8,7 +8,10 @@ import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.partition.OffsetLookup;
 import io.millrace.partition.Partition;
+import io.millrace.partition.PartitionTier;
+import io.millrace.tier.DamagedObjectException;
 import io.millrace.verticle.Outbox;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -66,34 +69,54 @@ final class OffsetsHandler {
     long timestampMs = entry.timestampMs();
     if (timestampMs == OffsetsRequest.EARLIEST) {
       return new OffsetLookup.Found(partition.reader().earliest());
+    } else if (timestampMs == OffsetsRequest.EARLIEST_LOCAL) {
+      return new OffsetLookup.Found(partition.reader().earliestLocal());
     } else if (timestampMs == OffsetsRequest.LATEST) {
       return new OffsetLookup.Found(partition.reader().latest(entry.isolation()));
     } else if (timestampMs == OffsetsRequest.MAX_TIMESTAMP) {
       return partition.reader().byNewestTimestamp();
     } else if (timestampMs == OffsetsRequest.END_OF_EPOCH) {
       return new OffsetLookup.Found(partition.reader().endOfEpoch(entry.leaderEpoch()));
+    } else if (entry.leaderEpoch() == OffsetsRequest.TIME_IN_HISTORY) {
+      return new OffsetLookup.Found(
+          partition.reader().timeInHistory(timestampMs, entry.isolation()));
     }
     return partition.reader().byTimestamp(timestampMs);
   }
 
-  /** Runs a search on the read pool. */
+  /** Runs a search on the pool for reads, or on that for downloads. */
   static void search(
       Tasks tasks,
       Partition partition,
       OffsetLookup.Search search,
       Isolation isolation,
       Consumer<OffsetResult> whenFound) {
-    if (!tasks.hasRoom(Tasks.Pool.READ)) {
+    Tasks.Pool pool = search.isRemote() ? Tasks.Pool.DOWNLOAD : Tasks.Pool.READ;
+    if (!tasks.hasRoom(pool)) {
       whenFound.accept(OffsetResult.failed(ErrorCode.THROTTLED, TOO_MANY_READS));
       return;
     }
+    long localStart = partition.log().startOffset();
     tasks.run(
-        Tasks.Pool.READ,
+        pool,
         search.task(),
-        found -> whenFound.accept(partition.reader().finishLookup(found, isolation)),
-        failure -> {
-          String reason = "cannot read the offset from disk; see the server's log";
-          whenFound.accept(OffsetResult.failed(ErrorCode.STORAGE_ERROR, reason));
-        });
+        found ->
+            whenFound.accept(
+                partition.tier().mayHaveMissed(found, localStart)
+                    ? OffsetResult.failed(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionTier.MOVED)
+                    : partition.reader().finishLookup(found, isolation)),
+        failure -> whenFound.accept(failed(search, failure)));
+  }
+
+  private static OffsetResult failed(OffsetLookup.Search search, IOException failure) {
+    if (!search.isRemote()) {
+      return OffsetResult.failed(
+          ErrorCode.STORAGE_ERROR, "cannot read the offset from disk; see the server's log");
+    }
+    return OffsetResult.failed(
+        DamagedObjectException.isLasting(failure)
+            ? ErrorCode.STORAGE_ERROR
+            : ErrorCode.OFFSET_NOT_AVAILABLE,
+        "cannot search the history: " + failure.getMessage());
   }
 }

@@ -10,8 +10,9 @@ record PartitionListeners(
     ShardMaintenance upkeep,
     ReplicaFetcher fetcher,
     MirrorFetcher mirrors,
+    TierScheduler tiers,
     Consumer<PartitionId> closeQueues)
-    implements ShardPartitions.Listener {
+    implements ShardListener {
   @Override
   public void onOpened(HostedPartition opened) {
     upkeep.onOpened(opened);
@@ -19,9 +20,15 @@ record PartitionListeners(
 
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
+    tiers.onFollowed(followed);
     upkeep.onFollowed(followed, image);
     fetcher.onFollowed(followed, image);
     mirrors.onFollowed(followed);
+  }
+
+  @Override
+  public void onPointer(HostedPartition followed) {
+    tiers.onFollowed(followed);
   }
 
   @Override
@@ -29,6 +36,7 @@ record PartitionListeners(
     closeQueues.accept(closing.partition().id());
     fetcher.onClosing(closing);
     mirrors.onClosing(closing);
+    tiers.onClosing(closing);
     upkeep.onClosing(closing);
   }
 
@@ -36,5 +44,6 @@ record PartitionListeners(
   public void onSettings(SettingValues broker) {
     upkeep.onSettings(broker);
     fetcher.onSettings(broker);
+    tiers.onSettings(broker);
   }
 }

@@ -55,6 +55,7 @@ final class Shard {
   private final ReplicaFetchHandler replicaFetches;
   private final ReplicaFetcher fetcher;
   private final MirrorFetcher mirrors;
+  private final TierScheduler tiers;
   private final @Nullable InSyncReplicaCheck inSync;
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
   private List<ShardRequest> parked = new ArrayList<>();
@@ -94,11 +95,12 @@ final class Shard {
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
     this.fetcher = fetcher(environment, peers, replies);
     this.mirrors = new MirrorFetcher(environment, tasks, flushes, replies, handBack);
+    this.tiers = new TierScheduler(environment, tasks, this::partitions, upkeep, replies, handBack);
     this.partitions =
         new ShardPartitions(
             environment,
             tasks,
-            new PartitionListeners(upkeep, fetcher, mirrors, this::closeQueues),
+            new PartitionListeners(upkeep, fetcher, mirrors, tiers, this::closeQueues),
             verifier(transactions));
     this.appends =
         new AppendHandler(
@@ -136,7 +138,7 @@ final class Shard {
             afterwards::add,
             !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty());
     this.inSync = environment.isAlone() ? null : inSyncCheck(environment, handBack);
-    this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions);
+    this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions, time);
     this.descriptions = new DescriptionHandler(partitions, outbox);
   }
 
@@ -179,6 +181,10 @@ final class Shard {
           nowNanos + (batch.deadlineNanos() - nowNanos) / 2, // Its sender is to hear of a failure.
           whenAnswered);
     };
+  }
+
+  private ShardPartitions partitions() {
+    return partitions;
   }
 
   private void closeQueues(PartitionId partition) {
@@ -300,6 +306,7 @@ final class Shard {
       upkeep.runPieces();
       replicaFetches.expire();
       mirrors.onTick();
+      tiers.onTick();
       shares.onTick();
       if (inSync != null) {
         inSync.onTick();

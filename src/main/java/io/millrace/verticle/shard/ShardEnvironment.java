@@ -45,7 +45,8 @@ public record ShardEnvironment(
     BatchCheck check,
     UnservedPartitions unserved,
     Mirrors mirrors,
-    ShareEnvironment shares) {
+    ShareEnvironment shares,
+    TierEnvironment tiers) {
   boolean isAlone() {
     return replication.equals(ReplicationEnvironment.ALONE);
   }

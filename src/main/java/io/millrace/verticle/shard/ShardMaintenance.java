@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class ShardMaintenance implements ShardPartitions.Listener {
+final class ShardMaintenance implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShardMaintenance.class);
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -79,6 +79,10 @@ final class ShardMaintenance implements ShardPartitions.Listener {
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
     this.keyIndexes =
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, compaction::isCompacting);
+  }
+
+  boolean isCompacting(PartitionId id) {
+    return compaction.isCompacting(id);
   }
 
   KeyIndexScheduler keyIndexes() {

@@ -47,7 +47,7 @@ final class ShardPartitions {
   private final ShardEnvironment environment;
   private final Tasks tasks;
 
-  private final Listener listener;
+  private final ShardListener listener;
   private final Map<PartitionId, HostedPartition> open = new HashMap<>();
   private final List<PartitionRound> rounds = new ArrayList<>();
   private final PartitionRound health = newRound(PartitionRound.A_MINUTE);
@@ -65,7 +65,7 @@ final class ShardPartitions {
   ShardPartitions(
       ShardEnvironment environment,
       Tasks tasks,
-      Listener listener,
+      ShardListener listener,
       TransactionVerifier transactions) {
     this.environment = environment;
     this.tasks = tasks;
@@ -100,18 +100,12 @@ final class ShardPartitions {
     return following == null ? image : following.next;
   }
 
-  /** The receiver of partition events. */
-  interface Listener {
-    void onOpened(HostedPartition opened);
-
-    /** Called when the partition has applied an image, which may have changed its role. */
-    void onFollowed(HostedPartition followed, PartitionImage image);
-
-    /** Called when an image has changed the settings of the broker. */
-    default void onSettings(SettingValues broker) {}
-
-    /** Called before the partition's waiting requests are answered. */
-    void onClosing(HostedPartition closing);
+  /** Tells the listener of a partition whose role or log has changed without an image. */
+  void announce(HostedPartition hosted) {
+    latestImage()
+        .partition(hosted.partition().id())
+        .filter(now -> !hosted.isClosing())
+        .ifPresent(now -> listener.onFollowed(hosted, now));
   }
 
   Optional<HostedPartition> get(PartitionId id) {
@@ -194,12 +188,21 @@ final class ShardPartitions {
       followSettings();
       ImageChanges changes = following.next.changesSince(image);
       changes.deleted().forEach(topic -> closeAll(topic, following));
+      following.next.tiers().changedSince(image.tiers()).forEach(this::followPointer);
       toFollow(following.next, changes).forEach(topic -> openOrFollow(topic, following));
       removeClosed(following);
       image = following.next;
     }
     reopenOffline(following);
     following.stepDone();
+  }
+
+  private void followPointer(PartitionId id) {
+    HostedPartition hosted = open.get(id);
+    if (hosted != null) {
+      hosted.partition().tier().follow(latestImage().tier(id));
+      listener.onPointer(hosted);
+    }
   }
 
   private void followSettings() {
@@ -393,6 +396,7 @@ final class ShardPartitions {
       SettingValues settings) {
     Partition opened = new Partition(id, name, partitionEnvironment, log, settings);
     opened.mirror().follow(latestImage().topic(id.topicId()).flatMap(TopicImage::mirror));
+    opened.tier().follow(latestImage().tier(id));
     opened.follow(partition, settings);
     HostedPartition hosted =
         new HostedPartition(opened, environment.topicMeters().acquire(name.topic()), tasks);

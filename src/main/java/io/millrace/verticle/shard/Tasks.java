@@ -1,6 +1,7 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.log.LogTask;
+import io.millrace.tier.Workers;
 import java.io.IOException;
 import java.util.function.Consumer;
 
@@ -14,7 +15,9 @@ interface Tasks {
     READ,
     FLUSH,
     MAINTENANCE,
-    RECOVERY
+    RECOVERY,
+    UPLOAD,
+    DOWNLOAD
   }
 
   /**
@@ -25,4 +28,15 @@ interface Tasks {
 
   <T extends @org.jspecify.annotations.Nullable Object> void run(
       Pool pool, LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed);
+
+  /** One of the pools. */
+  default Workers on(Pool pool) {
+    return new Workers() {
+      @Override
+      public <T extends @org.jspecify.annotations.Nullable Object> void run(
+          LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
+        Tasks.this.run(pool, task, whenDone, whenFailed);
+      }
+    };
+  }
 }

@@ -4,6 +4,8 @@ import io.millrace.log.LogTask;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tier.RemoteReads;
+import io.millrace.tier.ShardTier;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -26,7 +28,8 @@ final class WorkerTasks implements Tasks, AutoCloseable {
   private final Consumer<Runnable> handBack;
   private final int maxWaitingReads;
   private final Map<Pool, WorkerExecutor> executors = new EnumMap<>(Pool.class);
-  private final AtomicInteger waitingReads = new AtomicInteger();
+  private final Map<Pool, AtomicInteger> waiting =
+      Map.of(Pool.READ, new AtomicInteger(), Pool.DOWNLOAD, new AtomicInteger());
 
   /**
    * @param handBack runs callbacks on the shard's thread; called on {@code home}
@@ -41,6 +44,8 @@ final class WorkerTasks implements Tasks, AutoCloseable {
     executors.put(Pool.MAINTENANCE, pool(vertx, "log-maintenance", background));
     executors.put(
         Pool.RECOVERY, pool(vertx, "log-recovery", settings.get(ServerSettings.RECOVERY_THREADS)));
+    executors.put(Pool.UPLOAD, pool(vertx, "remote-upload", ShardTier.MAX_ROUNDS));
+    executors.put(Pool.DOWNLOAD, pool(vertx, "remote-download", RemoteReads.THREADS));
   }
 
   private static WorkerExecutor pool(Vertx vertx, String name, int threads) {
@@ -49,15 +54,14 @@ final class WorkerTasks implements Tasks, AutoCloseable {
 
   @Override
   public boolean hasRoom(Pool pool) {
-    return pool != Pool.READ || waitingReads.get() < maxWaitingReads;
+    AtomicInteger count = waiting.get(pool);
+    return count == null || count.get() < maxWaitingReads;
   }
 
   @Override
   public <T extends @org.jspecify.annotations.Nullable Object> void run(
       Pool pool, LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
-    if (pool == Pool.READ) {
-      waitingReads.incrementAndGet();
-    }
+    count(pool, 1);
     // Unordered, so that a slow partition does not delay the others of its shard.
     executor(pool)
         .executeBlocking(
@@ -69,10 +73,15 @@ final class WorkerTasks implements Tasks, AutoCloseable {
         .onFailure(closed -> finish(pool, () -> whenFailed.accept(rejected(closed))));
   }
 
-  private void finish(Pool pool, Runnable outcome) {
-    if (pool == Pool.READ) {
-      waitingReads.decrementAndGet();
+  private void count(Pool pool, int change) {
+    AtomicInteger count = waiting.get(pool);
+    if (count != null) {
+      count.addAndGet(change);
     }
+  }
+
+  private void finish(Pool pool, Runnable outcome) {
+    count(pool, -1);
     home.runOnContext(ignored -> handBack.accept(outcome));
   }
 

@@ -68,7 +68,15 @@ final class ReplicaNode implements AutoCloseable {
             () -> true, () -> BROKER_EPOCH, (proposal, whenRefused) -> proposals.add(proposal));
     for (ShardEnvironment shard :
         TestNode.shards(
-            SHARDS, self, bus.bus(), logs, settings, metrics, parts, new SlowTransactions())) {
+            SHARDS,
+            self,
+            bus.bus(),
+            logs,
+            settings,
+            metrics,
+            parts,
+            new SlowTransactions(),
+            NoTiers.environment())) {
       admissions.add(limits.newAdmission());
       deployments.add(TestNode.get(vertx.deployVerticle(new LogVerticle(shard))));
     }

@@ -77,7 +77,8 @@ class ShardMaintenanceTest {
             BatchCheck.NONE,
             unserved,
             new Mirrors(null),
-            NoQueues.environment());
+            NoQueues.environment(),
+            NoTiers.environment());
     upkeep =
         new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, 100));
     hosted = hosted(environment);

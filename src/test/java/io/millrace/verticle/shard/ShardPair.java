@@ -110,7 +110,8 @@ final class ShardPair implements AutoCloseable {
             BatchCheck.NONE,
             new UnservedPartitions(),
             new Mirrors(null),
-            NoQueues.environment());
+            NoQueues.environment(),
+            NoTiers.environment());
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),

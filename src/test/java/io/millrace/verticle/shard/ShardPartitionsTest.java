@@ -62,7 +62,8 @@ class ShardPartitionsTest {
         BatchCheck.NONE,
         unserved,
         new Mirrors(null),
-        NoQueues.environment());
+        NoQueues.environment(),
+        NoTiers.environment());
   }
 
   @AfterEach
@@ -285,7 +286,7 @@ class ShardPartitionsTest {
     tasks.runAll();
   }
 
-  private static final class NoListener implements ShardPartitions.Listener {
+  private static final class NoListener implements ShardListener {
     @Override
     public void onOpened(HostedPartition opened) {}
 

@@ -111,7 +111,8 @@ final class ShardStorageTest {
             BatchCheck.NONE,
             new UnservedPartitions(),
             new Mirrors(null),
-            NoQueues.environment());
+            NoQueues.environment(),
+            NoTiers.environment());
     flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
@@ -123,7 +124,11 @@ final class ShardStorageTest {
             environment,
             tasks,
             new PartitionListeners(
-                upkeep, idle, new MirrorFetcher(environment, null, null, null, null), closed -> {}),
+                upkeep,
+                idle,
+                new MirrorFetcher(environment, null, null, null, null),
+                new TierScheduler(environment, tasks, () -> partitions, upkeep, replies, null),
+                closed -> {}),
             TransactionVerifier.NOBODY);
   }
 

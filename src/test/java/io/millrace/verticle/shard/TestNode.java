@@ -80,16 +80,34 @@ public final class TestNode implements AutoCloseable {
   final BusPartitionClient client;
   final SlowTransactions transactions = new SlowTransactions();
   private final ImagePublisher publisher;
-  private long version;
+  private volatile long version;
   private List<TopicImage> topics = List.of();
 
   public TestNode(int loops, int shards, PartitionLogs logs, Map<String, String> brokerSettings) {
-    this(Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops)), shards, logs, brokerSettings);
+    this(loops, shards, logs, brokerSettings, NoTiers.environment());
+  }
+
+  TestNode(
+      int loops,
+      int shards,
+      PartitionLogs logs,
+      Map<String, String> brokerSettings,
+      TierEnvironment tiers) {
+    this(
+        Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops)),
+        shards,
+        logs,
+        brokerSettings,
+        tiers);
   }
 
   private TestNode(
-      Vertx vertx, int shards, PartitionLogs logs, Map<String, String> brokerSettings) {
-    this(vertx, new TypedBus(vertx), SELF, shards, logs, brokerSettings);
+      Vertx vertx,
+      int shards,
+      PartitionLogs logs,
+      Map<String, String> brokerSettings,
+      TierEnvironment tiers) {
+    this(vertx, new TypedBus(vertx), SELF, shards, logs, brokerSettings, tiers);
   }
 
   /** A node on a bus that others are on too; its client goes to whoever leads. */
@@ -100,6 +118,17 @@ public final class TestNode implements AutoCloseable {
       int shards,
       PartitionLogs logs,
       Map<String, String> brokerSettings) {
+    this(vertx, bus, self, shards, logs, brokerSettings, NoTiers.environment());
+  }
+
+  private TestNode(
+      Vertx vertx,
+      TypedBus bus,
+      NodeId self,
+      int shards,
+      PartitionLogs logs,
+      Map<String, String> brokerSettings,
+      TierEnvironment tiers) {
     this.vertx = vertx;
     this.bus = bus;
     this.self = self;
@@ -115,7 +144,8 @@ public final class TestNode implements AutoCloseable {
             settings,
             Metrics.NONE,
             ReplicationEnvironment.ALONE,
-            transactions)) {
+            transactions,
+            tiers)) {
       admissions.add(limits.newAdmission());
       deployments.add(get(vertx.deployVerticle(new LogVerticle(shard))));
     }
@@ -146,7 +176,8 @@ public final class TestNode implements AutoCloseable {
       SettingValues settings,
       Metrics metrics,
       ReplicationEnvironment replication,
-      TransactionClient transactions) {
+      TransactionClient transactions,
+      TierEnvironment tiers) {
     TopicMeters meters = new TopicMeters(metrics);
     NodeCompaction compaction = new NodeCompaction(settings, metrics, () -> 1);
     NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
@@ -170,7 +201,8 @@ public final class TestNode implements AutoCloseable {
                     TestNode::demandSchema,
                     new UnservedPartitions(),
                     new Mirrors(null),
-                    NoQueues.environment()))
+                    NoQueues.environment(),
+                    tiers))
         .toList();
   }
 
@@ -208,8 +240,12 @@ public final class TestNode implements AutoCloseable {
   /** Publishes an image of these topics; the future completes when the shards follow it. */
   public Future<Void> publish(TopicImage... now) {
     topics = List.of(now);
-    version++;
-    ClusterImage image = TestImage.of(version, "c", List.of(), topics);
+    return publish(TestImage.of(0, "c", List.of(), topics));
+  }
+
+  /** Publishes an image as the next version. */
+  Future<Void> publish(ClusterImage next) {
+    ClusterImage image = next.withVersion(++version);
     return call(() -> publisher.publish(image));
   }
 

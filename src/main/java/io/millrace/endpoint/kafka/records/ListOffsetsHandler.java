@@ -13,10 +13,13 @@ import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -29,12 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds offsets: the log start offset, the end, the first record at or after a timestamp, or the
- * record with the largest timestamp. All records are stored on the broker itself, so the first
- * local offset (KIP-405) is the first offset, and there are none in remote storage (KIP-1005) or
- * being copied there (KIP-1023).
+ * record with the largest timestamp. The first local offset (KIP-405) comes from the leader, and
+ * the last uploaded one (KIP-1005) and the next to upload (KIP-1023) from the pointer.
  */
 final class ListOffsetsHandler extends ApiHandler<ListOffsetsRequestData> {
-  private static final long EARLIEST_LOCAL = -4;
   private static final long LATEST_TIERED = -5;
   private static final long EARLIEST_PENDING_UPLOAD = -6;
 
@@ -71,18 +72,19 @@ final class ListOffsetsHandler extends ApiHandler<ListOffsetsRequestData> {
             new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
         answered.partitions().add(slot);
         Errors error = refusal(topic, missing, partition);
-        boolean none =
-            partition.timestamp() == LATEST_TIERED
-                || partition.timestamp() == EARLIEST_PENDING_UPLOAD;
         if (error != Errors.NONE || topic == null) {
           slot.setErrorCode(error.code());
-        } else if (!none) {
-          entries.add(
-              new OffsetsRequest.Entry(
-                  topic.partitionId(partition.partitionIndex()),
-                  wanted(partition.timestamp()),
-                  -1,
-                  isolation));
+          continue;
+        }
+        PartitionId id = topic.partitionId(partition.partitionIndex());
+        Optional<TierPointer> pointer = loop.image().tier(id);
+        long timestamp = partition.timestamp();
+        if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
+          pointer.ifPresent(uploaded -> fill(slot, timestamp, uploaded));
+        } else {
+          boolean isAllLocal = timestamp == OffsetsRequest.EARLIEST_LOCAL && pointer.isEmpty();
+          long wanted = isAllLocal ? OffsetsRequest.EARLIEST : timestamp;
+          entries.add(new OffsetsRequest.Entry(id, wanted, -1, isolation));
           expected.add(slot);
         }
       }
@@ -96,8 +98,12 @@ final class ListOffsetsHandler extends ApiHandler<ListOffsetsRequestData> {
         });
   }
 
-  private static long wanted(long timestamp) {
-    return timestamp == EARLIEST_LOCAL ? OffsetsRequest.EARLIEST : timestamp;
+  private static void fill(ListOffsetsPartitionResponse slot, long timestamp, TierPointer pointer) {
+    if (timestamp == EARLIEST_PENDING_UPLOAD) {
+      slot.setOffset(Math.max(pointer.startOffset(), pointer.endOffset()));
+    } else if (pointer.startOffset() < pointer.endOffset()) {
+      slot.setOffset(pointer.endOffset() - 1).setLeaderEpoch(pointer.lastEpoch());
+    }
   }
 
   private static Errors refusal(

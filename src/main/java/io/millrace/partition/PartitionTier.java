@@ -1,0 +1,344 @@
+package io.millrace.partition;
+
+import io.millrace.log.LogTask;
+import io.millrace.log.PartitionLog;
+import io.millrace.log.PartitionLog.TimestampOffset;
+import io.millrace.log.ReadOutcome;
+import io.millrace.model.EpochEnd;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TierPointer;
+import io.millrace.replication.ReplicaFetch;
+import io.millrace.replication.ReplicaReply;
+import io.millrace.tier.RemoteReads;
+import io.millrace.tier.RemoteSearch;
+import io.millrace.tier.TierStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The side of a partition that has a pointer into the object store. Its log then starts where the
+ * pointer does, and the local log holds only the end of it. A compacted topic stays whole on disk,
+ * and its objects are only a backup. Without a pointer, all is as the local log says.
+ *
+ * <p>Invariants: no replica deletes a record by local retention or compaction that is not below the
+ * pointer's end; a replica leads only if it has the last uploaded record, or starts behind it.
+ *
+ * <p>Threading: the partition's owner thread.
+ */
+public final class PartitionTier {
+  /** The reason for a retriable failure of a read or a search that has met local retention. */
+  public static final String MOVED = "the records have just left the local log; retry";
+
+  private final Partition partition;
+  private final PartitionLog log;
+  private @Nullable TierPointer pointer;
+  private @Nullable Attached attached;
+  private @Nullable PartitionUploads uploads;
+
+  /** The parts that only a partition needs that is or was tiered. */
+  private final class Attached {
+    final TierHost host;
+    final StoreCopy copy;
+    final Runnable wake = PartitionTier.this::onDownloaded;
+    final List<Runnable> waitingReads = new ArrayList<>();
+
+    Attached(TierHost host) {
+      this.host = host;
+      this.copy = new StoreCopy(partition, host);
+    }
+  }
+
+  PartitionTier(Partition partition) {
+    this.partition = partition;
+    this.log = partition.log();
+  }
+
+  /** Whether it has a pointer or is to get one, and must be attached before it serves. */
+  public boolean needsHost() {
+    return attached == null
+        && (pointer != null || partition.settings().get(TopicSettings.REMOTE_STORAGE_ENABLE));
+  }
+
+  public void attach(TierHost host) {
+    attached = new Attached(host);
+  }
+
+  private Attached attached() {
+    return Objects.requireNonNull(attached, "a tiered partition has no host");
+  }
+
+  /** Takes the pointer of an image, before the partition follows the rest of it. */
+  public void follow(Optional<TierPointer> next) {
+    if (next.equals(pointer())) {
+      return;
+    }
+    long start = startOffset();
+    pointer = next.orElse(null);
+    configure();
+    partition.changed();
+    if (startOffset() != start) {
+      partition.consumerFetches().wakeAll();
+    }
+  }
+
+  /** Gives the log its settings, in which the local limits stand for those of retention. */
+  void configure() {
+    SettingValues settings = partition.settings();
+    if (keepsHistory() && !isOver()) {
+      settings = instead(settings, TopicSettings.LOCAL_RETENTION_MS, TopicSettings.RETENTION_MS);
+      settings =
+          instead(settings, TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES);
+    }
+    log.configure(settings);
+  }
+
+  private static SettingValues instead(
+      SettingValues settings, Setting<Long> local, Setting<Long> all) {
+    long limit = settings.get(local);
+    return limit == TopicSettings.AS_RETENTION
+        ? settings
+        : settings.with(Map.of(all.name(), Long.toString(limit)));
+  }
+
+  public Optional<TierPointer> pointer() {
+    return Optional.ofNullable(pointer);
+  }
+
+  /** Whether the pointer says where the log starts, and records are read from the store. */
+  boolean keepsHistory() {
+    return pointer != null && !partition.isCompacted();
+  }
+
+  static boolean hasRecords(TierPointer pointer) {
+    return pointer.startOffset() < pointer.endOffset();
+  }
+
+  /**
+   * Whether uploads are stopped and the store has no history, so that the local log is on its own.
+   */
+  private boolean isOver() {
+    return pointer == null
+        || (partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)
+            && (partition.isCompacted() || !hasRecords(pointer)));
+  }
+
+  /** The log start offset. */
+  public long startOffset() {
+    if (pointer == null || partition.isCompacted()) {
+      return log.startOffset();
+    }
+    return hasRecords(pointer)
+        ? pointer.startOffset()
+        : Math.max(pointer.startOffset(), log.startOffset());
+  }
+
+  /** The epoch of the newest record, also if the local log has started over behind it. */
+  public int latestEpoch() {
+    return pointer != null && log.endOffset() == pointer.endOffset()
+        ? Math.max(log.latestEpoch(), pointer.lastEpoch())
+        : log.latestEpoch();
+  }
+
+  /**
+   * The offset below which records may leave the local log. A log that may differ from the uploaded
+   * one keeps all, since nothing could be compared afterwards.
+   */
+  long uploadedEnd() {
+    if (pointer == null || isOver()) {
+      return Long.MAX_VALUE;
+    }
+    return !partition.replication().isTruncating()
+            && (reachesPointer() || log.latestEpoch() == pointer.lastEpoch())
+        ? Math.max(pointer.startOffset(), pointer.endOffset())
+        : 0;
+  }
+
+  /** The offset below which a compaction may begin now. */
+  public long compactionLimit() {
+    return uploads != null && uploads.isReplacing() ? 0 : uploadedEnd();
+  }
+
+  /** Whether the log has the last uploaded record, or begins behind it: only then may it lead. */
+  boolean reachesPointer() {
+    if (pointer == null) {
+      return true;
+    } else if (!hasRecords(pointer)) {
+      return log.endOffset() >= pointer.startOffset();
+    }
+    EpochEnd end = log.endOfEpoch(pointer.lastEpoch());
+    return log.startOffset() >= pointer.endOffset()
+        || (end.leaderEpoch() == pointer.lastEpoch() && end.endOffset() >= pointer.endOffset());
+  }
+
+  /** Whether a follower ends with the last uploaded record, whose epoch a leader's log may lack. */
+  boolean endsAtPointer(ReplicaFetch fetch) {
+    return pointer != null
+        && fetch.fetchOffset() == pointer.endOffset()
+        && fetch.lastFetchedEpoch() == pointer.lastEpoch()
+        && fetch.fetchOffset() == log.firstOffset();
+  }
+
+  /**
+   * The offset before which a follower deletes its records. Its leader's local retention is not its
+   * own, unless the leader has nothing left to compare the two logs by.
+   */
+  long startToFollow(ReplicaReply answer) {
+    return pointer != null && keepsHistory() && answer.diverging().isEmpty()
+        ? Math.min(answer.logStartOffset(), pointer.startOffset())
+        : answer.logStartOffset();
+  }
+
+  /** The action of a follower in place of the one that its leader's reply asks for; or null. */
+  @Nullable FollowerAction insteadOf(ReplicaReply answer, FollowerRole following) {
+    return pointer != null && keepsHistory()
+        ? attached().copy.insteadOf(answer, following, pointer)
+        : null;
+  }
+
+  /** Reads from wherever the offset is, as {@link PartitionLog#read} does. */
+  ReadOutcome read(long offset, int maxBytes, long limitOffset, boolean isCommitted) {
+    TierPointer at = pointer;
+    long from = offset;
+    if (at != null && keepsHistory()) {
+      if (offset < startOffset() || offset > log.endOffset()) {
+        return new ReadOutcome.OutOfRange(startOffset(), log.endOffset());
+      } else if (offset < log.startOffset()) {
+        RemoteReads.Read read =
+            new RemoteReads.Read(offset, maxBytes, limitOffset, log.startOffset());
+        ReadOutcome stored = attached().host.shard().reads().read(at, read, attached().wake);
+        if (!(stored instanceof ReadOutcome.Nothing)) {
+          return stored;
+        } else if (partition.leading() == null) {
+          return new ReadOutcome.Pending("this follower does not know of the last upload yet");
+        }
+        from = log.startOffset(); // The offsets between have no records.
+      }
+    }
+    return isCommitted
+        ? log.readCommitted(from, maxBytes, limitOffset)
+        : log.read(from, maxBytes, limitOffset);
+  }
+
+  /** Repeats a pending read when its download ends, or at the next {@link #proceed}. */
+  public void afterDownload(Runnable read) {
+    attached().waitingReads.add(read);
+    partition.changed();
+  }
+
+  private void onDownloaded() {
+    partition.consumerFetches().wakeAll();
+    repeatReads();
+  }
+
+  private void repeatReads() {
+    List<Runnable> reads = List.copyOf(attached().waitingReads);
+    attached().waitingReads.clear();
+    reads.forEach(Runnable::run);
+  }
+
+  /** About the time of a record that only the store has; -1 if it is not known now. */
+  long timeAt(long offset) {
+    return attached().host.shard().reads().timeAt(Objects.requireNonNull(pointer), offset);
+  }
+
+  /**
+   * A search of the store and the local log.
+   *
+   * @param timestampMs empty for the newest one
+   */
+  OffsetLookup.Search search(OptionalLong timestampMs, LogTask<Optional<TimestampOffset>> local) {
+    if (pointer == null || startOffset() >= log.startOffset()) {
+      return new OffsetLookup.Search(local, false);
+    }
+    RemoteSearch stored =
+        new RemoteSearch(attached().host.shard().node(), pointer, log.startOffset());
+    if (timestampMs.isPresent() && stored.isKnownToEndBefore(timestampMs.getAsLong())) {
+      return new OffsetLookup.Search(local, false);
+    }
+    return new OffsetLookup.Search(
+        () -> {
+          if (timestampMs.isPresent()) {
+            Optional<TimestampOffset> old = stored.byTimestamp(timestampMs.getAsLong());
+            return old.isPresent() ? old : local.run();
+          }
+          Optional<TimestampOffset> recent = local.run();
+          long newestMs = recent.map(TimestampOffset::timestampMs).orElse(0L);
+          return stored.byNewestTimestamp(newestMs).or(() -> recent);
+        },
+        true);
+  }
+
+  /** Whether local retention has taken records from a search that began with this local start. */
+  public boolean mayHaveMissed(Optional<TimestampOffset> found, long localStart) {
+    return keepsHistory()
+        && log.startOffset() > localStart
+        && found.filter(record -> record.offset() < localStart).isEmpty();
+  }
+
+  /** Whether the controller must agree before the records below this offset are deleted. */
+  boolean needsCommitToStartAt(long offset) {
+    return pointer != null && keepsHistory() && offset > pointer.startOffset();
+  }
+
+  /** Raises the start of the pointer; only while this replica leads. */
+  public void commitStart(long offset, Consumer<ErrorCode> whenAnswered) {
+    PartitionUploads current = uploads();
+    if (current == null) {
+      whenAnswered.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    } else {
+      current.commitStart(offset, whenAnswered);
+    }
+  }
+
+  /** Raises it soon, and tries again for as long as this replica leads. */
+  void wantStart(long offset) {
+    Objects.requireNonNull(uploads()).wantStart(offset);
+    partition.changed();
+  }
+
+  /** The log start offset that there is, or that this leader has decided on. */
+  public long wantedStart() {
+    PartitionUploads current = keepsHistory() ? uploads() : null;
+    return current == null ? startOffset() : current.wantedStart();
+  }
+
+  /** The uploads of the present leadership and pointer; null unless this replica leads. */
+  private @Nullable PartitionUploads uploads() {
+    if (uploads != null && !uploads.isCurrent()) {
+      uploads.close();
+      uploads = null;
+    }
+    if (uploads == null && partition.leading() != null) {
+      uploads = new PartitionUploads(partition, attached().host);
+    }
+    return uploads;
+  }
+
+  /**
+   * Does what is due; called for an attached partition when it has changed, about once a minute,
+   * and once it is closed.
+   *
+   * @return whether to call again soon
+   */
+  public boolean proceed() {
+    repeatReads();
+    boolean isCopying = attached().copy.proceed();
+    PartitionUploads current = uploads();
+    return (current != null && current.proceed()) || isCopying;
+  }
+
+  /** The state of this replica's work with the store; empty unless it is elected and tiered. */
+  public Optional<TierStatus.Upload> status() {
+    PartitionUploads current = uploads();
+    return current == null ? attached().copy.status() : current.status();
+  }
+}

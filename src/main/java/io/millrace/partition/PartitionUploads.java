@@ -1,0 +1,328 @@
+package io.millrace.partition;
+
+import io.millrace.log.PartitionLog;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicId;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TierPointer;
+import io.millrace.tier.Backoff;
+import io.millrace.tier.DamagedObjectException;
+import io.millrace.tier.ManifestCheck;
+import io.millrace.tier.ObjectDraft;
+import io.millrace.tier.RoundDraft;
+import io.millrace.tier.ShardTier;
+import io.millrace.tier.TierStatus;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The work of a leader with the object store, for one leadership and one folder: it asks for the
+ * first pointer, runs rounds, applies retention to the objects, and commits the results. A pointer
+ * counts only once an image has it.
+ *
+ * <p>Threading: the partition's owner thread.
+ */
+final class PartitionUploads {
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionUploads.class);
+  private static final long MAX_ROUND_BYTES = 4L * ObjectDraft.MAX_BYTES;
+
+  private final Partition partition;
+  private final PartitionLog log;
+  private final TierHost host;
+  private final ShardTier shard;
+  private final @Nullable LeaderRole role;
+  private final int leaderEpoch;
+  private final Optional<String> folder;
+  private final Backoff backoff;
+
+  /**
+   * Older objects are never uploaded again, since this log may have lost records that they have.
+   */
+  private final long firstOwnOffset;
+
+  private boolean isBusy;
+  private boolean isRaisingStart;
+  private long wantedStart;
+  private boolean isUntidy;
+  private boolean isOutdated;
+  private OptionalLong checkedNanos = OptionalLong.empty();
+  private OptionalLong waitingSinceNanos = OptionalLong.empty();
+  private OptionalLong takenWholeNanos = OptionalLong.empty();
+  private @Nullable UploadRound round;
+  private @Nullable TierPointer uncommitted;
+
+  PartitionUploads(Partition partition, TierHost host) {
+    this.partition = partition;
+    this.log = partition.log();
+    this.host = host;
+    this.shard = host.shard();
+    this.role = partition.leading();
+    this.leaderEpoch = partition.leaderEpoch();
+    this.folder = folder();
+    this.backoff = new Backoff(shard.node());
+    this.firstOwnOffset = partition.tier().pointer().map(TierPointer::endOffset).orElse(0L);
+  }
+
+  private Optional<String> folder() {
+    return partition.tier().pointer().map(TierPointer::folder);
+  }
+
+  private TierPointer pointer() {
+    return partition.tier().pointer().orElseThrow();
+  }
+
+  private long now() {
+    return shard.node().time().monotonicNanos();
+  }
+
+  boolean isCurrent() {
+    return partition.leading() == role && folder().equals(folder);
+  }
+
+  /** Whether a round uploads the whole log, which compaction must not change meanwhile. */
+  boolean isReplacing() {
+    return round != null && round.replacesAll();
+  }
+
+  void close() {
+    if (round != null) {
+      round.cancel();
+    }
+  }
+
+  /** Does what is due; returns whether to call again soon. */
+  boolean proceed() {
+    if (folder.isEmpty()) {
+      boolean isWanted = partition.settings().get(TopicSettings.REMOTE_STORAGE_ENABLE);
+      if (isWanted && host.ownsStore() && !isBusy && backoff.isOver()) {
+        commit(TierPointer.request(log.startOffset()));
+      }
+      return isWanted;
+    }
+    if (!hasNewRecords()) {
+      waitingSinceNanos = OptionalLong.empty();
+    } else if (waitingSinceNanos.isEmpty()) {
+      waitingSinceNanos = OptionalLong.of(now());
+    }
+    moveStart();
+    if (round != null) {
+      round.proceed();
+    } else if (!isBusy && backoff.isOver()) {
+      beginNext();
+    }
+    return hasNewRecords() || backoff.failure() != null || wantedStart() > pointer().startOffset();
+  }
+
+  private void beginNext() {
+    if (uncommitted != null) {
+      commit(uncommitted);
+    } else if (isCheckDue()) {
+      check();
+    } else if (host.ownsStore() && (isRoundDue() || (isUntidy && !hasNewRecords()))) {
+      beginRound();
+    }
+  }
+
+  long wantedStart() {
+    return Math.max(wantedStart, partition.tier().startOffset());
+  }
+
+  void wantStart(long offset) {
+    wantedStart = Math.max(wantedStart, offset);
+  }
+
+  /** Brings the pointer's start up to the wanted one, and the local log's up to the pointer's. */
+  private void moveStart() {
+    long start = Math.min(pointer().startOffset(), partition.lastStableOffset());
+    if (start > log.startOffset()) {
+      host.delete(log.deleteRecordsBefore(start));
+      partition.changed();
+    }
+    if (wantedStart() > pointer().startOffset() && !isRaisingStart) {
+      isRaisingStart = true;
+      commitStart(wantedStart(), anyAnswer -> isRaisingStart = false);
+    }
+  }
+
+  /** Raises the pointer's start, also if a round is committed just before. */
+  void commitStart(long offset, Consumer<ErrorCode> whenAnswered) {
+    if (folder.isEmpty()) {
+      whenAnswered.accept(ErrorCode.NONE);
+      return;
+    }
+    TierPointer asked = pointer();
+    host.commit(
+        leaderEpoch,
+        asked.startingAtLeast(offset),
+        error -> {
+          if (error == ErrorCode.INVALID_UPDATE_VERSION
+              && isCurrent()
+              && pointer().round() > asked.round()) {
+            commitStart(offset, whenAnswered);
+          } else {
+            whenAnswered.accept(error);
+          }
+        });
+  }
+
+  private boolean copies() {
+    return !partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE);
+  }
+
+  private long firstNewOffset() {
+    return Math.max(log.startOffset(), Math.max(pointer().endOffset(), wantedStart()));
+  }
+
+  private boolean hasNewRecords() {
+    return copies() && log.endOffset() > Math.max(pointer().endOffset(), wantedStart());
+  }
+
+  private boolean isRoundDue() {
+    return mustReplace()
+        || (waitingSinceNanos.isPresent()
+            && (now() - waitingSinceNanos.getAsLong() >= shard.uploadIntervalNanos()
+                || log.sizeBytesFrom(firstNewOffset()) >= ObjectDraft.MAX_BYTES));
+  }
+
+  /** Whether the objects are to be replaced by an upload of the whole log. */
+  private boolean mustReplace() {
+    return copies()
+        && hasAllRecords()
+        && (isOutdated || (partition.isCompacted() && pointer().sizeBytes() > 2 * log.sizeBytes()));
+  }
+
+  private boolean hasAllRecords() {
+    return log.startOffset() <= partition.tier().startOffset();
+  }
+
+  private boolean isCheckDue() {
+    return !pointer().manifest().isEmpty()
+        && !mustReplace()
+        && (checkedNanos.isEmpty()
+            || now() - checkedNanos.getAsLong() >= shard.retentionCheckNanos());
+  }
+
+  private void check() {
+    SettingValues settings = partition.settings();
+    TopicId topicId = partition.id().topicId();
+    TierPointer at = pointer();
+    long localBytes = log.sizeBytesFrom(firstNewOffset());
+    isBusy = true;
+    shard
+        .uploads()
+        .run(
+            () -> ManifestCheck.of(shard.node(), topicId, at, settings, localBytes),
+            found -> {
+              checkedNanos = OptionalLong.of(now());
+              wantStart(found.startOffset());
+              isUntidy = found.isUntidy();
+              isOutdated = partition.isCompacted() && found.isOutdated();
+              onSucceeded();
+            },
+            failure -> {
+              if (DamagedObjectException.isLasting(failure)) {
+                checkedNanos = OptionalLong.of(now()); // A round may not need that object.
+              }
+              onFailed(failure);
+            });
+  }
+
+  private void beginRound() {
+    TierPointer before = pointer().startingAtLeast(wantedStart());
+    boolean isCompacted = partition.isCompacted();
+    // Where compaction was before the upload, tombstones for uploaded records may be gone.
+    boolean replacesAll =
+        mustReplace()
+            || (isCompacted
+                && hasNewRecords()
+                && (before.manifest().isEmpty() || log.compactedEndOffset() > firstNewOffset()));
+    PartitionLog.UploadPoint end =
+        hasNewRecords()
+            ? log.uploadPoint(firstNewOffset(), replacesAll ? Long.MAX_VALUE : MAX_ROUND_BYTES)
+            : new PartitionLog.UploadPoint(
+                before.endOffset(), before.lastEpoch(), () -> ByteBuffer.allocate(0));
+    long mergeFrom = isCompacted || !copies() ? Long.MAX_VALUE : firstOwnOffset;
+    takenWholeNanos = end.offset() == log.endOffset() ? OptionalLong.of(now()) : waitingSinceNanos;
+    isBusy = true;
+    round =
+        new UploadRound(
+            partition,
+            host,
+            new RoundDraft.Plan(before, end, log.startOffset(), mergeFrom, replacesAll),
+            next -> {
+              round = null;
+              isUntidy = false;
+              isOutdated = false;
+              uncommitted = next;
+              if (isCurrent()) {
+                commit(next);
+              }
+            },
+            this::onFailed);
+    round.proceed();
+  }
+
+  private void commit(TierPointer next) {
+    isBusy = true;
+    host.commit(
+        leaderEpoch,
+        next,
+        error -> {
+          if (error == ErrorCode.NONE) {
+            uncommitted = null;
+            waitingSinceNanos = takenWholeNanos;
+            onSucceeded();
+            return;
+          } else if (!error.retriable()) {
+            uncommitted = null;
+            checkedNanos = OptionalLong.empty();
+          }
+          onFailed(new IOException("the controller has not taken the upload: " + error));
+        });
+  }
+
+  private void onSucceeded() {
+    isBusy = false;
+    backoff.onSucceeded();
+    partition.changed();
+  }
+
+  private void onFailed(IOException failure) {
+    isBusy = false;
+    round = null;
+    if (isCurrent() && backoff.failure() == null) {
+      LOG.warn(
+          "cannot upload, retrying: topic={} partition={} cause={}",
+          partition.name().topic(),
+          partition.name().partition(),
+          failure.getMessage());
+    }
+    isOutdated |= DamagedObjectException.isLasting(failure);
+    backoff.onFailed(failure);
+    partition.changed();
+  }
+
+  Optional<TierStatus.Upload> status() {
+    if (folder.isEmpty() && !partition.settings().get(TopicSettings.REMOTE_STORAGE_ENABLE)) {
+      return Optional.empty();
+    }
+    boolean isWaiting = folder.isEmpty() || hasNewRecords();
+    return Optional.of(
+        new TierStatus.Upload(
+            partition.name(),
+            !isWaiting
+                ? 0
+                : folder.isEmpty() ? log.sizeBytes() : log.sizeBytesFrom(firstNewOffset()),
+            isWaiting ? TimeUnit.NANOSECONDS.toMillis(now() - waitingSinceNanos.orElse(now())) : 0,
+            folder.isEmpty() ? 0 : pointer().sizeBytes(),
+            backoff.problem()));
+  }
+}

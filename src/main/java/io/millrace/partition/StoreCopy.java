@@ -1,0 +1,238 @@
+package io.millrace.partition;
+
+import io.millrace.log.AppendOutcome;
+import io.millrace.log.LogTask;
+import io.millrace.log.PartitionLog;
+import io.millrace.model.EpochEnd;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TierPointer;
+import io.millrace.replication.ReplicaReply;
+import io.millrace.tier.Backoff;
+import io.millrace.tier.StoredLog;
+import io.millrace.tier.TierStatus;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way of a replica to the end of the pointer. A follower starts over there if it is empty, or
+ * if its leader no longer has what would continue its log. An elected replica that lacks the last
+ * uploaded record, after a restore or an unclean election, does so before it leads; that of a
+ * compacted topic downloads the records instead.
+ *
+ * <p>Threading: the partition's owner thread.
+ */
+final class StoreCopy {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreCopy.class);
+
+  private final Partition partition;
+  private final PartitionLog log;
+  private final TierHost host;
+  private final Backoff backoff;
+  private boolean isBusy;
+  private boolean isLeftBehind;
+  private @Nullable Start start;
+
+  /** The leader epoch in which this replica has begun to download a compacted log. */
+  private int fillingEpoch = -1;
+
+  /** An offset to start over at, and the snapshot of the producers there. */
+  private record Start(long offset, ByteBuffer producers) {}
+
+  StoreCopy(Partition partition, TierHost host) {
+    this.partition = partition;
+    this.log = partition.log();
+    this.host = host;
+    this.backoff = new Backoff(host.shard().node());
+  }
+
+  /** See {@link PartitionTier#insteadOf}. */
+  @Nullable FollowerAction insteadOf(
+      ReplicaReply answer, FollowerRole following, TierPointer pointer) {
+    long end = log.endOffset();
+    isLeftBehind =
+        answer.fetchOffset() == end
+            && (answer.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+                ? answer.logStartOffset() > end
+                : answer.diverging().equals(Optional.of(new EpochEnd(-1, end))));
+    Start known = start;
+    start = null;
+    if (isLeftBehind && isOutdated(pointer, answer)) {
+      return new FollowerAction.BackOff("waiting for the leader's last upload");
+    } else if (isLeftBehind && end == pointer.endOffset() && !partition.tier().reachesPointer()) {
+      return end > log.startOffset() ? following.cutLastBatch() : null;
+    } else if (!startsOver(pointer)) {
+      return null;
+    } else if (known != null && known.offset() > end) {
+      return following.startOverAt(known.offset(), known.producers());
+    }
+    partition.changed();
+    // While the store fails, a leader that has all records is the faster way.
+    return isLeftBehind || backoff.failure() == null
+        ? new FollowerAction.BackOff("waiting for the object store")
+        : null;
+  }
+
+  /** Whether the leader has deleted more than the pointer lets it, and so has a newer one. */
+  private boolean isOutdated(TierPointer pointer, ReplicaReply answer) {
+    return answer.logStartOffset() > Math.max(pointer.startOffset(), pointer.endOffset())
+        && !partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE);
+  }
+
+  private boolean startsOver(TierPointer pointer) {
+    return partition.following() != null
+        && partition.tier().keepsHistory()
+        && !pointer.manifest().isEmpty()
+        && pointer.startOffset() <= pointer.endOffset()
+        && log.endOffset() < pointer.endOffset()
+        && (isLeftBehind || log.endOffset() == log.startOffset());
+  }
+
+  private boolean isElected() {
+    return partition.isChosen()
+        && partition.leading() == null
+        && !partition.replication().isTruncating();
+  }
+
+  /** Does what is due; returns whether to call again soon. */
+  boolean proceed() {
+    TierPointer pointer = partition.tier().pointer().orElse(null);
+    if (isBusy) {
+      return true;
+    } else if (isElected() && (pointer == null || partition.tier().reachesPointer())) {
+      lead(pointer == null ? 0 : pointer.startOffset());
+      return false;
+    } else if (pointer == null || !(isElected() || (startsOver(pointer) && start == null))) {
+      backoff.onSucceeded();
+      return false;
+    } else if (backoff.isOver()) {
+      step(new StoredLog(host.shard().node(), partition.id().topicId(), pointer), pointer);
+    }
+    return true;
+  }
+
+  private void lead(long startOffset) {
+    if (startOffset > log.startOffset()) {
+      host.delete(log.deleteRecordsBefore(startOffset));
+    }
+    partition.role().onTruncated();
+    partition.followAgain();
+    host.onChanged();
+  }
+
+  private void step(StoredLog stored, TierPointer pointer) {
+    long end = log.endOffset();
+    if (!isElected()) {
+      download(stored::producers, producers -> start = new Start(pointer.endOffset(), producers));
+    } else if (pointer.startOffset() > pointer.endOffset() || pointer.manifest().isEmpty()) {
+      moveEndTo(pointer.startOffset(), ByteBuffer.allocate(0));
+    } else if (partition.isCompacted() && PartitionTier.hasRecords(pointer)) {
+      download(() -> stored.from(end), asElected(piece -> fill(pointer, piece)));
+    } else if (end < pointer.endOffset()) {
+      download(
+          stored::producers, asElected(producers -> moveEndTo(pointer.endOffset(), producers)));
+    } else {
+      long common =
+          Math.min(log.endOfEpoch(pointer.lastEpoch()).endOffset(), pointer.endOffset() - 1);
+      moveEndTo(Math.max(log.startOffset(), common), ByteBuffer.allocate(0));
+    }
+  }
+
+  /** Drops the result of a download if the replica or its pointer has changed meanwhile. */
+  private <T> Consumer<T> asElected(Consumer<T> action) {
+    int epoch = partition.leaderEpoch();
+    Optional<TierPointer> pointer = partition.tier().pointer();
+    return result -> {
+      if (isElected()
+          && partition.leaderEpoch() == epoch
+          && partition.tier().pointer().equals(pointer)) {
+        action.accept(result);
+      }
+    };
+  }
+
+  /** Appends to a compacted log, after setting it aside if it may differ from the uploaded one. */
+  private void fill(TierPointer pointer, StoredLog.Piece piece) {
+    boolean isFirst = fillingEpoch != partition.leaderEpoch();
+    fillingEpoch = partition.leaderEpoch();
+    if (isFirst
+        && log.endOffset() > log.startOffset()
+        && log.latestEpoch() != pointer.lastEpoch()) {
+      moveEndTo(log.startOffset(), ByteBuffer.allocate(0));
+    } else if (piece.offset() > log.endOffset()) {
+      moveEndTo(piece.offset(), ByteBuffer.allocate(0));
+    } else {
+      long before = log.endOffset();
+      AppendOutcome outcome = log.appendAsFollower(piece.batches(), partition.leaderEpoch());
+      partition.noteWritten();
+      partition.checkHealth();
+      host.onChanged();
+      if (log.endOffset() == before) {
+        onFailed(new IOException("the log does not take the uploaded records: " + outcome));
+      } else {
+        backoff.onSucceeded();
+      }
+    }
+  }
+
+  private void moveEndTo(long offset, ByteBuffer producers) {
+    isBusy = true;
+    host.truncate(
+        partition.replication().moveEndTo(offset, producers),
+        () -> {
+          isBusy = false;
+          host.onChanged();
+          var unused = proceed();
+        });
+  }
+
+  private <T> void download(LogTask<T> task, Consumer<T> whenDone) {
+    isBusy = true;
+    host.shard()
+        .copies()
+        .run(
+            task,
+            result -> {
+              isBusy = false;
+              whenDone.accept(result);
+              var unused = proceed();
+            },
+            failure -> {
+              isBusy = false;
+              onFailed(failure);
+            });
+  }
+
+  private void onFailed(IOException failure) {
+    if (backoff.failure() == null) {
+      LOG.warn(
+          "cannot begin from the object store, retrying: topic={} partition={} cause={}",
+          partition.name().topic(),
+          partition.name().partition(),
+          failure.getMessage());
+    }
+    backoff.onFailed(failure);
+  }
+
+  /** The reason why an elected replica does not lead yet. */
+  Optional<TierStatus.Upload> status() {
+    String problem = backoff.problem();
+    return partition
+        .tier()
+        .pointer()
+        .filter(pointer -> isElected() && !problem.isEmpty())
+        .map(
+            pointer ->
+                new TierStatus.Upload(
+                    partition.name(),
+                    0,
+                    0,
+                    pointer.sizeBytes(),
+                    "it cannot lead before it has read from the store: " + problem));
+  }
+}

@@ -1,0 +1,77 @@
+package io.millrace.tier;
+
+import io.millrace.model.config.LogSettings;
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.SettingValues;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The parts of tiered storage that the partitions of a shard share.
+ *
+ * <p>Threading: the shard's thread.
+ */
+public final class ShardTier {
+  /** The number of rounds that run at once on a shard, and of uploads on a node. */
+  public static final int MAX_ROUNDS = 8;
+
+  /** Each may hold a block on the heap. */
+  private static final int MAX_COPIES = 2;
+
+  private final NodeTier node;
+  private final Turns uploads;
+  private final Turns copies;
+  private final RemoteReads reads;
+  private SettingValues broker;
+
+  /**
+   * @param local a pool that does not wait for the store
+   */
+  public ShardTier(
+      NodeTier node,
+      int shard,
+      int shards,
+      SettingValues broker,
+      Workers uploads,
+      Workers downloads,
+      Workers local) {
+    this.node = node;
+    this.uploads = new Turns(uploads, MAX_ROUNDS);
+    this.copies = new Turns(downloads, MAX_COPIES);
+    this.broker = broker;
+    long cacheBytes = broker.get(RemoteSettings.CACHE_BYTES) / shards;
+    Path directory = node.cacheDirectory().resolve(Integer.toString(shard));
+    this.reads =
+        new RemoteReads(node, new BlockCache(node, directory, cacheBytes, local), downloads);
+  }
+
+  public NodeTier node() {
+    return node;
+  }
+
+  public RemoteReads reads() {
+    return reads;
+  }
+
+  /** The turns of rounds, each of which holds slices of its log, and of checks. */
+  public Turns uploads() {
+    return uploads;
+  }
+
+  /** The pool for the downloads that replicas wait for. */
+  public Workers copies() {
+    return copies;
+  }
+
+  public void onSettings(SettingValues next) {
+    broker = next;
+  }
+
+  public long uploadIntervalNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(broker.get(RemoteSettings.UPLOAD_INTERVAL_MS));
+  }
+
+  public long retentionCheckNanos() {
+    return TimeUnit.MILLISECONDS.toNanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS));
+  }
+}

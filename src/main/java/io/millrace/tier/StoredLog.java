@@ -1,0 +1,133 @@
+package io.millrace.tier;
+
+import io.millrace.model.TopicId;
+import io.millrace.model.image.TierPointer;
+import io.millrace.record.AbortedBatchFilter;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.BatchRewriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A partition in the store, for a replica that begins anew from it. A restored topic has another id
+ * than the one that was uploaded. It gets none of that one's producers, whose ids the cluster may
+ * give again, and whose transactions nobody would end.
+ *
+ * <p>Threading: one worker at a time; its methods block.
+ */
+public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
+  private static final Logger LOG = LoggerFactory.getLogger(StoredLog.class);
+  private static final int MAX_PRODUCERS_BYTES = 64 << 20;
+
+  private Manifest load(String name) throws IOException {
+    return node.manifests().load(node.downloads(), name);
+  }
+
+  /**
+   * The snapshot of the producers at the pointer's end; without bytes if none applies. If it is
+   * lost, a log only cannot tell resent batches, which is better than no log.
+   */
+  public ByteBuffer producers() throws IOException {
+    Manifest manifest = load(pointer.manifest());
+    if (manifest.producers().isEmpty() || !manifest.topicId().equals(topicId)) {
+      return ByteBuffer.allocate(0);
+    }
+    try (InputStream in = node.downloads().get(manifest.producers())) {
+      return ByteBuffer.wrap(in.readNBytes(MAX_PRODUCERS_BYTES));
+    } catch (MissingObjectException e) {
+      LOG.warn("starting without producers: cause={}", e.getMessage());
+      return ByteBuffer.allocate(0);
+    }
+  }
+
+  /**
+   * The next part of a log.
+   *
+   * @param offset where it begins; if that is above the log's end, it has no batches
+   * @param batches without gaps: empty batches stand for missing offsets, up to the pointer's end
+   */
+  public record Piece(long offset, ByteBuffer batches) {}
+
+  /** The next block, for a log that ends at this offset. */
+  public Piece from(long offset) throws IOException {
+    long first = firstOffset();
+    return first > offset
+        ? new Piece(first, ByteBuffer.allocate(0))
+        : new Piece(offset, batchesFrom(offset));
+  }
+
+  private ByteBuffer batchesFrom(long offset) throws IOException {
+    ByteArrayOutputStream batches = new ByteArrayOutputStream();
+    Manifest.Block block = blockAt(offset);
+    if (block == null) {
+      fill(offset, pointer.endOffset(), pointer.lastEpoch(), batches);
+      return ByteBuffer.wrap(batches.toByteArray());
+    }
+    boolean isRestored = !load(pointer.manifest()).topicId().equals(topicId);
+    long end = offset;
+    try (BlockInput input = new BlockInput(node.downloads(), block)) {
+      ByteBuffer batch = input.next();
+      AbortedBatchFilter aborted = new AbortedBatchFilter(input.aborted());
+      for (; batch != null; batch = input.next()) {
+        boolean isLeftOut = isRestored && isOfNoReader(batch, aborted);
+        long next = BatchHeader.nextOffset(batch, 0);
+        long base = isLeftOut ? next : BatchHeader.baseOffset(batch, 0);
+        if (next > end) {
+          fill(end, base, BatchHeader.leaderEpoch(batch, 0), batches);
+          end = next;
+          if (!isLeftOut) {
+            batches.write(
+                (isRestored ? withoutProducer(batch, input) : batch).array(), 0, batch.limit());
+          }
+        }
+      }
+    }
+    return ByteBuffer.wrap(batches.toByteArray());
+  }
+
+  /** The pointer's start, or the beginning of its block, since batches are copied whole. */
+  private long firstOffset() throws IOException {
+    Manifest.Block block = blockAt(pointer.startOffset());
+    return Math.min(pointer.startOffset(), block == null ? Long.MAX_VALUE : block.baseOffset());
+  }
+
+  private Manifest.@Nullable Block blockAt(long offset) throws IOException {
+    while (true) {
+      Manifests.Located next = node.manifests().locate(pointer.manifest(), offset, 1);
+      if (next.missing() == null) {
+        return next.blocks().isEmpty() ? null : next.blocks().get(0);
+      }
+      var unused = load(next.missing());
+    }
+  }
+
+  private static boolean isOfNoReader(ByteBuffer batch, AbortedBatchFilter aborted) {
+    boolean isControl = BatchHeader.isControl(batch, 0);
+    return aborted.isAborted(
+            BatchHeader.producerId(batch, 0),
+            BatchHeader.nextOffset(batch, 0),
+            BatchHeader.isTransactional(batch, 0),
+            isControl)
+        || isControl;
+  }
+
+  private static ByteBuffer withoutProducer(ByteBuffer batch, BlockInput input) throws IOException {
+    if (!BatchHeader.crcMatches(batch, 0)) {
+      throw input.damaged("the checksum of a batch is wrong");
+    }
+    BatchHeader.removeProducer(batch, 0);
+    return batch;
+  }
+
+  private static void fill(long from, long to, int epoch, ByteArrayOutputStream batches) {
+    for (long at = from; at < to; at += Integer.MAX_VALUE) {
+      long last = Math.min(to, at + Integer.MAX_VALUE) - 1;
+      batches.writeBytes(BatchRewriter.inPlaceOf(at, last, epoch, -1).array());
+    }
+  }
+}

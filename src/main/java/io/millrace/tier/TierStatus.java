@@ -1,0 +1,99 @@
+package io.millrace.tier;
+
+import io.millrace.model.Metrics;
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicPartition;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a node's uploads and downloads, for metrics and {@code why}.
+ *
+ * <p>Threading: thread-safe.
+ */
+public final class TierStatus {
+  private static final int MAX_DAMAGED = 100;
+
+  private final Map<PartitionId, Upload> uploads = new ConcurrentHashMap<>();
+  private final Map<String, String> damaged = new ConcurrentHashMap<>();
+  private final Metrics.Counter hits;
+  private final Metrics.Counter misses;
+
+  /**
+   * The uploads of a tiered partition that this node leads.
+   *
+   * @param lagBytes about how much is not in the store
+   * @param lagMs for how long the oldest of that has waited at least
+   * @param storedBytes the size of its objects
+   * @param problem why the last attempt with the store failed; empty if it did not
+   */
+  public record Upload(
+      TopicPartition name, long lagBytes, long lagMs, long storedBytes, String problem) {}
+
+  public TierStatus(Metrics metrics) {
+    hits =
+        metrics.counter(
+            "millrace.remote.cache.hits", "Reads of history whose block was in the cache.");
+    misses =
+        metrics.counter(
+            "millrace.remote.cache.misses", "Reads of history that had to wait for the store.");
+    gauge(
+        metrics,
+        "millrace.remote.upload.lag.bytes",
+        "About how much of the tiered partitions that this node leads is not in the store.",
+        all -> all.mapToLong(Upload::lagBytes).sum());
+    gauge(
+        metrics,
+        "millrace.remote.upload.lag.seconds",
+        "The longest that records of those partitions have waited for their upload.",
+        all -> all.mapToLong(Upload::lagMs).max().orElse(0) / 1_000.0);
+    gauge(
+        metrics,
+        "millrace.remote.stored.bytes",
+        "The size of the objects of those partitions.",
+        all -> all.mapToLong(Upload::storedBytes).sum());
+  }
+
+  private void gauge(
+      Metrics metrics, String name, String description, ToDoubleFunction<Stream<Upload>> value) {
+    var unused =
+        metrics.gauge(name, description, () -> value.applyAsDouble(uploads.values().stream()));
+  }
+
+  public void report(PartitionId partition, Upload upload) {
+    uploads.put(partition, upload);
+  }
+
+  public void forget(PartitionId partition) {
+    uploads.remove(partition);
+  }
+
+  public List<Upload> uploads() {
+    return List.copyOf(uploads.values());
+  }
+
+  /** What is wrong with objects that were damaged or missing when they were last read. */
+  public List<String> damagedObjects() {
+    return List.copyOf(damaged.values());
+  }
+
+  void onRead(boolean isHit) {
+    (isHit ? hits : misses).add(1);
+  }
+
+  /** Notes the outcome of a download; true if it tells of damage that was not known. */
+  boolean onDownloaded(String what, @Nullable IOException failure) {
+    if (failure == null) {
+      damaged.remove(what);
+      return false;
+    }
+    return DamagedObjectException.isLasting(failure)
+        && damaged.size() < MAX_DAMAGED
+        && damaged.put(what, String.valueOf(failure.getMessage())) == null;
+  }
+}

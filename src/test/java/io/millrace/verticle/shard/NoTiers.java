@@ -1,0 +1,18 @@
+package io.millrace.verticle.shard;
+
+import io.millrace.model.TimeSource;
+import io.millrace.tier.InMemoryStore;
+import io.millrace.tier.TestTiers;
+
+/** The environment of a shard in a test that has no tiered topics. */
+public final class NoTiers {
+  private NoTiers() {}
+
+  public static TierEnvironment environment() {
+    return new TierEnvironment(
+        TestTiers.node(new InMemoryStore(), TimeSource.SYSTEM, () -> 0),
+        (partition, leaderEpoch, next) -> {
+          throw new IllegalStateException("this test has no tiered topics");
+        });
+  }
+}
