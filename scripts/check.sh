@@ -111,6 +111,9 @@ command -v kcat >/dev/null || try_install kcat kcat || echo 'not run: the checks
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 
+# No test may ask the machine for AWS credentials.
+export AWS_EC2_METADATA_DISABLED=true
+
 result=0
 # Maven and the tests of the check end before the second compiler has paid for itself: without it they take half of the CPU time.
 brief=-XX:TieredStopAtLevel=1
@@ -122,7 +125,7 @@ start analysis 19 analyse
 
 step 'Compile, test, package, test on real ports'
 maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" \
-  package failsafe:integration-test@integration failsafe:verify@integration || result=1
+  package dependency:copy@s3proxy failsafe:integration-test@integration failsafe:verify@integration || result=1
 
 if [[ -f target/millrace.jar ]]; then
   # From here on the steps mostly wait.

@@ -32,6 +32,8 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
           "io.micrometer",
           "org.apache.kafka",
           "org.apache.avro",
+          "org.apache.hc",
+          "software.amazon.awssdk",
           "com.hazelcast",
           "io.microraft");
 

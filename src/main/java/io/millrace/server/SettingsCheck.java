@@ -10,6 +10,7 @@ import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
+import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
@@ -44,6 +45,7 @@ final class SettingsCheck {
     }
     tlsFiles(settings, problems);
     cluster(settings, problems);
+    objectStore(settings, problems);
     if (settings.get(ServerSettings.DATA_DIR).isBlank()) {
       problems.add("data.dir is empty; name the directory that this node keeps its data in");
     }
@@ -190,6 +192,19 @@ final class SettingsCheck {
       }
     } catch (StreamException e) {
       problems.add(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void objectStore(SettingValues settings, List<String> problems) {
+    boolean hasFile = !settings.get(RemoteSettings.S3_CREDENTIALS_FILE).isEmpty();
+    if (RemoteSettings.bucketOf(settings).isPresent()
+        && hasFile == settings.get(RemoteSettings.S3_CREDENTIALS_CHAIN)) {
+      problems.add(
+          "%s names a bucket; set either %s or %s=true"
+              .formatted(
+                  RemoteSettings.STORAGE_URL,
+                  RemoteSettings.S3_CREDENTIALS_FILE,
+                  RemoteSettings.S3_CREDENTIALS_CHAIN));
     }
   }
 

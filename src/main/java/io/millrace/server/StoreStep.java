@@ -7,6 +7,7 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.tier.NodeStore;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.directory.DirectoryStore;
+import io.millrace.tier.s3.S3Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -45,6 +46,8 @@ final class StoreStep implements StartStep {
     if (url.isEmpty()) {
       throw new IOException(
           RemoteSettings.STORAGE_URL + " is empty; name the same store on all nodes of a cluster");
+    } else if (RemoteSettings.bucketOf(settings).isPresent()) {
+      return S3Store.open(settings, S3Store.MAX_KEYS);
     }
     return DirectoryStore.open(
         new NioDisk(), Path.of(url), DIRECTORY_PAGE_SIZE, TimeSource.SYSTEM.wallClockMs());

@@ -44,6 +44,10 @@ public final class ExactInput extends InputStream {
     return count;
   }
 
+  public boolean isAtEnd() {
+    return leftBytes == 0;
+  }
+
   private String ended() {
     return "%s ended after %s of %s bytes".formatted(subject, sizeBytes - leftBytes, sizeBytes);
   }

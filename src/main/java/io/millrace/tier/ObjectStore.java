@@ -42,7 +42,7 @@ public interface ObjectStore extends AutoCloseable {
    */
   InputStream get(String name) throws IOException;
 
-  /** The first names that begin with the prefix and sort after {@code after}; both may be empty. */
+  /** The first names that begin with the prefix and follow {@code after}; both may be empty. */
   Page list(String prefix, String after) throws IOException;
 
   /** Lists all names that begin with the prefix, in order; the visitor may delete those it saw. */
@@ -68,7 +68,8 @@ public interface ObjectStore extends AutoCloseable {
   /**
    * A part of a listing.
    *
-   * @param names in ascending order; not empty if there are more
+   * @param names ascending within a folder, and those of a folder together; stores differ in the
+   *     order of folders. Not empty if there are more
    */
   record Page(List<String> names, boolean hasMore) {}
 

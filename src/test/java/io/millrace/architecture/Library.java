@@ -5,6 +5,7 @@ import java.util.List;
 /** A library that some packages may import; the JDK, slf4j and jspecify are open to all. */
 enum Library {
   AVRO("Avro", "org.apache.avro"),
+  AWS_SDK("AWS's SDK", "software.amazon.awssdk"),
   CSV("Jackson's CSV", "com.fasterxml.jackson.dataformat.csv", "com.fasterxml.jackson.databind"),
   HAZELCAST("Hazelcast", "com.hazelcast", "io.vertx.spi.cluster.hazelcast"),
   JOSE("jose4j", "org.jose4j"),

@@ -1,6 +1,7 @@
 package io.millrace.architecture;
 
 import static io.millrace.architecture.Library.AVRO;
+import static io.millrace.architecture.Library.AWS_SDK;
 import static io.millrace.architecture.Library.CSV;
 import static io.millrace.architecture.Library.HAZELCAST;
 import static io.millrace.architecture.Library.JOSE;
@@ -96,6 +97,7 @@ final class PackagePlan {
           row("tier", "history in an object store: the port to it, objects, uploads, reads")
               .importing("log", "log.retention", "record", "model.*"),
           row("tier.directory", "the object store in a directory").importing("tier", "log"),
+          row("tier.s3", "the object store on S3").importing("tier", "model.config").using(AWS_SDK),
           row("replication", "leader and follower roles, in-sync replicas, high watermark")
               .importing("record", "model.*"),
           row("partition", "one partition: its log, its role, its waiting acks and fetches")

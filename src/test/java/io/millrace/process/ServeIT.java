@@ -9,6 +9,8 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
+import io.millrace.testing.FreePorts;
+import io.millrace.tier.s3.S3Account;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -77,6 +79,34 @@ final class ServeIT {
       assertThat(consume(broker, first.size() + second.size())).isEqualTo(texts(0, 200));
       assertThat(broker.terminate()).as(broker.output()).isZero();
     }
+  }
+
+  @Test
+  void shouldLoadNothingOfAwsSdkWithoutTieredTopics() throws Exception {
+    // given
+    Path loaded = temp.resolve("classes.log");
+    Map<String, String> environment =
+        Map.of(
+            "JAVA_TOOL_OPTIONS",
+            "-Xlog:class+load:file=" + loaded,
+            "AWS_EC2_METADATA_DISABLED",
+            "true");
+    String[] bucket =
+        S3Account.settings(FreePorts.next(), "", temp).entrySet().stream()
+            .map(String::valueOf)
+            .toArray(String[]::new);
+
+    // when
+    try (BrokerProcess broker = BrokerProcess.start(environment, data, bucket)) {
+      createTopic(broker);
+      produce(broker, texts(0, 1));
+      assertThat(broker.terminate()).as(broker.output()).isZero();
+    }
+
+    // then
+    assertThat(Files.readAllLines(loaded))
+        .anyMatch(line -> line.contains("io.millrace.tier.NodeStore"))
+        .noneMatch(line -> line.contains("software.amazon") || line.contains("org.apache.hc"));
   }
 
   @Test

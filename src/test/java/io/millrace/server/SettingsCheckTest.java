@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.config.BrokerSettings;
 import java.util.List;
@@ -23,6 +24,37 @@ class SettingsCheckTest {
   void shouldAcceptTheDefaults() {
     assertThat(problems(Map.of())).isEmpty();
     assertThat(warnings(Map.of())).isEmpty();
+  }
+
+  @Test
+  void shouldAskForOneSourceOfABucketsCredentials() {
+    String url = "remote.storage.url";
+    String file = "remote.storage.s3.credentials.file";
+    String chain = "remote.storage.s3.credentials.chain";
+    String advice = url + " names a bucket; set either " + file + " or " + chain + "=true";
+
+    assertThat(problems(Map.of(url, "s3://b"))).containsExactly(advice);
+    assertThat(problems(Map.of(url, "s3://b", file, "f", chain, "true"))).containsExactly(advice);
+    assertThat(problems(Map.of(url, "s3://b/a.b/c", file, "f"))).isEmpty();
+    assertThat(problems(Map.of(url, "/mnt/b"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "url=s3://",
+        "url=s3:/b",
+        "url=gs://b",
+        "url=s3://b//c",
+        "url=s3://b/../c",
+        "s3.endpoint=store:9000",
+        "s3.endpoint=http://a b",
+        "s3.endpoint=https://key:secret@store"
+      })
+  void shouldRefuseAStoreThatIsWrittenWrongly(String setting) {
+    String[] parts = ("remote.storage." + setting).split("=");
+
+    assertThatThrownBy(() -> problems(Map.of(parts[0], parts[1]))).hasMessageContaining(parts[0]);
   }
 
   @Test

@@ -1,17 +1,28 @@
 package io.millrace.model.config;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The settings of the object store, which holds the history and the backup of tiered topics. */
 public final class RemoteSettings {
+  private static final Pattern BUCKET =
+      Pattern.compile("s3://([\\w.-]{1,255})(?:/([\\w./=-]{0,500}))?");
+
   public static final Setting<String> STORAGE_URL =
       Setting.text("remote.storage.url", "")
+          .restricted("s3://BUCKET/PREFIX or a directory", RemoteSettings::isUrl)
           .doc(
               "s3://BUCKET/PREFIX, or a directory that all nodes share. If empty, a single node"
                   + " uses remote in data.dir, which is no backup.");
   public static final Setting<String> S3_ENDPOINT =
       Setting.text("remote.storage.s3.endpoint", "")
+          .restricted("http[s]://HOST[:PORT][/PATH]", RemoteSettings::isEndpoint)
           .doc("URL of a store with S3's API, such as https://s3.example.com; empty for AWS.");
   public static final Setting<String> S3_REGION =
       Setting.text("remote.storage.s3.region", "us-east-1")
@@ -53,7 +64,41 @@ public final class RemoteSettings {
 
   static final List<Setting<?>> ALL = Setting.constantsOf(RemoteSettings.class);
 
+  /**
+   * A place in a store with S3's API.
+   *
+   * @param prefix empty, or ends with a slash
+   */
+  public record Bucket(String name, String prefix) {}
+
   private RemoteSettings() {}
+
+  /** Stores and proxies differ in what they make of empty segments and of dots in a key. */
+  private static boolean isUrl(String text) {
+    return BUCKET.matcher(text).matches()
+        ? !text.substring("s3://".length()).matches(".*/[./].*")
+        : !text.matches("(?s)\\w{2,}:/.*|.*\\x00.*");
+  }
+
+  private static boolean isEndpoint(String text) {
+    try {
+      return text.isEmpty()
+          || (text.matches("https?://[^@?#]+") && new URI(text).getHost() != null);
+    } catch (URISyntaxException e) {
+      return false;
+    }
+  }
+
+  /** The bucket of a node's store; empty if that is a directory. */
+  public static Optional<Bucket> bucketOf(SettingValues settings) {
+    Matcher url = BUCKET.matcher(settings.get(STORAGE_URL));
+    if (!url.matches()) {
+      return Optional.empty();
+    }
+    String path = Objects.requireNonNullElse(url.group(2), "");
+    return Optional.of(
+        new Bucket(url.group(1), path.isEmpty() || path.endsWith("/") ? path : path + "/"));
+  }
 
   /** The place of a node's store; empty for a node of a cluster that names none. */
   public static String urlOf(SettingValues settings) {
