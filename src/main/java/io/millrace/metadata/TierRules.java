@@ -132,6 +132,10 @@ final class TierRules {
       state.cluster().require(Feature.TIERED_STORAGE, "use tiered storage");
       if (change instanceof TierChange.SetOwner set) {
         setOwner(draft, set.number());
+      } else if (change instanceof TierChange.Suspend) {
+        suspend(draft);
+      } else if (change instanceof TierChange.BeginBackup begin) {
+        beginBackup(draft, begin.index());
       } else {
         forget(draft, ((TierChange.ForgetFolders) change).folders());
       }
@@ -143,12 +147,36 @@ final class TierRules {
 
   private static void setOwner(RecordDraft draft, int number) {
     TierOwner now = draft.image().tiers().owner();
-    if (number < 0 || !(now.isUnclaimed() || now.number() == number)) {
+    String clusterId = draft.image().clusterId();
+    boolean isRecovered = !now.isReadOnly() && !now.claimedAs().equals(clusterId);
+    if (number >= 0 && number == now.number()) {
+      changeOwner(draft, now.with(false, now.backupIndex()));
+    } else if (number > now.number() && (now.isUnclaimed() || isRecovered)) {
+      changeOwner(draft, new TierOwner(number, now.restoredFrom(), now.isRestoring(), clusterId));
+    } else {
       throw refused(
           "this cluster cannot become owner %s of the object store: it %s"
               .formatted(number, now.isReadOnly() ? "only reads it" : "is owner " + now.number()));
-    } else if (now.isUnclaimed()) {
-      draft.add(new TierOwnerChanged(new TierOwner(number, "", false)));
+    }
+  }
+
+  private static void suspend(RecordDraft draft) {
+    TierOwner now = draft.image().tiers().owner();
+    changeOwner(draft, now.with(now.number() != TierOwner.NO_NUMBER, now.backupIndex()));
+  }
+
+  private static void beginBackup(RecordDraft draft, long index) {
+    requireOwner(draft.image());
+    TierOwner now = draft.image().tiers().owner();
+    if (index <= now.backupIndex() || index > draft.state().index()) {
+      throw refused("catalog %s cannot follow catalog %s".formatted(index, now.backupIndex()));
+    }
+    changeOwner(draft, now.with(false, index));
+  }
+
+  private static void changeOwner(RecordDraft draft, TierOwner next) {
+    if (!next.equals(draft.image().tiers().owner())) {
+      draft.add(new TierOwnerChanged(next));
     }
   }
 

@@ -181,6 +181,33 @@ class TierRulesTest {
   }
 
   @Test
+  void shouldTakeNoRoundWhileItIsSuspended() {
+    // given
+    TierPointer next = TierFixture.next(fixture.tier(TierFixture.ENABLE + "=true"), 5, 9);
+
+    // when
+    fixture.change(new TierChange.Suspend());
+
+    // then
+    assertThat(fixture.commit(next)).isEqualTo(ErrorCode.POLICY_VIOLATION);
+    fixture.change(new TierChange.SetOwner(3));
+    assertThat(fixture.commit(next)).isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void shouldGrantEachCatalogOnce() {
+    // given
+    fixture.change(new TierChange.SetOwner(3));
+    TierChange begin = new TierChange.BeginBackup(fixture.image().version());
+
+    // when
+    fixture.change(begin);
+
+    // then
+    assertThat(refusal(fixture.controller.changeTier(begin))).contains("cannot follow");
+  }
+
+  @Test
   void shouldWriteNothingThatEarlierReleasesCannotRead() {
     // given
     RulesFixture old = new RulesFixture(Map.of(), 6);

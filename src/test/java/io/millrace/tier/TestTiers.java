@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 
 /** The tiered storage of nodes in tests, and a look at what they have uploaded. */
 public final class TestTiers {
-  public static final TierOwner OWNER = new TierOwner(1, "", false);
+  public static final TierOwner OWNER = new TierOwner(1, "", false, "");
 
   private TestTiers() {}
 

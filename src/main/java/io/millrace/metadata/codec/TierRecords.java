@@ -45,12 +45,24 @@ final class TierRecords {
   }
 
   static TierOwnerChanged encode(TierOwner owner) {
-    return new TierOwnerChanged(owner.number(), owner.restoredFrom(), owner.isRestoring());
+    return new TierOwnerChanged(
+        owner.number(),
+        owner.restoredFrom(),
+        owner.isRestoring(),
+        owner.claimedAs(),
+        owner.isSuspended(),
+        owner.backupIndex());
   }
 
   static MetadataRecord ownerChanged(TierOwnerChanged record) {
     return new MetadataRecord.TierOwnerChanged(
-        new TierOwner(record.getNumber(), record.getRestoredFrom(), record.getRestoring()));
+        new TierOwner(
+            record.getNumber(),
+            record.getRestoredFrom(),
+            record.getRestoring(),
+            record.getClaimedAs(),
+            record.getSuspended(),
+            record.getBackupIndex()));
   }
 
   static MetadataRecord foldersChanged(TierFoldersChanged record) {

@@ -318,7 +318,7 @@ public final class ClusterImage {
   /** The cluster's owner number; empty unless it may write to the object store and delete there. */
   public OptionalInt tierOwner() {
     TierOwner owner = tiers.owner();
-    return owner.number() == TierOwner.NO_NUMBER || owner.isRestoring()
+    return owner.number() == TierOwner.NO_NUMBER || owner.isRestoring() || owner.isSuspended()
         ? OptionalInt.empty()
         : OptionalInt.of(owner.number());
   }

@@ -152,6 +152,8 @@ class ControllerWireTest {
                     9,
                     new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
         new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
+        new ControllerCommand.ChangeTier(new TierChange.Suspend()),
+        new ControllerCommand.ChangeTier(new TierChange.BeginBackup(9)),
         new ControllerCommand.ChangeTier(new TierChange.ForgetFolders(List.of("f"))),
         new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
         new ControllerCommand.BrokerStatus(
