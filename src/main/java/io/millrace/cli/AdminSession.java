@@ -14,6 +14,7 @@ import io.millrace.model.config.Setting;
 import io.millrace.model.transaction.BlockingTransaction;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,6 +46,14 @@ final class AdminSession implements AutoCloseable {
    */
   AdminSession(ClientOptions options) throws InterruptedException {
     this(options.settings(patience(options)));
+  }
+
+  /** A session for a request that the broker may work on for long. */
+  static AdminSession waitingUpTo(Duration timeout, ClientOptions options)
+      throws InterruptedException {
+    Map<String, String> chosen = new HashMap<>(patience(options));
+    chosen.put("request.timeout.ms", String.valueOf(timeout.toMillis()));
+    return new AdminSession(options.settings(chosen));
   }
 
   private AdminSession(Map<String, String> settings) throws InterruptedException {

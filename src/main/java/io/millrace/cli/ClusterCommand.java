@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     description = "Look at the cluster and its nodes, remove a node, spread the load.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = ClusterRecoverCommand.class,
+    subcommands = {ClusterRecoverCommand.class, RestoreCommand.OfCluster.class},
     sortOptions = false)
 final class ClusterCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -36,7 +36,7 @@ final class ClusterCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "cluster needs a command: status, nodes, drain, forget, rebalance, recover, require-login or"
+        "cluster needs a command: status, nodes, drain, forget, rebalance, recover, restore, require-login or"
             + " renew-ticket-key");
   }
 

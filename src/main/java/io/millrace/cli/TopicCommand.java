@@ -29,7 +29,11 @@ import picocli.CommandLine.Spec;
     name = "topic",
     description = "Create, list, describe, alter and delete topics.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {TopicDeleteRecordsCommand.class, TopicAcceptLossCommand.class},
+    subcommands = {
+      TopicDeleteRecordsCommand.class,
+      TopicAcceptLossCommand.class,
+      RestoreCommand.OfTopic.class
+    },
     sortOptions = false)
 final class TopicCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -38,7 +42,7 @@ final class TopicCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "topic needs a command: create, list, describe, alter, accept-loss, delete-records or delete");
+        "topic needs a command: create, list, describe, alter, accept-loss, restore, delete-records or delete");
   }
 
   @Command(name = "create", description = "Create a topic.", sortOptions = false)

@@ -263,7 +263,7 @@ public final class Admin {
         RecordsDeleted::getLogStartOffset);
   }
 
-  /** The requests that remove nodes, change replication factors and accept losses. */
+  /** The requests that remove nodes, change replication factors, accept losses and restore. */
   public ClusterAdmin cluster() {
     return new ClusterAdmin(requests);
   }

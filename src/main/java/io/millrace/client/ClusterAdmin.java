@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.model.LossReport;
 import io.millrace.model.RemovalReport;
+import io.millrace.model.RestoreReport;
 import io.millrace.model.TopicName;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
@@ -9,21 +10,63 @@ import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.RemoveNode;
+import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreTopic;
+import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
 import java.util.List;
 
 /**
- * The requests of an {@link Admin} that change which nodes hold the data. They fail with
- * UNSUPPORTED_VERSION if the broker runs an earlier release.
+ * The requests of an {@link Admin} that change which nodes hold the data, or restore it. They fail
+ * with UNSUPPORTED_VERSION if the broker runs an earlier release.
  *
  * <p>Threading: as the admin client.
  */
 public final class ClusterAdmin {
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature restores;
 
   ClusterAdmin(AdminRequests requests) {
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
+    this.restores = requests.requiring(Features.RESTORE, "restores");
+  }
+
+  /**
+   * Loads the newest backup of the object store into this cluster, which must be empty. The broker
+   * goes on after {@code request.timeout.ms}. A restore that has failed continues when it is
+   * repeated.
+   *
+   * @param readOnly whether the store stays as it is; otherwise this cluster takes it over
+   * @return fails with NOT_FOUND if there is no backup, POLICY_VIOLATION if the cluster is not
+   *     empty, or NON_EMPTY_GROUP if a group of the backup has members
+   */
+  public Future<RestoreReport> restore(boolean readOnly) {
+    return restores.ask(
+        id -> new RestoreCluster(id, readOnly), false, Restored.class, ClusterAdmin::report);
+  }
+
+  /**
+   * Brings a deleted topic back as its last backup has it, with the offsets of its groups.
+   *
+   * @param name the name that it gets
+   * @return fails with NOT_FOUND, TOPIC_ALREADY_EXISTS or NON_EMPTY_GROUP
+   */
+  public Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name) {
+    return restores.ask(
+        id -> new RestoreTopic(id, deleted.value(), name.value()),
+        false,
+        Restored.class,
+        ClusterAdmin::report);
+  }
+
+  private static RestoreReport report(Restored reply) {
+    return new RestoreReport(
+        reply.getBackupMs(),
+        reply.getTopics(),
+        reply.getGroups(),
+        reply.getUsers(),
+        reply.getWarnings());
   }
 
   /**

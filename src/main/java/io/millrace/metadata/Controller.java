@@ -71,7 +71,7 @@ public final class Controller {
     this.brokerSettings = new BrokerSettingRules(settings);
     this.access = new AccessRules(settings, random);
     this.links = new LinkRules(settings, topics);
-    this.tiers = new TierRules(settings);
+    this.tiers = new TierRules(settings, topics);
     this.brokers = new BrokerDecisions(this, settings, access);
   }
 
@@ -270,10 +270,12 @@ public final class Controller {
   /**
    * Changes what the cluster knows of its object store.
    *
-   * @return the number of records; refused with UNSUPPORTED_VERSION or POLICY_VIOLATION
+   * @return the number of records; refused with UNSUPPORTED_VERSION, POLICY_VIOLATION, or as the
+   *     creation of a topic is
    */
   public Decision<Integer> changeTier(TierChange change) {
-    return decide(tiers.change(latest, change));
+    RuleResult<Integer> result = tiers.change(latest, change);
+    return decide(change instanceof TierChange.RestorePartitions ? withinBudget(result) : result);
   }
 
   /** Makes the random keys that the cluster does not have yet; returns how many. */

@@ -372,8 +372,12 @@ public sealed interface MetadataRecord {
     }
   }
 
-  /** The cluster's right to the object store changed. */
-  record TierOwnerChanged(TierOwner owner) implements MetadataRecord {
+  /**
+   * The cluster's right to the object store changed.
+   *
+   * @param leastProducerId no id below this one is allocated any more
+   */
+  record TierOwnerChanged(TierOwner owner, long leastProducerId) implements MetadataRecord {
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

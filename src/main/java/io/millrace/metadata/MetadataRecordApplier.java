@@ -341,6 +341,7 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
 
   @Override
   public Boolean on(TierOwnerChanged record) {
+    nextProducerId = Math.max(nextProducerId, record.leastProducerId());
     return replace(cluster.tiers().withOwner(record.owner()));
   }
 

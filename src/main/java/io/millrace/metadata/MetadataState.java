@@ -127,7 +127,7 @@ public record MetadataState(
 
   private static void addRecords(TierImage tiers, List<MetadataRecord> records) {
     if (!tiers.owner().isUnclaimed()) {
-      records.add(new TierOwnerChanged(tiers.owner()));
+      records.add(new TierOwnerChanged(tiers.owner(), 0));
     }
     tiers.pointers().forEach((id, pointer) -> records.add(new TierCommitted(id, pointer)));
     if (!tiers.releasedFolders().isEmpty()) {

@@ -33,9 +33,11 @@ final class TierRules {
   private static final int MAX_TOPIC_IN_FOLDER = 180;
 
   private final NodeSettings settings;
+  private final TopicRules topics;
 
-  TierRules(NodeSettings settings) {
+  TierRules(NodeSettings settings, TopicRules topics) {
     this.settings = settings;
+    this.topics = topics;
   }
 
   RuleResult<List<PartitionResult>> commit(MetadataState state, List<TierCommit> commits) {
@@ -136,8 +138,10 @@ final class TierRules {
         suspend(draft);
       } else if (change instanceof TierChange.BeginBackup begin) {
         beginBackup(draft, begin.index());
+      } else if (change instanceof TierChange.ForgetFolders forget) {
+        forget(draft, forget.folders());
       } else {
-        forget(draft, ((TierChange.ForgetFolders) change).folders());
+        new RestoreRules(draft, topics).change(change);
       }
     } catch (StreamException e) {
       return new RuleResult.Deny<>(e.code(), String.valueOf(e.getMessage()));
@@ -176,7 +180,7 @@ final class TierRules {
 
   private static void changeOwner(RecordDraft draft, TierOwner next) {
     if (!next.equals(draft.image().tiers().owner())) {
-      draft.add(new TierOwnerChanged(next));
+      draft.add(new TierOwnerChanged(next, 0));
     }
   }
 
@@ -193,7 +197,7 @@ final class TierRules {
         ErrorCode.INVALID_UPDATE_VERSION, next + " does not follow the partition's pointer");
   }
 
-  private static StreamException refused(String sentence) {
+  static StreamException refused(String sentence) {
     return new StreamException(ErrorCode.POLICY_VIOLATION, sentence);
   }
 }

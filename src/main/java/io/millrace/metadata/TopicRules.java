@@ -93,6 +93,11 @@ final class TopicRules {
         topicOf(id));
   }
 
+  /** The chooser of brokers, for the partitions that a restore adds. */
+  ReplicaPlacement placement() {
+    return placement;
+  }
+
   RuleResult<TopicImage> delete(ClusterImage image, TopicName name) {
     Optional<TopicImage> topic = image.topic(name);
     if (topic.isEmpty()) {

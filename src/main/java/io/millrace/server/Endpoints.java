@@ -33,6 +33,7 @@ import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
+import io.millrace.verticle.restore.NodeRestores;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,7 @@ final class Endpoints {
   private final Readers readers;
   private final LogLevels logLevels;
   private final LinkAdmin.SourceAcls sourceAcls;
+  private final NodeRestores restores;
   private final Supplier<Optional<BrokerEndpoint>> kafkaListener;
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
@@ -80,6 +82,7 @@ final class Endpoints {
       Readers readers,
       LogLevels logLevels,
       LinkAdmin.SourceAcls sourceAcls,
+      NodeRestores restores,
       Supplier<Optional<BrokerEndpoint>> kafkaListener) {
     this.settings = settings;
     this.state = state;
@@ -92,6 +95,7 @@ final class Endpoints {
     this.readers = readers;
     this.logLevels = logLevels;
     this.sourceAcls = sourceAcls;
+    this.restores = restores;
     this.kafkaListener = kafkaListener;
     this.connections =
         new ConnectionLimits(
@@ -180,6 +184,8 @@ final class Endpoints {
         own.blockingTransactions(),
         own.reports(),
         sourceAcls,
+        restores.clientOf(
+            loops.vertx().getOrCreateContext(), own.metadata(), own.partitions(), own.groups()),
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,

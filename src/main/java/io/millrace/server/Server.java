@@ -38,6 +38,7 @@ import io.millrace.verticle.NodeReportVerticle;
 import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.millrace.verticle.diagnosis.DiagnosisEnvironment;
 import io.millrace.verticle.diagnosis.NodeDiagnosis;
+import io.millrace.verticle.restore.NodeRestores;
 import io.millrace.verticle.shard.NodeLoad;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
@@ -51,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -149,6 +151,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             readers,
             logLevels,
             links::acls,
+            restores(),
             () -> AdvertisedEndpoints.kafkaOfSingleNode(settings, port(Listener.KAFKA)));
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
@@ -161,6 +164,16 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             settings,
             () -> endpoints.http(Listener.SCHEMA_REGISTRY));
     this.sequence = new StartSequence(steps(joining, shards, limits));
+  }
+
+  private NodeRestores restores() {
+    Executor daemon =
+        restore -> {
+          Thread thread = new Thread(restore, "restore");
+          thread.setDaemon(true);
+          thread.start();
+        };
+    return new NodeRestores(settings, () -> store.store().uploads(), daemon, TimeSource.SYSTEM);
   }
 
   private List<StartStep> steps(JoinStep joining, ShardsStep shards, BusLimits limits) {

@@ -202,6 +202,9 @@ final class PackagePlan {
           row("verticle.link", "copies topics and groups' offsets; promotes and fails over")
               .importing("bus.*", "link", "model.*")
               .using(VERTX_CORE),
+          row("verticle.restore", "restores a cluster or a deleted topic from the object store")
+              .importing("bus.*", "tier", "tier.backup", "record", "model.*")
+              .using(VERTX_CORE),
           // Knows no type of coordinator, so neither group nor model.group.
           row("verticle.coordinator", "the runtime that loads and drives coordinators of any type")
               .importing(

@@ -97,6 +97,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         (report, about) -> Future.succeededFuture(new NodeReports(Map.of(), List.of())),
         null,
         null,
+        null,
         new ConsumerProtocolCodec(),
         new RecordSchemas(
             new LatestSchemas(), new SchemaParser(), task -> Future.succeededFuture(task.get())),

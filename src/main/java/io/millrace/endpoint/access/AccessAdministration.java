@@ -99,6 +99,23 @@ public final class AccessAdministration {
   }
 
   /**
+   * Checks the right to restore from the backup, and notes that in the audit log.
+   *
+   * @param hasUsers whether users and ACLs come with it, as in {@link #changeUsers}
+   */
+  public void beginRestore(String subject, boolean hasUsers) {
+    boolean allowed =
+        access.allows(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME)
+            && (!hasUsers
+                || control.allowsChange(
+                    access.identity(), access.address(), new AccessChange.AddAcls(List.of())));
+    access.auditChange("restore of " + subject, allowed);
+    if (!allowed) {
+      throw access.refusal(ALTER, CLUSTER, ResourcePattern.CLUSTER_NAME);
+    }
+  }
+
+  /**
    * Refuses a new ACL that would not hold on every node. One that allows a host name is accepted,
    * as in Kafka: it lets nobody in.
    *

@@ -4,6 +4,7 @@ import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.RestoreClient;
 import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.model.Lease;
@@ -30,6 +31,7 @@ public record AdminServices(
     TransactionClient transactions,
     NodeReportClient reports,
     LinkAdmin.SourceAcls sourceAcls,
+    RestoreClient restores,
     SubscriptionCodec subscriptions,
     Lease lease,
     TimeSource time,

@@ -1,10 +1,13 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.bus.client.RestoreClient;
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.Reports;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
+import io.millrace.model.RestoreReport;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
@@ -12,7 +15,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.vertx.core.Future;
 
-/** The operations that describe the cluster and move replicas between its nodes. */
+/** The operations that describe the cluster, move replicas between its nodes, and restore it. */
 public final class ClusterAdmin {
   private final AdminServices services;
   private final ClientAccess access;
@@ -77,5 +80,26 @@ public final class ClusterAdmin {
    */
   public Future<RemovalReport> remove(NodeId node, boolean forget, boolean dryRun) {
     return access.controller().removeNode(node, forget, dryRun);
+  }
+
+  /** Loads the newest backup; see {@link RestoreClient#restoreCluster}. */
+  public Future<RestoreReport> restore(boolean isReadOnly) {
+    access
+        .administration()
+        .beginRestore(isReadOnly ? "the cluster, read-only" : "the cluster", true);
+    return services.restores().restoreCluster(isReadOnly);
+  }
+
+  /**
+   * Brings a deleted topic back.
+   *
+   * @param newName empty for the name that it had
+   */
+  public Future<RestoreReport> restoreTopic(String topic, String newName) {
+    access.require(Operation.ALTER);
+    TopicName deleted = new TopicName(topic);
+    TopicName name = newName.isEmpty() ? deleted : new TopicName(newName);
+    access.administration().beginRestore("topic " + deleted + " as " + name, false);
+    return services.restores().restoreTopic(deleted, name);
   }
 }

@@ -101,6 +101,7 @@ public final class SessionLoop implements AutoCloseable {
             services.transactionCoordinators(),
             services.reports(),
             services.sourceAcls(),
+            services.restores(),
             services.subscriptions(),
             services.lease(),
             services.time(),

@@ -7,6 +7,7 @@ import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.RestoreClient;
 import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.access.AccessJournal;
@@ -65,6 +66,7 @@ public record SessionServices(
     BlockingTransactionFinder blockingTransactions,
     NodeReportClient reports,
     LinkAdmin.SourceAcls sourceAcls,
+    RestoreClient restores,
     TransactionWriter transactions,
     SubscriptionCodec subscriptions,
     RecordSchemas schemas,

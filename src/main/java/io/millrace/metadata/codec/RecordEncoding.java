@@ -247,7 +247,7 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
 
   @Override
   public SpecificRecordBase on(MetadataRecord.TierOwnerChanged record) {
-    return TierRecords.encode(record.owner());
+    return TierRecords.encode(record.owner(), record.leastProducerId());
   }
 
   @Override

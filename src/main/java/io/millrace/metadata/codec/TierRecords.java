@@ -44,14 +44,15 @@ final class TierRecords {
     return new MetadataRecord.TierRemoved(TopicId.parse(record.getTopicId()));
   }
 
-  static TierOwnerChanged encode(TierOwner owner) {
+  static TierOwnerChanged encode(TierOwner owner, long leastProducerId) {
     return new TierOwnerChanged(
         owner.number(),
         owner.restoredFrom(),
         owner.isRestoring(),
         owner.claimedAs(),
         owner.isSuspended(),
-        owner.backupIndex());
+        owner.backupIndex(),
+        leastProducerId);
   }
 
   static MetadataRecord ownerChanged(TierOwnerChanged record) {
@@ -62,7 +63,8 @@ final class TierRecords {
             record.getRestoring(),
             record.getClaimedAs(),
             record.getSuspended(),
-            record.getBackupIndex()));
+            record.getBackupIndex()),
+        record.getLeastProducerId());
   }
 
   static MetadataRecord foldersChanged(TierFoldersChanged record) {

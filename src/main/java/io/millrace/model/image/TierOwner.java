@@ -1,5 +1,8 @@
 package io.millrace.model.image;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+
 /**
  * The cluster's right to the object store.
  *
@@ -33,6 +36,32 @@ public record TierOwner(
   /** Whether the cluster has neither claimed the store nor been restored from it. */
   public boolean isUnclaimed() {
     return equals(UNCLAIMED);
+  }
+
+  /**
+   * Checks that a restore of this cluster may begin.
+   *
+   * @throws StreamException POLICY_VIOLATION
+   */
+  public static void requireRestorable(ClusterImage cluster) {
+    TierOwner owner = cluster.tiers().owner();
+    String obstacle =
+        owner.isRestoring()
+            ? "another restore of it has begun, which can be repeated"
+            : !owner.restoredFrom().isEmpty()
+                ? "it is restored already"
+                : cluster.topics().stream()
+                    .filter(topic -> !topic.isInternal())
+                    .findFirst()
+                    .map(topic -> "it has topic '" + topic.name() + "'")
+                    .orElse(owner.isUnclaimed() ? "" : "it has written to the object store");
+    if (!obstacle.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "only an empty cluster can be restored, and "
+              + obstacle
+              + "; start nodes with empty data directories, or use 'topic restore' for a deleted topic");
+    }
   }
 
   /** Whether the cluster only reads the store of another. */

@@ -61,6 +61,9 @@ public final class Features {
   /** The server knows getLatest and produceIf. */
   public static final String KEYS = "keys";
 
+  /** The server restores a cluster or a topic from its object store. */
+  public static final String RESTORE = "restore";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

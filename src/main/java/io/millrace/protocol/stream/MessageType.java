@@ -100,6 +100,9 @@ import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
+import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreTopic;
+import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Revoked;
 import io.millrace.protocol.stream.message.Seek;
@@ -215,6 +218,9 @@ public enum MessageType {
   NODE_REMOVAL_DESCRIBED(NodeRemovalDescribed::new),
   ACCEPT_LOSS(AcceptLoss::new),
   LOSS_ACCEPTED(LossAccepted::new),
+  RESTORE_CLUSTER(RestoreCluster::new),
+  RESTORE_TOPIC(RestoreTopic::new),
+  RESTORED(Restored::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
   DESCRIBE_SETTINGS(DescribeSettings::new),

@@ -66,7 +66,7 @@ class ControllerWireTest {
 
   static Stream<ControllerCommand> asks() {
     return Stream.concat(
-        Stream.concat(ofBrokers(), ofClients()),
+        Stream.of(ofBrokers(), ofClients(), ofTiers()).flatMap(each -> each),
         TestLinks.changes().map(change -> new ControllerCommand.ChangeLink("east", change)));
   }
 
@@ -112,6 +112,34 @@ class ControllerWireTest {
         new ControllerCommand.AllocateProducerIds(NODE));
   }
 
+  private static Stream<ControllerCommand> ofTiers() {
+    return Stream.of(
+        new ControllerCommand.CommitTier(
+            List.of(
+                new TierCommit(
+                    new PartitionId(new TopicId(1, 2), 3),
+                    9,
+                    new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
+        new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
+        new ControllerCommand.ChangeTier(new TierChange.Suspend()),
+        new ControllerCommand.ChangeTier(new TierChange.BeginBackup(9)),
+        new ControllerCommand.ChangeTier(new TierChange.ForgetFolders(List.of("f"))),
+        new ControllerCommand.ChangeTier(new TierChange.BeginRestore("c", 2, 1L << 32)),
+        new ControllerCommand.ChangeTier(new TierChange.ReleaseFolders(List.of("f"))),
+        new ControllerCommand.ChangeTier(
+            new TierChange.RestorePartitions(
+                TOPIC,
+                Map.of("a", "1"),
+                3,
+                7,
+                5,
+                List.of(
+                    new TierChange.RestoredPartition(
+                        9, Optional.of(new TierPointer("f", 4, "m", 5, 6, 7, 8))),
+                    new TierChange.RestoredPartition(2, Optional.empty())))),
+        new ControllerCommand.ChangeTier(new TierChange.FinishRestore()));
+  }
+
   private static Stream<ControllerCommand> ofClients() {
     return Stream.of(
         new ControllerCommand.CreateTopic(TOPIC, -1, 3, Map.of("retention.ms", "1"), true),
@@ -145,16 +173,6 @@ class ControllerWireTest {
         new ControllerCommand.AlterBrokerSettings(Optional.of(NODE), Map.of("a", "1"), true),
         new ControllerCommand.AlterBrokerSettings(Optional.empty(), Map.of("a", ""), false),
         new ControllerCommand.AlterReplicationFactor(TOPIC, 2),
-        new ControllerCommand.CommitTier(
-            List.of(
-                new TierCommit(
-                    new PartitionId(new TopicId(1, 2), 3),
-                    9,
-                    new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
-        new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
-        new ControllerCommand.ChangeTier(new TierChange.Suspend()),
-        new ControllerCommand.ChangeTier(new TierChange.BeginBackup(9)),
-        new ControllerCommand.ChangeTier(new TierChange.ForgetFolders(List.of("f"))),
         new ControllerCommand.AcceptLoss(TOPIC, List.of(0, 7), true),
         new ControllerCommand.BrokerStatus(
             new HeartbeatRequest(

@@ -68,6 +68,7 @@ class GroupAdminTest {
             null,
             null,
             null,
+            null,
             lease,
             TimeSource.SYSTEM,
             () -> 2,

@@ -38,6 +38,8 @@ class AccessControlTest {
           "'type':'changeAcls','acls':[],'delete':false",
           "'type':'changeQuotas','quotas':[]",
           "'type':'copyLinkAcls','name':'old'",
+          "'type':'restoreCluster'",
+          "'type':'restoreTopic','topic':'no name'",
           "'type':'deleteLink','name':'old'",
           "'type':'describeLinks','name':'old'",
           "'type':'describeMirror','topic':'?'",

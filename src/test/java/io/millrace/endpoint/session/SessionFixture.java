@@ -103,6 +103,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 (report, about) -> Future.succeededFuture(new NodeReports(reports, silentNodes)),
                 null,
                 null,
+                null,
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(schemas, new SchemaParser(), this::parseLater),
                 new MemberClaims(),

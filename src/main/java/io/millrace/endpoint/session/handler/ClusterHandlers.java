@@ -6,6 +6,7 @@ import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
+import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
@@ -20,6 +21,9 @@ import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.RemoveNode;
+import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreTopic;
+import io.millrace.protocol.stream.message.Restored;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;
@@ -59,6 +63,38 @@ final class ClusterHandlers {
                 report.voters(),
                 report.reducedTopics(),
                 report.warnings()));
+  }
+
+  /** Loads the newest backup into an empty cluster. */
+  static void restoreCluster(
+      StreamSession session, RestoreCluster message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).restore(message.getReadOnly()),
+        report -> restored(message.getRequestId(), report));
+  }
+
+  /** Brings a deleted topic back. */
+  static void restoreTopic(
+      StreamSession session, RestoreTopic message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).restoreTopic(message.getTopic(), message.getNewName()),
+        report -> restored(message.getRequestId(), report));
+  }
+
+  private static Restored restored(long requestId, RestoreReport report) {
+    return new Restored(
+        requestId,
+        report.backupMs(),
+        report.topics(),
+        report.groups(),
+        report.users(),
+        report.warnings());
   }
 
   private static ClusterAdmin admin(StreamSession session, ClientAccess access) {

@@ -84,6 +84,7 @@ final class ConnectionHandlers {
                 Features.QUEUE_ADMIN,
                 Features.FILTERS,
                 Features.KEYS,
+                Features.RESTORE,
                 Features.AUTH));
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);

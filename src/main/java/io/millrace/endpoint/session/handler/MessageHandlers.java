@@ -81,6 +81,8 @@ import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
+import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StoreLink;
@@ -191,6 +193,8 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DrainNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::drainNode);
     add(RemoveNode.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::removeNode);
     add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);
+    add(RestoreCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreCluster);
+    add(RestoreTopic.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreTopic);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
     add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
     add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);

@@ -1,0 +1,23 @@
+package io.millrace.bus.client;
+
+import io.millrace.model.RestoreReport;
+import io.millrace.model.TopicName;
+import io.vertx.core.Future;
+
+/**
+ * The interface of endpoints to the backup in the object store. It checks no rights. A restore has
+ * no time limit, goes on without its client, and continues if it is repeated after a failure.
+ *
+ * <p>Threading: one client per event loop; called and completing on that loop.
+ */
+public interface RestoreClient {
+  /**
+   * Loads the newest backup into this cluster, which must be empty.
+   *
+   * @param isReadOnly whether the store stays as it is, and with its owner
+   */
+  Future<RestoreReport> restoreCluster(boolean isReadOnly);
+
+  /** Brings a deleted topic back, under its own name or another. */
+  Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name);
+}

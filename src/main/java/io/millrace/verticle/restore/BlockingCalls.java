@@ -1,0 +1,195 @@
+package io.millrace.verticle.restore;
+
+import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
+import io.millrace.model.TopicName;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupRequest.OffsetCommit;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.record.CompressionType;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.tier.backup.Catalog;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * The requests of a restore to its cluster. Each may be executed twice, and is repeated for a while
+ * if its error can pass; then, or else, the error is thrown as a StreamException.
+ *
+ * <p>Threading: the restore's thread, which they block.
+ */
+final class BlockingCalls {
+  private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long RETRY_MS = 100;
+  private static final GroupRequest.Member NOBODY = new GroupRequest.Member("", Optional.empty());
+
+  private final Context context;
+  private final MetadataClient metadata;
+  private final PartitionClient partitions;
+  private final GroupClient groups;
+  private final TimeSource time;
+
+  BlockingCalls(
+      Context context,
+      MetadataClient metadata,
+      PartitionClient partitions,
+      GroupClient groups,
+      TimeSource time) {
+    this.context = context;
+    this.metadata = metadata;
+    this.partitions = partitions;
+    this.groups = groups;
+    this.time = time;
+  }
+
+  /** The node's image, which has the changes of all calls that have returned. */
+  ClusterImage image() {
+    return metadata.image();
+  }
+
+  TopicImage topic(TopicName name) {
+    return image()
+        .topic(name)
+        .orElseThrow(
+            () ->
+                new StreamException(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    "topic '" + name + "' was deleted during the restore"));
+  }
+
+  void execute(ControllerCommand command) {
+    call(() -> metadata.execute(command));
+  }
+
+  void change(TierChange change) {
+    execute(new ControllerCommand.ChangeTier(change));
+  }
+
+  /** Appends records to a partition, as one batch. */
+  void append(PartitionId partition, List<Catalog.SchemaEntry> records) {
+    try (RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 1024)) {
+      records.forEach(
+          each -> builder.append(time.wallClockMs(), each.key(), each.value(), List.of()));
+      ByteBuffer batch = builder.build();
+      call(() -> append(partition, batch));
+    }
+  }
+
+  private Future<?> append(PartitionId partition, ByteBuffer batch) {
+    Promise<BatchResult> result = Promise.promise();
+    ProduceRequest.Entry entry =
+        new ProduceRequest.Entry(partition, new OwnedBuffer(Unpooled.copiedBuffer(batch)));
+    partitions.produce(
+        new ProduceRequest(List.of(entry), Acks.ALL, image().version(), deadlineNanos()),
+        reply -> result.complete(reply.results().get(0)));
+    return result
+        .future()
+        .map(
+            done -> {
+              require(done.error(), done.reason());
+              return done;
+            });
+  }
+
+  void commit(String group, List<OffsetCommit> offsets) {
+    call(
+        () ->
+            ask(new GroupRequest.CommitOffsets(group, NOBODY, GroupRequest.NO_GENERATION, offsets))
+                .map(
+                    reply -> {
+                      reply
+                          .partitions()
+                          .forEach(each -> require(each.error().code(), each.error().reason()));
+                      return reply;
+                    }));
+  }
+
+  void resetQueue(String group, Map<PartitionId, Long> starts) {
+    call(() -> ask(new GroupRequest.ResetShareOffsets(group, starts)));
+  }
+
+  private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
+    return groups
+        .findCoordinator(request.groupId())
+        .compose(found -> groups.ask(request, deadlineNanos()).answer())
+        .map(
+            reply -> {
+              require(reply.error().code(), reply.error().reason());
+              return reply;
+            });
+  }
+
+  private static void require(ErrorCode code, String reason) {
+    if (code != ErrorCode.NONE) {
+      throw new StreamException(code, reason);
+    }
+  }
+
+  private long deadlineNanos() {
+    return time.monotonicNanos() + ATTEMPT_NANOS;
+  }
+
+  private void call(Supplier<Future<?>> request) {
+    long endNanos = time.monotonicNanos() + PATIENCE_NANOS;
+    Promise<Void> done = Promise.promise();
+    context.runOnContext(now -> attempt(request, endNanos, done));
+    try {
+      // A context that is closed answers nothing.
+      done.future()
+          .toCompletionStage()
+          .toCompletableFuture()
+          .get(3 * PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw StreamException.of(Objects.requireNonNull(e.getCause()));
+    } catch (TimeoutException e) {
+      throw new StreamException(
+          ErrorCode.REQUEST_TIMED_OUT, "the cluster does not answer; repeat the restore", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StreamException(
+          ErrorCode.SHUTTING_DOWN, "the node is stopping; repeat the restore", e);
+    }
+  }
+
+  private void attempt(Supplier<Future<?>> request, long endNanos, Promise<Void> done) {
+    Future.succeededFuture()
+        .compose(start -> request.get().mapEmpty())
+        .onSuccess(answered -> done.complete())
+        .onFailure(
+            failure -> {
+              ErrorCode code = StreamException.of(failure).code();
+              if ((code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME)
+                  && code != ErrorCode.SHUTTING_DOWN
+                  && endNanos - time.monotonicNanos() > 0) {
+                context.owner().setTimer(RETRY_MS, id -> attempt(request, endNanos, done));
+              } else {
+                done.fail(failure);
+              }
+            });
+  }
+}

@@ -1,0 +1,118 @@
+package io.millrace.verticle.restore;
+
+import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.RestoreClient;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.RestoreReport;
+import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.tier.ObjectStore;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The restores of a node, one at a time. Those of several nodes may overlap, since every step can
+ * be repeated.
+ *
+ * <p>Threading: any thread.
+ */
+public final class NodeRestores {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeRestores.class);
+
+  private final SettingValues settings;
+  private final Supplier<ObjectStore> store;
+  private final Executor threads;
+  private final TimeSource time;
+  private final AtomicBoolean isBusy = new AtomicBoolean();
+
+  private interface Work {
+    RestoreReport run(Restore restore) throws IOException;
+  }
+
+  /**
+   * @param settings those that the node was started with
+   * @param threads gives each restore one that it may block
+   */
+  public NodeRestores(
+      SettingValues settings, Supplier<ObjectStore> store, Executor threads, TimeSource time) {
+    this.settings = settings;
+    this.store = store;
+    this.threads = threads;
+    this.time = time;
+  }
+
+  /** The client for a context, which the given clients belong to. */
+  public RestoreClient clientOf(
+      Context context, MetadataClient metadata, PartitionClient partitions, GroupClient groups) {
+    BlockingCalls calls = new BlockingCalls(context, metadata, partitions, groups, time);
+    return new RestoreClient() {
+      @Override
+      public Future<RestoreReport> restoreCluster(boolean isReadOnly) {
+        return start(
+            context,
+            calls,
+            restore -> new ClusterRestore(restore, calls, store.get(), settings).run(isReadOnly));
+      }
+
+      @Override
+      public Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name) {
+        // A sweep may be deleting what only older catalogs name.
+        long keptSinceMs = time.wallClockMs() - settings.get(RemoteSettings.BACKUP_RETENTION_MS);
+        return start(
+            context,
+            calls,
+            restore ->
+                new TopicRestore(restore, calls, store.get()).run(deleted, name, keptSinceMs));
+      }
+    };
+  }
+
+  private Future<RestoreReport> start(Context context, BlockingCalls calls, Work work) {
+    calls.image().require(Feature.TIERED_STORAGE, "restore from an object store");
+    if (!isBusy.compareAndSet(false, true)) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "a restore is running on this node; its log tells when that has ended");
+    }
+    CompletableFuture<RestoreReport> report = new CompletableFuture<>();
+    threads.execute(
+        () -> {
+          try {
+            report.complete(run(calls, work));
+          } catch (RuntimeException e) {
+            LOG.warn(
+                "the restore has failed: {}",
+                e.getMessage(),
+                e instanceof StreamException ? null : e);
+            report.completeExceptionally(e);
+          }
+        });
+    return Future.fromCompletionStage(report, context);
+  }
+
+  private RestoreReport run(BlockingCalls calls, Work work) {
+    try {
+      RestoreReport report = work.run(new Restore(calls));
+      LOG.info("the restore has ended: {}", report);
+      return report;
+    } catch (IOException e) {
+      throw new StreamException(
+          ErrorCode.STORAGE_ERROR, "the restore cannot use the object store: " + e.getMessage(), e);
+    } finally {
+      isBusy.set(false);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.millrace.verticle.restore;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.RestoreReport;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.Catalog;
+import io.millrace.tier.backup.Catalogs;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The restore of a deleted topic from the newest catalog that has it. Its folders count as released
+ * until the last step, by which a repetition knows that there is still work.
+ *
+ * <p>Threading: the restore's thread.
+ */
+final class TopicRestore {
+  private final Restore restore;
+  private final BlockingCalls calls;
+  private final ObjectStore store;
+
+  TopicRestore(Restore restore, BlockingCalls calls, ObjectStore store) {
+    this.restore = restore;
+    this.calls = calls;
+    this.store = store;
+  }
+
+  /**
+   * @param keptSinceMs the time of the oldest catalog that counts, unless it is the newest
+   */
+  RestoreReport run(TopicName deleted, TopicName name, long keptSinceMs) throws IOException {
+    ClusterImage image = calls.image();
+    Set<String> released = image.tiers().releasedFolders();
+    Optional<TopicImage> begun = image.topic(name);
+    if (name.isInternal() || name.equals(InternalTopics.SCHEMAS)) {
+      throw new StreamException(
+          ErrorCode.INVALID_TOPIC, "'" + name + "' is the name of an internal topic");
+    } else if (image.tiers().owner().isRestoring()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "the restore of this cluster is unfinished; repeat 'cluster restore' first");
+    } else if (begun.isPresent() && !isUnfinished(image, begun.get())) {
+      throw new StreamException(
+          ErrorCode.TOPIC_ALREADY_EXISTS,
+          "topic '%s' exists; restore a deleted one under another name, with --as".formatted(name));
+    }
+    List<Catalog.Id> ids = released.isEmpty() ? List.of() : Catalogs.list(store);
+    for (Catalog.Id id : ids) {
+      if (id.timeMs() >= keptSinceMs || id.equals(ids.get(0))) {
+        Catalog catalog = Catalogs.read(store, id);
+        TopicImage old = catalog.image().topic(deleted).orElse(null);
+        List<String> folders = old == null ? List.of() : Restore.folders(catalog, old);
+        if (old != null
+            && !folders.isEmpty()
+            && released.containsAll(folders)
+            && !begun.map(TopicImage::id).equals(Optional.of(old.id()))) {
+          restore.topic(catalog, old, name, old.settings());
+          restore.positions(catalog);
+          Restore.inParts(folders)
+              .forEach(part -> calls.change(new TierChange.ForgetFolders(part)));
+          return restore.report(catalog, 0);
+        }
+      }
+    }
+    throw new StreamException(
+        ErrorCode.NOT_FOUND,
+        "no backup has records of a deleted topic '%s'; backups have those of topics with %s=true, for %s"
+            .formatted(
+                deleted, TopicSettings.REMOTE_STORAGE_ENABLE, RemoteSettings.BACKUP_RETENTION_MS));
+  }
+
+  private static boolean isUnfinished(ClusterImage image, TopicImage topic) {
+    return topic.partitions().stream()
+        .flatMap(each -> image.tier(topic.partitionId(each.partition())).stream())
+        .anyMatch(pointer -> image.tiers().releasedFolders().contains(pointer.folder()));
+  }
+}

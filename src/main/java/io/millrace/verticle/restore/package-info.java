@@ -1,0 +1,9 @@
+/**
+ * The restore of a cluster or a deleted topic from the backup in the object store.
+ *
+ * <p>May import: bus, tier, tier.backup, record and the model packages, Vert.x core.
+ *
+ * <p>Threading: a restore blocks a thread of its own, and uses the bus on its client's context.
+ */
+@org.jspecify.annotations.NullMarked
+package io.millrace.verticle.restore;
