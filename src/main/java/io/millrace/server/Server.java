@@ -83,6 +83,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final AccessStep access;
   private final StoreStep store;
   private final LinkStep links;
+  private final BackupStep backup;
   private final EventLoopClients clients;
   private final Endpoints endpoints;
   private final EndpointStep<TcpEndpoint> tcp;
@@ -111,6 +112,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
     this.store = new StoreStep(settings, loops);
     this.links = new LinkStep(settings, loops, metadataLog::self, this::image, this::clients);
+    this.backup = new BackupStep(settings, loops, store, memory, metadataLog::self, this::clients);
     ShardsStep shards =
         new ShardsStep(
             settings,
@@ -194,6 +196,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         access,
         new NodeReportStep(loops, metadataLog, () -> reports(shards)),
         links,
+        backup,
         tcp,
         http,
         kafka,

@@ -205,6 +205,9 @@ final class PackagePlan {
           row("verticle.restore", "restores a cluster or a deleted topic from the object store")
               .importing("bus.*", "tier", "tier.backup", "record", "model.*")
               .using(VERTX_CORE),
+          row("verticle.backup", "writes the backup, sweeps the store, and reports on both")
+              .importing("bus.*", "diagnosis", "tier", "tier.backup", "record", "model.*")
+              .using(VERTX_CORE),
           // Knows no type of coordinator, so neither group nor model.group.
           row("verticle.coordinator", "the runtime that loads and drives coordinators of any type")
               .importing(

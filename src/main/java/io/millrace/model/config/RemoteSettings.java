@@ -89,6 +89,11 @@ public final class RemoteSettings {
     }
   }
 
+  /** The time after which a record that is not uploaded is late: it has missed two rounds. */
+  public static long lateAfterMs(SettingValues settings) {
+    return 2 * settings.get(UPLOAD_INTERVAL_MS) + 10_000;
+  }
+
   /** The bucket of a node's store; empty if that is a directory. */
   public static Optional<Bucket> bucketOf(SettingValues settings) {
     Matcher url = BUCKET.matcher(settings.get(STORAGE_URL));

@@ -35,6 +35,7 @@ public record Catalog(
    */
   public record Id(int owner, long index, long timeMs) implements Comparable<Id> {
     static final String FOLDER = "catalogs/";
+    static final long MAX_TIME_MS = 999_999_999_999_999L;
     private static final Pattern NAME = Pattern.compile(FOLDER + "(\\d{9})-(\\d{18})-(\\d{15})");
     private static final Comparator<Id> ORDER =
         Comparator.comparingInt(Id::owner)

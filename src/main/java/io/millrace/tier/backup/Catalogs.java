@@ -28,6 +28,13 @@ public final class Catalogs {
     return ids;
   }
 
+  /** The first catalogs after this one. */
+  static List<Catalog.Id> after(ObjectStore store, Catalog.Id id) throws IOException {
+    return store.list(Catalog.Id.FOLDER, id.name()).names().stream()
+        .flatMap(name -> Catalog.Id.of(name).stream())
+        .toList();
+  }
+
   public static void write(ObjectStore store, Catalog catalog) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out =

@@ -1,0 +1,29 @@
+package io.millrace.verticle.backup;
+
+import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.model.NodeId;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.SettingValues;
+import io.millrace.tier.ObjectStore;
+import java.util.function.BiConsumer;
+
+/**
+ * The parts of the node that backups use. The clients are of the verticle's context, and reach all
+ * nodes.
+ *
+ * @param settings the broker's
+ * @param maxSchemaBytes the most that is read from {@code _schemas}
+ * @param threads starts a loop on a thread of that name
+ */
+public record BackupEnvironment(
+    NodeId self,
+    SettingValues settings,
+    MetadataClient metadata,
+    PartitionClient partitions,
+    GroupClient groups,
+    ObjectStore store,
+    long maxSchemaBytes,
+    BiConsumer<String, Runnable> threads,
+    TimeSource time) {}

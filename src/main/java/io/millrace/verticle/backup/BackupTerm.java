@@ -1,0 +1,160 @@
+package io.millrace.verticle.backup;
+
+import io.millrace.diagnosis.BackupStatus;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.tier.Manifests;
+import io.millrace.tier.backup.Backup;
+import io.millrace.tier.backup.Catalog;
+import io.millrace.tier.backup.Catalogs;
+import io.millrace.tier.backup.NotOwnerException;
+import io.millrace.tier.backup.Sweep;
+import io.vertx.core.Context;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The loops of backups and of sweeps, from the moment this node has to run them until it no longer
+ * has. They are apart, because a sweep of a large store takes hours.
+ *
+ * <p>Threading: each loop has its thread; the rest is thread-safe.
+ */
+final class BackupTerm {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupTerm.class);
+  private static final long FIRST_RETRY_MS = 200;
+  private static final long MAX_RETRY_MS = 30_000;
+  private static final long MAX_SWEEP_INTERVAL_MS = TimeUnit.HOURS.toMillis(6);
+  private static final int SWEEPS_PER_RETENTION = 4;
+
+  private final BackupEnvironment node;
+  private final BusClusterPort cluster;
+  private final Backup backup;
+  private final long intervalMs;
+  private final long sinceMs;
+  private volatile OptionalLong lastMs = OptionalLong.empty();
+  private volatile List<TopicPartition> late = List.of();
+  private volatile Optional<IOException> backupFailure = Optional.empty();
+  private volatile Sweep.Result swept = new Sweep.Result(List.of(), "");
+
+  /** One round of a loop, which returns the pause before the next. */
+  private interface Round {
+    long run() throws IOException;
+  }
+
+  BackupTerm(Context context, BackupEnvironment node) {
+    this.node = node;
+    this.cluster = new BusClusterPort(context, node);
+    this.backup = new Backup(node.store(), cluster, node.self(), node.settings(), node.time());
+    this.intervalMs = node.settings().get(RemoteSettings.UPLOAD_INTERVAL_MS);
+    this.sinceMs = node.time().wallClockMs();
+  }
+
+  void start() {
+    node.threads()
+        .accept(
+            "backup",
+            () ->
+                repeat(1, this::backUp, Math.min(intervalMs, MAX_RETRY_MS), this::onBackupFailed));
+    node.threads()
+        .accept(
+            "sweep", () -> repeat(intervalMs, this::sweep, sweepIntervalMs(), this::onSweepFailed));
+  }
+
+  private void repeat(
+      long firstPauseMs, Round round, long maxRetryMs, Consumer<IOException> whenFailed) {
+    long pauseMs = firstPauseMs;
+    long retryMs = FIRST_RETRY_MS;
+    while (!cluster.isClosed()) {
+      try {
+        cluster.pause(pauseMs);
+        pauseMs = round.run();
+        retryMs = FIRST_RETRY_MS;
+      } catch (IOException | RuntimeException e) {
+        if (!cluster.isClosed()) {
+          whenFailed.accept(
+              e instanceof IOException known ? known : new IOException(e.toString(), e));
+        }
+        pauseMs = Math.min(maxRetryMs, retryMs);
+        retryMs = 2 * pauseMs;
+      }
+    }
+  }
+
+  private long backUp() throws IOException {
+    long beganNanos = node.time().monotonicNanos();
+    if (lastMs.isEmpty()) {
+      int owner = cluster.image().tiers().owner().number();
+      lastMs =
+          Catalogs.list(node.store()).stream()
+              .filter(id -> id.owner() <= owner)
+              .mapToLong(Catalog.Id::timeMs)
+              .findFirst();
+    }
+    Catalog catalog = backup.write();
+    if (backupFailure.isPresent()) {
+      LOG.info("the backup is written again");
+    }
+    lastMs = OptionalLong.of(catalog.id().timeMs());
+    late = catalog.late();
+    backupFailure = Optional.empty();
+    return intervalMs - TimeUnit.NANOSECONDS.toMillis(node.time().monotonicNanos() - beganNanos);
+  }
+
+  private void onBackupFailed(IOException failure) {
+    if (!backupFailure.map(IOException::getClass).equals(Optional.of(failure.getClass()))) {
+      LOG.warn("no backup is written: {}", failure.getMessage());
+    }
+    backupFailure = Optional.of(failure);
+  }
+
+  private long sweep() throws IOException {
+    if (cluster.image().tierOwner().isEmpty()) {
+      return intervalMs;
+    }
+    swept =
+        Sweep.run(
+            node.store(), cluster, Manifests::reachable, retentionMs(), node.time().wallClockMs());
+    return sweepIntervalMs();
+  }
+
+  private void onSweepFailed(IOException failure) {
+    if (swept.problem().isEmpty()) {
+      LOG.warn("the object store is not swept: {}", failure.getMessage());
+    }
+    swept = new Sweep.Result(swept.unnamed(), String.valueOf(failure.getMessage()));
+  }
+
+  private long retentionMs() {
+    return node.settings().get(RemoteSettings.BACKUP_RETENTION_MS);
+  }
+
+  private long sweepIntervalMs() {
+    return Math.min(
+        MAX_SWEEP_INTERVAL_MS, Math.max(intervalMs, retentionMs() / SWEEPS_PER_RETENTION));
+  }
+
+  BackupStatus status() {
+    Optional<IOException> failure = backupFailure;
+    Sweep.Result sweep = swept;
+    return new BackupStatus(
+        sinceMs,
+        lastMs,
+        late,
+        failure.map(IOException::getMessage).orElse(""),
+        failure.filter(NotOwnerException.class::isInstance).isPresent()
+            && cluster.image().tierOwner().isEmpty(),
+        sweep.problem(),
+        sweep.unnamed());
+  }
+
+  /** A sweep that is under way goes on to its end: what it has found unused stays so. */
+  void stop() {
+    cluster.close();
+  }
+}

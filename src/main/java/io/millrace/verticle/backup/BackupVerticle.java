@@ -1,0 +1,104 @@
+package io.millrace.verticle.backup;
+
+import io.millrace.bus.client.MetadataClient;
+import io.millrace.diagnosis.BackupStatus;
+import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.ImageChanges;
+import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TierImage;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The verticle of the backup. It runs a {@link BackupTerm} while this node is the controller of a
+ * cluster that has something in the object store, or a tiered topic. Otherwise it has no thread, no
+ * timer and no request.
+ */
+public final class BackupVerticle extends VerticleBase {
+  private final Supplier<BackupEnvironment> environment;
+  private MetadataClient.@Nullable Subscription images;
+  private volatile @Nullable BackupTerm term;
+
+  /** The last image without a tiered topic, so that only later changes are looked at. */
+  private ClusterImage untiered = ClusterImage.empty();
+
+  /**
+   * @param environment called once, on the verticle's context
+   */
+  public BackupVerticle(Supplier<BackupEnvironment> environment) {
+    this.environment = environment;
+  }
+
+  @Override
+  public Future<?> start() {
+    BackupEnvironment node = environment.get();
+    NodeSettings settings = new NodeSettings(node.settings(), node.metadata()::image);
+    images = node.metadata().onImage(image -> follow(node, isWanted(node.self(), settings, image)));
+    return Future.succeededFuture();
+  }
+
+  private void follow(BackupEnvironment node, boolean isWanted) {
+    if (!isWanted) {
+      endTerm();
+    } else if (term == null) {
+      BackupTerm next = new BackupTerm(context, node);
+      term = next;
+      next.start();
+    }
+  }
+
+  private boolean isWanted(NodeId self, NodeSettings settings, ClusterImage image) {
+    TierImage tiers = image.tiers();
+    ClusterImage older = untiered;
+    untiered = ClusterImage.empty();
+    if (!image.controller().equals(Optional.of(self))
+        || !image.supports(Feature.TIERED_STORAGE)
+        || tiers.owner().isReadOnly()
+        || tiers.owner().isRestoring()) {
+      return false;
+    } else if (tiers.pointerCount() > 0 || !tiers.releasedFolders().isEmpty()) {
+      return true;
+    }
+    ImageChanges changes =
+        image.changesSince(
+            older.storedSettings() == image.storedSettings() ? older : ClusterImage.empty());
+    boolean isTiered =
+        Stream.concat(
+                changes.created().stream(),
+                changes.changed().stream().map(ImageChanges.Change::now))
+            .anyMatch(topic -> settings.ofTopic(topic).get(TopicSettings.REMOTE_STORAGE_ENABLE));
+    if (!isTiered) {
+      untiered = image;
+    }
+    return isTiered;
+  }
+
+  /** Empty unless this node writes the backup; any thread. */
+  public Optional<BackupStatus> status() {
+    return Optional.ofNullable(term).map(BackupTerm::status);
+  }
+
+  private void endTerm() {
+    BackupTerm ended = term;
+    term = null;
+    if (ended != null) {
+      ended.stop();
+    }
+  }
+
+  @Override
+  public Future<?> stop() {
+    if (images != null) {
+      images.close();
+    }
+    endTerm();
+    return Future.succeededFuture();
+  }
+}

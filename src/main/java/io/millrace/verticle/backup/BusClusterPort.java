@@ -1,0 +1,290 @@
+package io.millrace.verticle.backup;
+
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.group.GroupReply;
+import io.millrace.model.group.GroupReply.Listed;
+import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupState;
+import io.millrace.model.group.GroupType;
+import io.millrace.model.group.ShareOffset;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordSlice;
+import io.millrace.tier.backup.Catalog.Position;
+import io.millrace.tier.backup.Catalog.SchemaEntry;
+import io.millrace.tier.backup.ClusterPort;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The cluster over the event bus, for as long as this node is its controller. */
+final class BusClusterPort implements ClusterPort {
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int GROUPS_AT_ONCE = 32;
+  private static final int FETCH_BYTES = 1 << 20;
+
+  private final Context context;
+  private final BackupEnvironment node;
+  private final Queue<Runnable> cancellations = new ConcurrentLinkedQueue<>();
+  private volatile boolean isClosed;
+
+  /**
+   * @param context that of the clients
+   */
+  BusClusterPort(Context context, BackupEnvironment node) {
+    this.context = context;
+    this.node = node;
+  }
+
+  @Override
+  public ClusterImage image() {
+    return node.metadata().image();
+  }
+
+  @Override
+  public void change(TierChange change) throws IOException {
+    call(
+        "change the metadata",
+        () -> node.metadata().execute(new ControllerCommand.ChangeTier(change)));
+  }
+
+  /**
+   * A node lists only the groups of coordinators that it knows to have. So each coordinator is
+   * asked first, and none may have moved by the end.
+   */
+  @Override
+  public List<Position> positions() throws IOException {
+    String action = "read the groups' offsets";
+    List<Integer> epochs = coordinatorEpochs();
+    if (epochs.isEmpty()) {
+      return List.of();
+    }
+    Map<Integer, Listed> probes = new HashMap<>();
+    for (int id = 0; probes.size() < epochs.size(); id++) {
+      String group = "backup-" + id;
+      probes.putIfAbsent(
+          InternalTopics.partitionOf(group, epochs.size()),
+          new Listed(group, "", GroupState.DEAD, GroupType.CLASSIC));
+    }
+    positionsOf(action, List.copyOf(probes.values()));
+    List<Listed> groups =
+        call(action, () -> node.groups().list(Set.of(), Set.of(), deadlineNanos()));
+    if (!epochs.equals(coordinatorEpochs())) {
+      throw new IOException("cannot " + action + ": a coordinator has moved");
+    }
+    return positionsOf(action, groups);
+  }
+
+  private List<Integer> coordinatorEpochs() {
+    return image().topic(InternalTopics.OFFSETS).stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .map(PartitionImage::leaderEpoch)
+        .toList();
+  }
+
+  private List<Position> positionsOf(String action, List<Listed> groups) throws IOException {
+    List<Position> all = new ArrayList<>();
+    for (int from = 0; from < groups.size(); from += GROUPS_AT_ONCE) {
+      List<Listed> some = groups.subList(from, Math.min(groups.size(), from + GROUPS_AT_ONCE));
+      call(action, () -> Future.all(some.stream().map(this::positionsOf).toList()))
+          .<List<Position>>list()
+          .forEach(all::addAll);
+    }
+    return all;
+  }
+
+  private Future<List<Position>> positionsOf(Listed listed) {
+    String group = listed.groupId();
+    if (listed.type() == GroupType.SHARE) {
+      return ask(new GroupRequest.DescribeShareOffsets(group))
+          .map(
+              reply ->
+                  reply.offsets().stream().flatMap(each -> ofQueue(group, each).stream()).toList());
+    }
+    return ask(new GroupRequest.FetchOffsets(group, null, GroupRequest.NO_GENERATION, null, false))
+        .map(
+            reply ->
+                reply.offsets().stream()
+                    .filter(each -> each.offset() >= 0)
+                    .map(
+                        each ->
+                            new Position(
+                                group,
+                                false,
+                                each.partition(),
+                                each.offset(),
+                                each.leaderEpoch(),
+                                each.metadata()))
+                    .toList());
+  }
+
+  private Optional<Position> ofQueue(String group, ShareOffset stored) {
+    return image()
+        .topic(stored.partition().topicId())
+        .map(topic -> new TopicPartition(topic.name(), stored.partition().partition()))
+        .map(
+            partition ->
+                new Position(group, true, partition, stored.progress().startOffset(), -1, ""));
+  }
+
+  /** A group that was deleted meanwhile has no offsets. */
+  private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
+    return node.groups()
+        .ask(request, deadlineNanos())
+        .answer()
+        .map(
+            reply -> {
+              if (reply.error().isError() && reply.error().code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+                throw new StreamException(reply.error().code(), reply.error().reason());
+              }
+              return reply;
+            });
+  }
+
+  @Override
+  public Map<PartitionId, Long> ends(List<PartitionId> partitions, Isolation isolation)
+      throws IOException {
+    List<OffsetsRequest.Entry> entries =
+        partitions.stream()
+            .map(id -> new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, isolation))
+            .toList();
+    List<OffsetResult> results =
+        call(
+                "read the partitions' ends",
+                () ->
+                    node.partitions()
+                        .offsets(new OffsetsRequest(entries, image().version(), deadlineNanos())))
+            .results();
+    Map<PartitionId, Long> ends = new HashMap<>();
+    for (int i = 0; i < partitions.size(); i++) {
+      if (results.get(i).error() == ErrorCode.NONE) {
+        ends.put(partitions.get(i), results.get(i).offset());
+      }
+    }
+    return ends;
+  }
+
+  @Override
+  public List<SchemaEntry> schemas() throws IOException {
+    TopicImage topic = image().topic(InternalTopics.SCHEMAS).orElse(null);
+    LastRecords records = new LastRecords(node.maxSchemaBytes());
+    for (long offset = 0, end = topic == null ? 0 : Long.MAX_VALUE;
+        topic != null && offset < end; ) {
+      ReadResult read = fetch(topic.partitionId(0), offset);
+      if (read.error() == ErrorCode.OFFSET_OUT_OF_RANGE && read.logStartOffset() > offset) {
+        offset = read.logStartOffset();
+      } else if (read.error() != ErrorCode.NONE) {
+        throw new IOException(
+            "cannot read %s: %s (%s)".formatted(topic.name(), read.reason(), read.error()));
+      } else {
+        end = Math.min(end, read.highWatermark());
+        // Without a slice, compaction has removed all records before the end.
+        offset = read.slice().isEmpty() ? end : records.take(read.slice().get(), offset);
+      }
+    }
+    return records.entries();
+  }
+
+  private ReadResult fetch(PartitionId partition, long offset) throws IOException {
+    CompletableFuture<ReadResult> result = new CompletableFuture<>();
+    List<FetchRequest.Entry> entries =
+        List.of(new FetchRequest.Entry(partition, offset, -1, FETCH_BYTES));
+    return await(
+        "read the schemas",
+        result,
+        () -> {
+          var unused =
+              node.partitions()
+                  .fetch(
+                      new FetchRequest(entries, 0, FETCH_BYTES, image().version(), deadlineNanos()),
+                      reply -> {
+                        if (!result.complete(reply.results().get(0))) {
+                          reply.results().get(0).slice().ifPresent(RecordSlice::release);
+                        }
+                      });
+        });
+  }
+
+  @Override
+  public void pause(long ms) throws IOException {
+    call("wait", () -> context.owner().timer(Math.max(1, ms)).map(true));
+  }
+
+  private long deadlineNanos() {
+    return node.time().monotonicNanos() + TIMEOUT_NANOS;
+  }
+
+  private <T> T call(String action, Supplier<Future<T>> request) throws IOException {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    return await(
+        action,
+        result,
+        () ->
+            Future.succeededFuture()
+                .compose(begun -> request.get())
+                .onSuccess(result::complete)
+                .onFailure(result::completeExceptionally));
+  }
+
+  /** Sends a request on the context, and waits for its result or for {@link #close}. */
+  private <T> T await(String action, CompletableFuture<T> result, Runnable send)
+      throws IOException {
+    Runnable cancel = () -> result.cancel(false);
+    cancellations.add(cancel);
+    try {
+      if (isClosed) {
+        cancel.run();
+      } else {
+        context.runOnContext(now -> send.run());
+      }
+      return result.get();
+    } catch (ExecutionException e) {
+      throw new IOException(
+          "cannot %s: %s".formatted(action, Objects.requireNonNull(e.getCause()).getMessage()), e);
+    } catch (CancellationException e) {
+      throw new IOException("this node no longer writes the backup", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the backup was interrupted");
+    } finally {
+      cancellations.remove(cancel);
+    }
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Fails the calls that wait, and all later ones. */
+  void close() {
+    isClosed = true;
+    cancellations.forEach(Runnable::run);
+  }
+}
