@@ -47,6 +47,7 @@ public record Mutant(String name, String source, String original, String mutated
           "io.millrace.bus.",
           "io.millrace.log.",
           "io.millrace.partition.",
+          "io.millrace.tier.",
           "io.millrace.replication.",
           "io.millrace.metadata.",
           "io.millrace.model.transaction.",

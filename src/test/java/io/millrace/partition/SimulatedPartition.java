@@ -14,6 +14,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.ProducerTransaction;
 import io.millrace.record.BatchHeader;
@@ -22,6 +23,7 @@ import io.millrace.record.RecordSlice;
 import io.millrace.replication.IsrProposal;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
+import io.millrace.tier.ShardTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -144,6 +146,67 @@ public final class SimulatedPartition {
     return new SimulatedKeys(partition, node);
   }
 
+  /** The way of a tiered replica to the controller. */
+  public interface Commits {
+    boolean ownsStore();
+
+    void commit(int leaderEpoch, TierPointer next, Consumer<ErrorCode> whenAnswered);
+  }
+
+  /** Makes it a replica of a tiered topic. */
+  public void attach(ShardTier shard, Commits controller) {
+    partition
+        .tier()
+        .attach(
+            new TierHost() {
+              @Override
+              public ShardTier shard() {
+                return shard;
+              }
+
+              @Override
+              public boolean ownsStore() {
+                return controller.ownsStore();
+              }
+
+              @Override
+              public boolean isCompacting() {
+                return false;
+              }
+
+              @Override
+              public void commit(
+                  int leaderEpoch, TierPointer next, Consumer<ErrorCode> whenAnswered) {
+                controller.commit(leaderEpoch, next, whenAnswered);
+              }
+
+              @Override
+              public void truncate(FollowerAction.Truncate truncation, Runnable whenDone) {
+                throw new AssertionError("ElectedHasAllThatIsUploaded: node " + node.self());
+              }
+
+              @Override
+              public void delete(LogTask<?> deletion) {
+                run(deletion);
+              }
+
+              @Override
+              public void onChanged() {}
+            });
+  }
+
+  public void follow(Optional<TierPointer> pointer) {
+    partition.tier().follow(pointer);
+  }
+
+  /** Lets a tiered replica do what is due with the store, and with its local records if it may. */
+  public void tier(boolean deletes) {
+    partition.tier().proceed();
+    if (deletes && !partition.replication().isTruncating()) {
+      run(partition.enforceRetention());
+    }
+  }
+
   public void follow(PartitionImage image) {
     partition.follow(image, settings);
     fetch();
@@ -244,7 +307,7 @@ public final class SimulatedPartition {
     disk.highWatermark = partition.progress().highWatermark();
   }
 
-  static <T> T run(LogTask<T> task) {
+  public static <T> T run(LogTask<T> task) {
     try {
       return task.run();
     } catch (IOException e) {
@@ -337,12 +400,16 @@ public final class SimulatedPartition {
   public void read(long offset) {
     boolean leads = partition.leading() != null;
     PartitionRead read = partition.reader().read(offset, -1, 3_000, true);
-    if (read instanceof PartitionRead.Ready ready && ready.result().slice().isPresent()) {
+    ReadResult result =
+        read instanceof PartitionRead.Cold cold
+            ? partition.reader().finishRead(run(cold.task()))
+            : ((PartitionRead.Ready) read).result();
+    if (result.slice().isPresent()) {
       if (leads) {
         node.requireLead(partition.leaderEpoch(), "serves a read");
       }
       check();
-      ByteBuffer all = ByteBuffer.wrap(bytes(ready.result().slice().get()));
+      ByteBuffer all = ByteBuffer.wrap(bytes(result.slice().get()));
       for (int at = 0; at < all.limit(); at += BatchHeader.sizeBytes(all, at)) {
         byte[] one = new byte[BatchHeader.sizeBytes(all, at)];
         all.get(at, one);
@@ -365,11 +432,13 @@ public final class SimulatedPartition {
 
   /** A consumer that wants committed data only reads from somewhere. */
   public void readCommitted(long offset, TransactionHistory transactions) {
-    if (partition.reader().readCommitted(offset, -1, 3_000, true)
-        instanceof PartitionRead.Ready read) {
-      byte[] found = read.result().slice().map(SimulatedPartition::bytes).orElse(new byte[0]);
-      transactions.onRead(ByteBuffer.wrap(found), read.result());
-    }
+    PartitionRead read = partition.reader().readCommitted(offset, -1, 3_000, true);
+    ReadResult result =
+        read instanceof PartitionRead.Cold cold
+            ? partition.reader().finishCommitted(run(cold.task()))
+            : ((PartitionRead.Ready) read).result();
+    byte[] found = result.slice().map(SimulatedPartition::bytes).orElse(new byte[0]);
+    transactions.onRead(ByteBuffer.wrap(found), result);
   }
 
   /** Looks at what this replica believes; to be called after each event of its node. */

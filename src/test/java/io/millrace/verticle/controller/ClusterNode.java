@@ -13,7 +13,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
-import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
@@ -414,7 +413,9 @@ final class ClusterNode {
       for (TopicImage topic : image.topics()) {
         for (PartitionImage partition : topic.partitions()) {
           PartitionId id = topic.partitionId(partition.partition());
-          partitions.computeIfAbsent(id, none -> open(id, topic.name())).follow(partition);
+          SimulatedPartition replica = partitions.computeIfAbsent(id, none -> open(id, topic));
+          replica.follow(image.tier(id));
+          replica.follow(partition);
           if (world.counter() != null && !topic.isInternal()) {
             keys.computeIfAbsent(id, none -> partitions.get(id).indexKeys());
           }
@@ -426,14 +427,20 @@ final class ClusterNode {
       broker.onImageApplied(image);
     }
 
-    private SimulatedPartition open(PartitionId id, TopicName topic) {
-      return new SimulatedPartition(
-          id,
-          new TopicPartition(topic, id.partition()),
-          new Replica(this, id),
-          disk(id),
-          world.topicSettings(),
-          world.history(id));
+    private SimulatedPartition open(PartitionId id, TopicImage topic) {
+      ClusterTiers tiers = topic.isInternal() ? null : world.tiers();
+      SimulatedPartition partition =
+          new SimulatedPartition(
+              id,
+              new TopicPartition(topic.name(), id.partition()),
+              new Replica(this, id),
+              disk(id),
+              world.topicSettings().with(tiers == null ? Map.of() : ClusterTiers.TOPIC),
+              world.history(id));
+      if (tiers != null) {
+        tiers.attach(id, partition, new Replica(this, id), controller, () -> followed);
+      }
+      return partition;
     }
 
     private void tick() {

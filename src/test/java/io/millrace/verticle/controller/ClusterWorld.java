@@ -77,7 +77,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private final long[] digestsForMs = new long[NODES];
   private final SimulatedNetwork network;
   private final SimulatedMetadataLog log;
-  private final SettingValues settings = BrokerSettings.of(Map.of());
+  private final SettingValues settings = BrokerSettings.of(Map.of("remote.storage.url", "/remote"));
   private final SettingValues topicSettings;
   private final Map<NodeId, ClusterNode> nodes = new TreeMap<>((a, b) -> a.value() - b.value());
   private final Map<PartitionId, ReplicationHistory> histories = new HashMap<>();
@@ -87,6 +87,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   private final Set<Long> producerIds = new HashSet<>();
   private final @Nullable ClusterTransactions transactions;
   private @Nullable ClusterCounter counter;
+  private @Nullable ClusterTiers tiers;
   private int down;
   private boolean vulnerable;
   private boolean healing;
@@ -190,6 +191,16 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   /** Null in a world without one. */
   @Nullable ClusterCounter counter() {
     return counter;
+  }
+
+  /** Makes its topic tiered; before it runs. */
+  ClusterTiers addTiers() {
+    tiers = new ClusterTiers(this);
+    return tiers;
+  }
+
+  @Nullable ClusterTiers tiers() {
+    return tiers;
   }
 
   long acknowledged() {
@@ -368,6 +379,9 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     if (counter != null) {
       counter.begin(topic.partitionId(0));
     }
+    if (tiers != null) {
+      tiers.begin(topic, List.copyOf(nodes.values()), () -> healing);
+    }
     every(50, this::readSomewhere);
     time.after(time.between(500, 3_000), this::nextFault);
     time.run(FAULTS_MS * SimulatedTime.MS);
@@ -398,7 +412,7 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
     return random.nextInt(3) == 0 ? 2_500 : 5 + random.nextInt(400);
   }
 
-  private void every(long ms, Runnable what) {
+  void every(long ms, Runnable what) {
     after(
         ms,
         () -> {
@@ -643,6 +657,9 @@ final class ClusterWorld implements SimulatedMetadataLog.World {
   }
 
   private void onCommit(MetadataState before, MetadataState now) {
+    if (tiers != null) {
+      tiers.onCommit(before.cluster(), now.cluster());
+    }
     for (BrokerImage broker : now.cluster().brokers()) {
       boolean isFenced =
           broker.fenced()
