@@ -14,10 +14,13 @@ import java.util.stream.Stream;
 /** The features of one topic, and the ways in which it is written and read. */
 record Case(long seed, int number, Set<Row> rows, Way writer, Way reader) {
   private static final int CANDIDATES = 40;
+  private static final List<Set<Row>> FIXED =
+      List.of(EnumSet.allOf(Row.class), EnumSet.complementOf(EnumSet.of(Row.COMPACTION, Row.KEYS)));
 
   /**
    * Draws cases that cover every pair: each writer with each reader, and each row, on and off, with
-   * each of them and with each other row. The first case has all rows on.
+   * each of them and with each other row. The first case has all rows on, and the second all that
+   * leave records only in the object store.
    */
   static List<Case> covering(long seed) {
     Random random = Seeds.random(seed);
@@ -38,7 +41,7 @@ record Case(long seed, int number, Set<Row> rows, Way writer, Way reader) {
       int number = cases.size();
       List<Way> both = ways.get(number % ways.size());
       Case best =
-          Stream.generate(() -> number == 0 ? EnumSet.allOf(Row.class) : someRows(random))
+          Stream.generate(() -> number < FIXED.size() ? FIXED.get(number) : someRows(random))
               .limit(CANDIDATES)
               .map(rows -> new Case(seed, number, rows, both.get(0), both.get(1)))
               .max(Comparator.comparingLong(each -> each.countOf(uncovered)))

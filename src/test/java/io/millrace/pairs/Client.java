@@ -21,21 +21,26 @@ abstract class Client implements AutoCloseable {
    *
    * @param offset the start; -1 for the first record that exists, or {@link #TABLE}
    * @param last if above 0, the start is so many records before the end
+   * @param fromMs if above 0, the start is the first record that is not older
    */
-  record Read(int partition, long offset, int last, boolean committed, Filter filter) {
+  record Read(int partition, long offset, int last, boolean committed, Filter filter, long fromMs) {
     static final long TABLE = -2;
 
     Read(int partition, long offset, int last, boolean committed) {
-      this(partition, offset, last, committed, Filter.NONE);
+      this(partition, offset, last, committed, Filter.NONE, 0);
     }
 
     Read with(Filter other) {
-      return new Read(partition, offset, last, committed, other);
+      return new Read(partition, offset, last, committed, other, fromMs);
+    }
+
+    Read since(long timestampMs) {
+      return new Read(partition, offset, last, committed, filter, timestampMs);
     }
 
     /** The start as URLs and commands have it. */
     String from() {
-      String first = offset == TABLE ? "table" : "earliest";
+      String first = fromMs > 0 ? "timestamp:" + fromMs : offset == TABLE ? "table" : "earliest";
       return last > 0 ? "last:" + last : offset < 0 ? first : Long.toString(offset);
     }
 

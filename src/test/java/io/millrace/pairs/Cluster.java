@@ -44,6 +44,7 @@ final class Cluster implements AutoCloseable {
           // Background work and reports come at once.
           Map.entry("log.checkpoint.interval.ms", "200"),
           Map.entry("log.retention.check.interval.ms", "200"),
+          Map.entry("remote.upload.interval.ms", "500"),
           Map.entry("log.cleaner.backoff.ms", "200"),
           Map.entry("log.cleaner.dedupe.buffer.size", "65536"),
           Map.entry("group.initial.rebalance.delay.ms", "0"),
@@ -101,6 +102,7 @@ final class Cluster implements AutoCloseable {
   private Map<String, String> settings(int node, List<Integer> ports) {
     Map<String, String> settings = SettingPairs.ofBroker(data(node));
     settings.putAll(SETTINGS);
+    settings.put("remote.storage.url", folder.resolve("remote").toString());
     settings.put("link.config.dir", folder.toString());
     for (Listener listener : List.of(Listener.TCP, Listener.HTTP, Listener.KAFKA)) {
       settings.put(listener.port().name(), Integer.toString(FreePorts.next()));

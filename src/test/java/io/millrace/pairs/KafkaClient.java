@@ -99,6 +99,10 @@ final class KafkaClient extends Client {
       consumer.assign(List.of(partition));
       if (read.offset() >= 0) {
         consumer.seek(partition, read.offset());
+      } else if (read.fromMs() > 0) {
+        consumer.seek(
+            partition,
+            consumer.offsetsForTimes(Map.of(partition, read.fromMs())).get(partition).offset());
       }
       return toEnd(consumer, List.of(partition));
     }

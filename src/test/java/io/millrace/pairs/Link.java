@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.pairs.Way.Can;
 import io.vertx.core.json.JsonObject;
@@ -43,9 +44,13 @@ final class Link {
             .put("schemas", "false")
             .put("replication.factor", trial.has(Row.REPLICAS) ? "3" : "1");
     JsonObject overrides = new JsonObject();
-    trial
-        .given(TopicSettings.MIN_INSYNC_REPLICAS)
-        .ifPresent(count -> overrides.put(TopicSettings.MIN_INSYNC_REPLICAS.name(), count));
+    for (Setting<?> own :
+        List.of(
+            TopicSettings.MIN_INSYNC_REPLICAS,
+            TopicSettings.REMOTE_STORAGE_ENABLE,
+            TopicSettings.LOCAL_RETENTION_BYTES)) {
+      trial.given(own).ifPresent(value -> overrides.put(own.name(), value));
+    }
     http().send("PUT", path, JsonObject.of("settings", settings, "overrides", overrides));
     awaitCopied();
   }

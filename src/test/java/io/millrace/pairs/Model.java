@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ final class Model {
   private final List<Entry> log = new ArrayList<>();
   private final Set<Long> compacted = new HashSet<>();
   private long start;
+  private boolean hasHistory;
 
   /** The fate of a write. */
   enum Outcome {
@@ -79,6 +81,15 @@ final class Model {
       }
     }
     return compacted.size();
+  }
+
+  /** Notes that only the object store has some of the records. */
+  void dropLocalRecords() {
+    hasHistory = true;
+  }
+
+  boolean hasHistory() {
+    return hasHistory;
   }
 
   boolean isCompacted() {
@@ -145,9 +156,16 @@ final class Model {
 
   /**
    * The timestamps by which the age of a lag may be measured: that of the first unread record, and
-   * those that compaction has removed before it, whose batch may remain.
+   * those that compaction has removed before it, whose batch may remain. In the object store it is
+   * estimated from those of other records.
    */
   LongStream firstUnreadMs(long position) {
+    if (hasHistory) {
+      return log.stream()
+          .map(Entry::message)
+          .filter(Objects::nonNull)
+          .mapToLong(Message::timestampMs);
+    }
     long first = read(position, readsCommitted(position)).get(0).offset();
     return written(position, first + 1)
         .filter(each -> each.offset() == first || compacted.contains(each.offset()))

@@ -43,11 +43,19 @@ final class RequestClient extends Client {
     return firstOffset(Http.objects(answer, "topics").get(0));
   }
 
+  /** Only a search begins at a time; it finds committed records. */
+  private String offsetAt(Read read) throws IOException {
+    String path =
+        "/v1/topics/%s/find?partition=%s&from=%s&limit=1"
+            .formatted(topic, read.partition(), read.from());
+    return Http.objects(login.http().get(path), "records").get(0).getString("offset");
+  }
+
   /** Reads in pages that end within batches. */
   @Override
   List<Stored> read(Read read) throws IOException {
     List<Stored> records = new ArrayList<>();
-    String next = read.from();
+    String next = read.fromMs() > 0 ? offsetAt(read) : read.from();
     String asked = "";
     while (!next.equals(asked)) {
       asked = next;

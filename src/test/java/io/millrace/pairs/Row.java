@@ -246,10 +246,10 @@ enum Row {
       for (Model model : trial.models()) {
         if (trial.isPromoted()) {
           // The source's record of the future would keep all that follows it.
-          trial.roll(model, UnaryOperator.identity());
+          trial.roll(model, first -> new Tiers(trial).inNextObject(model, first));
           trial.deleteBefore(model, model.end() - 1);
         }
-        trial.roll(model, first -> first.at(futureMs));
+        trial.roll(model, first -> new Tiers(trial).inNextObject(model, first.at(futureMs)));
         model.deleteBefore(model.end() - 1);
       }
       trial.link().ifPresent(Link::awaitCopied);
@@ -294,6 +294,22 @@ enum Row {
         assertThat(model.compact(keepsTombstones)).isPositive();
       }
       trial.awaitRecords();
+    }
+  },
+
+  /** It finishes before a transaction is left open, which holds uploads back. */
+  TIERS(
+      Feature.TIERED_STORAGE,
+      TopicSettings.REMOTE_STORAGE_ENABLE,
+      TopicSettings.LOCAL_RETENTION_BYTES) {
+    @Override
+    void prepare(Trial trial) {
+      new Tiers(trial).enable();
+    }
+
+    @Override
+    void finish(Trial trial) throws Exception {
+      new Tiers(trial).dropLocalRecords();
     }
   },
 

@@ -77,6 +77,8 @@ final class TcpClient extends Client {
     StartPosition start = StartPosition.earliest();
     if (read.last() > 0) {
       start = StartPosition.last(read.last());
+    } else if (read.fromMs() > 0) {
+      start = StartPosition.timestamp(read.fromMs());
     } else if (read.offset() == Read.TABLE) {
       start = StartPosition.table();
     } else if (read.offset() >= 0) {

@@ -132,6 +132,9 @@ final class Trial implements AutoCloseable {
     for (Model model : models) {
       checkReads(model);
     }
+    if (models.get(0).hasHistory()) {
+      new Tiers(this).check(someModel());
+    }
     if (has(Row.FILTERS)) {
       new Filters(this).check();
     }

@@ -72,6 +72,8 @@ final class WebSocketClient extends Client {
         subscription(read.filter()).put("partitions", JsonArray.of(read.partition()));
     if (read.last() > 0) {
       subscription.put("start", "last").put("lastRecords", read.last());
+    } else if (read.fromMs() > 0) {
+      subscription.put("start", "timestamp").put("timestampMs", Long.toString(read.fromMs()));
     } else if (read.offset() == Read.TABLE) {
       subscription.put("start", "table");
     } else if (read.offset() >= 0) {

@@ -1,0 +1,91 @@
+package io.millrace.pairs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.pairs.Client.Read;
+import io.millrace.pairs.Message.Stored;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+
+/** The object store of a {@link Trial}, and the reads of what only it has. */
+record Tiers(Trial trial) {
+  /** A key index needs all records on the nodes. */
+  boolean isPossible() {
+    return trial.has(Row.COMPACTION) || !trial.has(Row.KEYS);
+  }
+
+  void enable() {
+    if (isPossible()) {
+      trial.set(TopicSettings.REMOTE_STORAGE_ENABLE, true);
+      trial.set(TopicSettings.LOCAL_RETENTION_BYTES, 0);
+    }
+  }
+
+  /** Makes the next record begin an object, if the topic is tiered, and returns it. */
+  Message inNextObject(Model model, Message next) {
+    if (trial.has(Row.TIERS) && isPossible()) {
+      await(model, OffsetSpec.earliestPendingUpload(), model.end());
+    }
+    return next;
+  }
+
+  /** Leaves only one record of each partition on the nodes, unless the topic is compacted. */
+  void dropLocalRecords() throws Exception {
+    if (!isPossible()) {
+      Trial.assertRefused(
+          () -> trial.alter(TopicSettings.REMOTE_STORAGE_ENABLE, true), ErrorCode.INVALID_CONFIG);
+      return;
+    }
+    for (Model model : trial.has(Row.COMPACTION) ? List.<Model>of() : trial.models()) {
+      trial.roll(model, UnaryOperator.identity());
+      model.dropLocalRecords();
+    }
+    for (Model model : trial.models()) {
+      await(model, OffsetSpec.latestTiered(), model.end() - 1);
+      await(
+          model, OffsetSpec.earliestLocal(), model.hasHistory() ? model.end() - 1 : model.start());
+    }
+  }
+
+  private void await(Model model, OffsetSpec which, long offset) {
+    TopicPartition partition = trial.partition(model);
+    Trial.eventually(
+        () ->
+            assertThat(
+                    trial
+                        .cluster()
+                        .kafka()
+                        .listOffsets(Map.of(partition, which))
+                        .partitionResult(partition)
+                        .get()
+                        .offset())
+                .as(which.getClass().getSimpleName())
+                .isEqualTo(offset));
+  }
+
+  /** Reads a partition with history in every way: by offset, committed or not, and by time. */
+  void check(Model model) throws Exception {
+    List<Stored> committed = model.read(0, true);
+    long timeMs =
+        committed.get((int) trial.between(0, committed.size() - 1)).message().timestampMs();
+    Read all = new Read(model.partition(), model.start(), 0, false);
+    Read byTime = new Read(model.partition(), -1, 0, true).since(timeMs);
+    long first =
+        model.read(0, false).stream()
+            .filter(each -> each.message().timestampMs() >= timeMs)
+            .findFirst()
+            .orElseThrow()
+            .offset();
+    for (Way way : Way.values()) {
+      try (Client reader = way.open(trial, trial.reader().login)) {
+        assertThat(reader.read(all)).as("%s %s", way, all).isEqualTo(model.read(0, false));
+        assertThat(reader.read(byTime)).as("%s %s", way, byTime).isEqualTo(model.read(first, true));
+      }
+    }
+  }
+}
