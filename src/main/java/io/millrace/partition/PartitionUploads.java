@@ -49,6 +49,7 @@ final class PartitionUploads {
   private final long firstOwnOffset;
 
   private boolean isBusy;
+  private boolean wasCheckLast;
   private boolean isRaisingStart;
   private long wantedStart;
   private boolean isUntidy;
@@ -121,12 +122,16 @@ final class PartitionUploads {
     return hasNewRecords() || backoff.failure() != null || wantedStart() > pointer().startOffset();
   }
 
+  /** Checks and rounds alternate if both are always due. */
   private void beginNext() {
+    boolean wantsRound = host.ownsStore() && (isRoundDue() || (isUntidy && !hasNewRecords()));
     if (uncommitted != null) {
       commit(uncommitted);
-    } else if (isCheckDue()) {
+    } else if (isCheckDue() && !(wantsRound && wasCheckLast)) {
+      wasCheckLast = true;
       check();
-    } else if (host.ownsStore() && (isRoundDue() || (isUntidy && !hasNewRecords()))) {
+    } else if (wantsRound) {
+      wasCheckLast = false;
       beginRound();
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.record.ReadResult;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.Manifests;
@@ -14,6 +15,7 @@ import io.millrace.tier.TierStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +71,28 @@ class TieredLeaderTest {
     assertThat(world.replicas).allMatch(each -> each.values(false).equals(values("r", 0, 50)));
     assertThat(world.leader().partition.tier().status())
         .contains(new TierStatus.Upload(status.name(), 0, 0, status.lagBytes(), ""));
+  }
+
+  @Test
+  void shouldUploadAlsoIfRetentionIsAlwaysDue() {
+    // given
+    writeAndUpload(1);
+    world
+        .leader()
+        .shard
+        .onSettings(
+            BrokerSettings.of(
+                Map.of(
+                    "log.retention.check.interval.ms",
+                    "100",
+                    "remote.upload.interval.ms",
+                    "1000")));
+
+    // when
+    writeAndUpload(1);
+
+    // then
+    assertThat(world.pointer.endOffset()).isEqualTo(2);
   }
 
   @Test
