@@ -1,5 +1,6 @@
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 
 /** Times in nanoseconds, as many as are put in; one thread at a time. */
 final class Latencies {
@@ -17,6 +18,14 @@ final class Latencies {
     for (int i = 0; i < others.count; i++) {
       add(others.nanos[i]);
     }
+  }
+
+  /** Those from one position up to another, in the order in which they were put in. */
+  Latencies range(int first, int end) {
+    Objects.checkFromToIndex(first, end, count);
+    Latencies range = new Latencies();
+    Arrays.stream(nanos, first, end).forEach(range::add);
+    return range;
   }
 
   int count() {

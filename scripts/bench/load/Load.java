@@ -33,6 +33,9 @@ final class Load {
       ready HOST PORT                                  reads when a broker was started (ms since 1970), waits for it
       transactions BOOTSTRAP TOPIC PARTITIONS SECONDS SIZE  records in transactions of 100 ms
       failover BOOTSTRAP TOPIC SECONDS                 one record at a time; the longest times between two answers
+      history BOOTSTRAP TOPIC fill MB LOCAL_MB | move NODE | uploaded | verify   a tiered topic of one partition
+      replay BOOTSTRAP TOPIC METRICS=PID STORE=PID BUCKETS CASE WARM_UP SECONDS ROUNDS   phases with and without a replay of it
+      tail BOOTSTRAP TOPIC RATE MAX_SECONDS            records at a rate; their latencies in the phases that stdin names
       profile FILE...                                  where the time of collapsed stacks went, as Markdown
       table FILE...                                    medians, ranges and ratios of results, as Markdown
       """;
@@ -77,6 +80,11 @@ final class Load {
       case "connections" -> Connections.hold(args[1], number(args[2]));
       case "ready" -> Ready.await(args[1], number(args[2]));
       case "failover" -> Failover.run(args[1], args[2], number(args[3]));
+      case "history" -> History.run(args[1], args[2], List.of(args).subList(3, args.length));
+      case "replay" ->
+          new Replay(args[1], args[2], args[3], args[4], Path.of(args[5]))
+              .run(args[6], number(args[7]), number(args[8]), number(args[9]));
+      case "tail" -> Tail.run(args[1], args[2], number(args[3]), number(args[4]));
       case "profile" -> Profile.print(List.of(args).subList(1, args.length));
       case "table" -> Table.print(List.of(args).subList(1, args.length));
       default -> {
