@@ -70,6 +70,16 @@ final class PartitionUploads {
     this.folder = folder();
     this.backoff = new Backoff(shard.node());
     this.firstOwnOffset = partition.tier().pointer().map(TierPointer::endOffset).orElse(0L);
+    if (partition.tier().startOffset() < firstOwnOffset
+        && firstOwnOffset < log.startOffset()
+        && !partition.isCompacted()) {
+      LOG.warn(
+          "neither the object store's pointer nor the log has these offsets, so readers skip them: topic={} partition={} fromOffset={} toOffset={}",
+          partition.name().topic(),
+          partition.name().partition(),
+          firstOwnOffset,
+          log.startOffset() - 1);
+    }
   }
 
   private Optional<String> folder() {
@@ -286,7 +296,7 @@ final class PartitionUploads {
             waitingSinceNanos = takenWholeNanos;
             onSucceeded();
             return;
-          } else if (!error.retriable()) {
+          } else if (error == ErrorCode.INVALID_UPDATE_VERSION || !error.retriable()) {
             uncommitted = null;
             checkedNanos = OptionalLong.empty();
           }
@@ -310,7 +320,8 @@ final class PartitionUploads {
           partition.name().partition(),
           failure.getMessage());
     }
-    isOutdated |= DamagedObjectException.isLasting(failure);
+    // A missing object proves nothing: this node may look into another store than the others.
+    isOutdated |= failure instanceof DamagedObjectException;
     backoff.onFailed(failure);
     partition.changed();
   }

@@ -3,10 +3,14 @@ package io.millrace.partition;
 import static io.millrace.partition.TieredReplicas.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.PartitionLog;
+import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
+import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.image.TierPointer;
 import io.millrace.record.ReadResult;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.Manifests;
@@ -92,6 +96,29 @@ class TieredLeaderTest {
     writeAndUpload(1);
 
     // then
+    assertThat(world.pointer.endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void shouldBeginAnotherRoundIfAnEarlierCommitOvertakesItsOwn() {
+    // given
+    writeAndUpload(1);
+    TierPointer first = world.pointer;
+    world.store.after(
+        request -> {
+          world.store.after(InMemoryStore.Hook.NONE);
+          world.commit(
+              world.image.leaderEpoch(),
+              new TierPointer(
+                  first.folder(), 2, first.manifest(), 0, 1, first.lastEpoch(), first.sizeBytes()));
+        });
+
+    // when
+    writeAndUpload(1);
+    world.upload();
+
+    // then
+    assertThat(world.pointer.round()).isEqualTo(3);
     assertThat(world.pointer.endOffset()).isEqualTo(2);
   }
 
@@ -367,18 +394,45 @@ class TieredLeaderTest {
     assertThat(reachable(".records")).hasSize(260);
   }
 
-  @Test
-  void shouldUploadAllAgainIfTheManifestIsLostAndTheLogIsWhole() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldUploadAWholeLogAgainIfItsManifestIsDamagedButNotIfItIsMissing(boolean isMissing) {
     // given
     world.set("local.retention.bytes", "-2");
     writeAndUpload(20);
+    String manifest = world.pointer.manifest();
 
     // when
-    world.store.objects().clear();
+    world.store.objects().compute(manifest, (name, bytes) -> isMissing ? null : new byte[9]);
     world.elect(1, 0, 2);
-    world.upload();
+    writeAndUpload(1);
 
     // then
-    assertThat(TestTiers.blocks(world.store, world.pointer).get(0).batches()).hasSize(20);
+    assertThat(world.pointer.endOffset()).isEqualTo(isMissing ? 20 : 21);
+    assertThat(world.leader().partition.tier().status().orElseThrow().problem().contains(manifest))
+        .isEqualTo(isMissing);
+  }
+
+  @Test
+  void shouldEndARoundThatIsFarBehindAtAClosedSegmentWithItsProducers() {
+    // given
+    world.ownsStore = false;
+    world.node(2).isCutOff = true;
+    world.elect(0, 1);
+    world.append(world.batch(TestBatches.from(7, 0, 0), "r"), AppendOrigin.CLIENT);
+    world.write(40, "r");
+    world.append(world.batch(TestBatches.from(8, 0, 0), "r"), AppendOrigin.CLIENT);
+    world.tick();
+
+    // when
+    PartitionLog.UploadPoint point = world.leader().log.uploadPoint(0, 1_500);
+
+    // then
+    assertThat(point.offset()).isEqualTo(world.leader().log.segments().get(2).baseOffset());
+    assertThat(point.lastEpoch()).isEqualTo(world.image.leaderEpoch());
+    PartitionLog other = world.node(2).log;
+    SimulatedPartition.run(
+        other.startOverAt(point.offset(), SimulatedPartition.run(point.producers())));
+    assertThat(other.describe().producers()).map(ActiveProducer::producerId).containsExactly(7L);
   }
 }

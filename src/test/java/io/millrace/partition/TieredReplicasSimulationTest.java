@@ -2,7 +2,6 @@ package io.millrace.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.log.PartitionLog;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.BatchHeader;
@@ -53,8 +52,8 @@ class TieredReplicasSimulationTest {
     }
 
     private void onUploaded(TierPointer next) {
-      PartitionLog log = world.leader().log;
-      for (long offset = Math.max(log.startOffset(), world.pointer.endOffset());
+      for (long offset =
+              Math.max(world.leader().partition.tier().startOffset(), world.pointer.endOffset());
           offset < next.endOffset();
           offset++) {
         RecordSlice slice = world.leader().readOnce(offset, false).slice().orElseThrow();
