@@ -107,6 +107,7 @@ class DesignDocumentTest {
         "DESIGN.md",
         "CONTRIBUTING.md",
         "docs/design-notes.md",
+        "docs/reference/fault-tests.md",
         "docs/reference/raft-library.md",
         "docs/testing.md"
       })
