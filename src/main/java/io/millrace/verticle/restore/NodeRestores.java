@@ -10,7 +10,6 @@ import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
-import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.ObjectStore;
 import io.vertx.core.Context;
@@ -69,13 +68,10 @@ public final class NodeRestores {
 
       @Override
       public Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name) {
-        // A sweep may be deleting what only older catalogs name.
-        long keptSinceMs = time.wallClockMs() - settings.get(RemoteSettings.BACKUP_RETENTION_MS);
         return start(
             context,
             calls,
-            restore ->
-                new TopicRestore(restore, calls, store.get()).run(deleted, name, keptSinceMs));
+            restore -> new TopicRestore(restore, calls, store.get()).run(deleted, name));
       }
     };
   }

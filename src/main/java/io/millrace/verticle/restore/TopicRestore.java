@@ -35,10 +35,7 @@ final class TopicRestore {
     this.store = store;
   }
 
-  /**
-   * @param keptSinceMs the time of the oldest catalog that counts, unless it is the newest
-   */
-  RestoreReport run(TopicName deleted, TopicName name, long keptSinceMs) throws IOException {
+  RestoreReport run(TopicName deleted, TopicName name) throws IOException {
     ClusterImage image = calls.image();
     Set<String> released = image.tiers().releasedFolders();
     Optional<TopicImage> begun = image.topic(name);
@@ -56,20 +53,17 @@ final class TopicRestore {
     }
     List<Catalog.Id> ids = released.isEmpty() ? List.of() : Catalogs.list(store);
     for (Catalog.Id id : ids) {
-      if (id.timeMs() >= keptSinceMs || id.equals(ids.get(0))) {
-        Catalog catalog = Catalogs.read(store, id);
-        TopicImage old = catalog.image().topic(deleted).orElse(null);
-        List<String> folders = old == null ? List.of() : Restore.folders(catalog, old);
-        if (old != null
-            && !folders.isEmpty()
-            && released.containsAll(folders)
-            && !begun.map(TopicImage::id).equals(Optional.of(old.id()))) {
-          restore.topic(catalog, old, name, old.settings());
-          restore.positions(catalog);
-          Restore.inParts(folders)
-              .forEach(part -> calls.change(new TierChange.ForgetFolders(part)));
-          return restore.report(catalog, 0);
-        }
+      Catalog catalog = Catalogs.read(store, id);
+      TopicImage old = catalog.image().topic(deleted).orElse(null);
+      List<String> folders = old == null ? List.of() : Restore.folders(catalog, old);
+      if (old != null
+          && !folders.isEmpty()
+          && released.containsAll(folders)
+          && !begun.map(TopicImage::id).equals(Optional.of(old.id()))) {
+        restore.topic(catalog, old, name, old.settings());
+        restore.positions(catalog);
+        Restore.inParts(folders).forEach(part -> calls.change(new TierChange.ForgetFolders(part)));
+        return restore.report(catalog, 0);
       }
     }
     throw new StreamException(

@@ -1,0 +1,309 @@
+package io.millrace.cli;
+
+import static io.millrace.cli.CommandBroker.numbers;
+import static io.millrace.cli.CommandBroker.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.NioDisk;
+import io.millrace.model.image.TierPointer;
+import io.millrace.testing.Await;
+import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.Catalog;
+import io.millrace.tier.backup.Catalogs;
+import io.millrace.tier.directory.DirectoryStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores from the directory into which one broker writes its backups. */
+class RestoreIT {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 1);
+  private static final String TIERED = "remote.storage.enable=true";
+
+  @TempDir private static Path shared;
+  @TempDir private Path folder;
+  private static CommandBroker old;
+
+  @BeforeAll
+  static void fillBroker() throws Exception {
+    old =
+        broker(
+            shared.resolve("old"), shared.resolve("bucket"), "topic.defaults.retention.ms", "-1");
+    old.done("topic", "create", "orders", "--partitions", "2", "--config", TIERED);
+    old.done(
+        "topic",
+        "create",
+        "accounts",
+        "--partitions",
+        "1",
+        "--config",
+        TIERED,
+        "--config",
+        "cleanup.policy=compact");
+    old.done("topic", "create", "plain", "--partitions", "1", "--config", "retention.bytes=5000");
+    old.pass(utf8(numbers(0, 10)), "produce", "orders", "--partition", "1");
+    old.pass(utf8("ann:1\nbob:2\n"), "produce", "accounts", "--key-separator", ":");
+    old.pass(utf8(numbers(0, 3)), "produce", "plain");
+    old.done(
+        "group", "reset", "billing", "--topic", "orders", "--partitions", "1", "--to-offset", "7");
+    old.done("group", "reset", "billing", "--topic", "plain", "--to-offset", "2");
+    old.done(
+        "user",
+        "create",
+        "ann",
+        "--password-file",
+        Files.writeString(shared.resolve("password"), "secret").toString());
+    old.done("acl", "add", "ann", "read", "orders");
+    old.done("quota", "set", "--user", "ann", "producer_byte_rate=1048576");
+    old.done("config", "set", "num.partitions=5");
+    old.done("queue", "set", "jobs", "share.retry.backoff.ms=1234");
+    schema(
+        old,
+        "register",
+        "orders-value",
+        Files.writeString(shared.resolve("a.avsc"), "\"string\"").toString());
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", old.kafka()))) {
+      admin.alterShareGroupOffsets("jobs", Map.of(ORDERS, 4L)).all().get();
+    }
+    awaitBackup(shared.resolve("bucket"));
+  }
+
+  @AfterAll
+  static void stopBroker() {
+    old.close();
+  }
+
+  private static CommandBroker broker(Path data, Path bucket, String... more) {
+    Stream<String> usual =
+        Stream.of(
+            "remote.storage.url",
+            bucket.toString(),
+            "remote.upload.interval.ms",
+            "100",
+            "kafka.port",
+            "0",
+            "offsets.topic.num.partitions",
+            "1",
+            "share.coordinator.state.topic.num.partitions",
+            "1");
+    return new CommandBroker(data, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private static String schema(CommandBroker broker, String... words) {
+    List<String> command = new ArrayList<>(List.of("schema"));
+    command.addAll(List.of(words));
+    command.addAll(List.of("--registry", "http://" + broker.http() + "/registry"));
+    return new String(
+        TerminalRun.result(command.toArray(String[]::new)).succeeded(), StandardCharsets.UTF_8);
+  }
+
+  /** Waits for a backup that begins after this call, and for which no upload is late. */
+  private static void awaitBackup(Path bucket) throws IOException {
+    long nowMs = System.currentTimeMillis();
+    ObjectStore store = DirectoryStore.open(new NioDisk(), bucket, 1000, nowMs);
+    Await.until(
+        () -> {
+          List<Catalog.Id> ids = Catalogs.list(store);
+          Await.require(
+              ids.size() > 1
+                  && ids.get(1).timeMs() > nowMs
+                  && Catalogs.read(store, ids.get(0)).late().isEmpty(),
+              "no new backup among " + ids);
+          return ids;
+        });
+  }
+
+  /** A copy of the bucket, in which every catalog has its objects. */
+  private Path copyOfBucket() throws IOException {
+    Path bucket = folder.resolve("bucket");
+    ObjectStore from =
+        DirectoryStore.open(
+            new NioDisk(), shared.resolve("bucket"), 1000, System.currentTimeMillis());
+    ObjectStore to = DirectoryStore.open(new NioDisk(), bucket, 1000, System.currentTimeMillis());
+    List<String> names = new ArrayList<>(List.of(Catalogs.list(from).get(0).name()));
+    from.forEach("owners/", names::add);
+    from.forEach(TierPointer.FOLDERS, names::add);
+    for (String name : names) {
+      try (InputStream in = from.get(name)) {
+        to.put(name, ObjectStore.Content.of(in.readAllBytes()));
+      }
+    }
+    return bucket;
+  }
+
+  private static Map<String, Long> offsets(CommandBroker broker, String group) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.kafka()))) {
+      return admin
+          .listConsumerGroupOffsets(group)
+          .partitionsToOffsetAndMetadata()
+          .get()
+          .entrySet()
+          .stream()
+          .collect(
+              Collectors.toMap(each -> each.getKey().toString(), each -> each.getValue().offset()));
+    }
+  }
+
+  private static KafkaConsumer<String, String> member(CommandBroker broker) {
+    return new KafkaConsumer<>(
+        Map.of(
+            "bootstrap.servers",
+            broker.kafka(),
+            "group.id",
+            "billing",
+            "group.protocol",
+            "consumer",
+            "enable.auto.commit",
+            false,
+            "fetch.max.wait.ms",
+            20),
+        new StringDeserializer(),
+        new StringDeserializer());
+  }
+
+  /** Reads a partition, whose leader may still be downloading. */
+  private static void awaitValues(CommandBroker broker, String topic, String expected) {
+    Await.until(
+        () -> {
+          CommandResult read = broker.talk("consume", topic, "--format", "raw");
+          Await.require(read.out().equals(expected), read.out() + read.err());
+          return read;
+        });
+  }
+
+  @Test
+  void shouldRehearseBesideTheRunningBroker() throws Exception {
+    try (CommandBroker copy = broker(folder, shared.resolve("bucket"))) {
+      // when
+      String report = copy.done("cluster", "restore", "--read-only");
+
+      // then
+      assertThat(report)
+          .contains(
+              "read-only", "not tiered, and are empty: plain", "topic.defaults.retention.ms=-1");
+      awaitValues(copy, "orders", numbers(0, 10));
+      awaitValues(copy, "accounts", "1\n2\n");
+      assertThat(copy.done("topic", "describe", "plain")).contains("retention.bytes=5000");
+      assertThat(offsets(copy, "billing")).isEqualTo(Map.of("orders-1", 7L, "plain-0", 0L));
+      assertThat(copy.done("queue", "describe", "jobs"))
+          .contains("1234")
+          .isEqualTo(old.done("queue", "describe", "jobs"));
+      for (String kind : List.of("user", "acl", "quota")) {
+        assertThat(copy.done(kind, "list")).contains("ann").isEqualTo(old.done(kind, "list"));
+      }
+      assertThat(copy.done("config", "get", "num.partitions")).contains("5");
+      assertThat(schema(copy, "get", "orders-value")).contains("string");
+      assertThat(
+              schema(
+                  copy,
+                  "register",
+                  "other-value",
+                  Files.writeString(folder.resolve("b.avsc"), "\"long\"").toString()))
+          .contains("id 2");
+      assertThat(shared.resolve("bucket/owners/2")).doesNotExist();
+      copy.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "it is restored already");
+    }
+  }
+
+  @Test
+  void shouldContinueARestoreThatHasFailedAndTakeTheStoreOver() throws Exception {
+    // given
+    Path bucket = copyOfBucket();
+    try (CommandBroker small = broker(folder.resolve("new"), bucket, "max.partitions", "3")) {
+      small.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "max.partitions");
+      small
+          .talk("cluster", "restore", "--read-only")
+          .assertFailed(ExitCode.FAILED, "without --read-only is unfinished");
+    }
+
+    try (CommandBroker next = broker(folder.resolve("new"), bucket)) {
+      // when
+      next.done("cluster", "restore");
+      next.pass(utf8(numbers(10, 12)), "produce", "orders", "--partition", "1");
+      awaitBackup(bucket);
+      next.talk("topic", "restore", "orders")
+          .assertFailed(ExitCode.FAILED, "topic 'orders' exists");
+      next.done("topic", "delete", "orders");
+      next.done("topic", "create", "orders");
+      try (KafkaConsumer<String, String> member = member(next)) {
+        member.subscribe(List.of("plain"));
+        Await.until(
+            () -> {
+              member.poll(Duration.ofMillis(20));
+              Await.require(!member.assignment().isEmpty(), "the member has not joined");
+              return member;
+            });
+        next.talk("topic", "restore", "orders", "--as", "saved")
+            .assertFailed(ExitCode.FAILED, "groups that have members: billing");
+      }
+      String report = next.done("topic", "restore", "orders", "--as", "saved");
+
+      // then
+      assertThat(report).contains("topic saved, groups: 2");
+      awaitValues(next, "saved", numbers(0, 12));
+      assertThat(offsets(next, "billing")).containsEntry("saved-1", 7L);
+      assertThat(schema(next, "get", "orders-value")).contains("string");
+      assertThat(bucket.resolve("owners/2")).exists();
+      next.talk("topic", "restore", "orders", "--as", "again")
+          .assertFailed(ExitCode.FAILED, "no backup has records of a deleted topic 'orders'");
+    }
+  }
+
+  @Test
+  void shouldLetOnlyAnAdminRestoreAndKeepItsLogin() throws Exception {
+    // given
+    String admin = folder.resolve("admin.properties").toString();
+    String ann =
+        Files.writeString(
+                folder.resolve("ann.properties"),
+                "sasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=\"ann\" password=\"secret\";")
+            .toString();
+    broker(folder, shared.resolve("bucket"), "security.mode", "enforce").close();
+
+    try (CommandBroker open = broker(folder, shared.resolve("bucket"))) {
+      // when // then
+      open.talk("cluster", "restore", "--read-only")
+          .assertFailed(ExitCode.FAILED, "CLUSTER_AUTHORIZATION_FAILED");
+      open.done("cluster", "restore", "--read-only", "--login", admin);
+      assertThat(open.done("whoami", "--login", ann)).contains("ann");
+      assertThat(open.done("whoami", "--login", admin)).contains("admin");
+    }
+  }
+
+  @Test
+  void shouldRefuseWithoutTakingTheStore() throws Exception {
+    Path bucket = folder.resolve("bucket");
+    try (CommandBroker empty = broker(folder.resolve("new"), bucket)) {
+      // when // then
+      old.talk("cluster", "restore")
+          .assertFailed(ExitCode.FAILED, "only an empty cluster can be restored, and it has topic");
+      empty
+          .talk("cluster", "restore")
+          .assertFailed(ExitCode.FAILED, "there is no backup in " + bucket);
+      empty
+          .talk("topic", "restore", "orders", "--as", "_schemas")
+          .assertFailed(ExitCode.FAILED, "internal topic");
+      Files.writeString(
+          copyOfBucket().resolve("catalogs/000000001-999999999999999999-000000000000001"),
+          "damaged");
+      empty.talk("cluster", "restore").assertFailed(ExitCode.FAILED, "000000000000001 is damaged");
+      assertThat(bucket.resolve("owners/2")).doesNotExist();
+    }
+  }
+}
