@@ -875,3 +875,18 @@
 
 # Compaction starts when this fraction of the closed segments has not been compacted yet. [double, 0.0 to 1.0; live]
 #topic.defaults.min.cleanable.dirty.ratio: 0.5
+
+# Whether records are uploaded to the object store, as history and as a backup. [boolean, true or false; live]
+#topic.defaults.remote.storage.enable: false
+
+# How long uploaded segments also stay on the nodes; -1 for ever, -2 for retention.ms. [long, ms, -2 or more; live]
+#topic.defaults.local.retention.ms: -2
+
+# Uploaded segments leave a node while a partition is larger there; -1 for no limit, -2 for retention.bytes. [long, bytes, -2 or more; live]
+#topic.defaults.local.retention.bytes: -2
+
+# Whether uploads are stopped; what is uploaded stays readable. [boolean, true or false; live]
+#topic.defaults.remote.log.copy.disable: false
+
+# Whether remote.storage.enable may be turned off, which deletes the records that only the object store has. [boolean, true or false; live]
+#topic.defaults.remote.log.delete.on.disable: false
