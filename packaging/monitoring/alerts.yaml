@@ -105,6 +105,39 @@ groups:
         annotations:
           summary: "Link {{ $labels.link }} is behind its source or fails, or a mirror of it has stopped"
           description: "A failover now would lose records. 'millrace link describe {{ $labels.link }}' names the cause."
+      - alert: MillraceObjectStoreFails
+        expr: millrace_remote_failing_seconds > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not been able to use the object store for {{ $value | humanizeDuration }}"
+          description: "History may be unreadable, and disks fill up. 'millrace why' names the cause."
+      - alert: MillraceUploadsLate
+        expr: millrace_remote_upload_lag_seconds > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Records on {{ $labels.instance }} have waited {{ $value | humanizeDuration }} for their upload"
+          description: "They are in no backup. The limit is three times the default of remote.upload.interval.ms."
+      - alert: MillraceDiskFillsWithoutUploads
+        expr: millrace_remote_disk_full_seconds < 4 * 3600
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full in about {{ $value | humanizeDuration }}"
+          description: "Its uploads are late, and nothing is deleted before its upload. 'millrace why' names the cause."
+      - alert: MillraceBackupBehind
+        expr: max(millrace_remote_backup_age_seconds) > 1200 or max(millrace_remote_backup_late_partitions) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The newest backup is old, or lacks recent records of some partitions
+          description: "A restore now would lose more than usual. 'millrace why' names the cause."
+      - alert: MillraceHistoryDamaged
+        expr: millrace_remote_damaged_objects > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found objects damaged or missing"
+          description: "Readers cannot get past them. 'millrace why' names the objects."
       - alert: MillraceDiskLow
         expr: millrace_disk_free_bytes / millrace_disk_total_bytes < 0.15
         for: 5m

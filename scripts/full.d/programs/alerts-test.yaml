@@ -139,3 +139,28 @@ tests:
         exp_samples:
           - {labels: '{alertname="MillraceNodeDown", instance="2"}', value: 1}
           - {labels: '{alertname="MillraceOfflinePartitions"}', value: 1}
+
+  - name: the object store fails for one node, while the other uploads in rounds
+    interval: 1m
+    input_series:
+      - {series: 'millrace_remote_failing_seconds{instance="1"}', values: 0+60x40}
+      - {series: 'millrace_remote_failing_seconds{instance="2"}', values: _x39 20 80}
+      - {series: 'millrace_remote_upload_lag_seconds{instance="1"}', values: 0+60x40}
+      - {series: 'millrace_remote_upload_lag_seconds{instance="2"}', values: 300x40}
+      - {series: 'millrace_remote_disk_full_seconds{instance="1"}', values: 9000-60x40}
+      - {series: 'millrace_remote_disk_full_seconds{instance="2"}', values: 90000x40}
+      - {series: 'millrace_remote_backup_age_seconds{instance="1"}', values: 0+60x40}
+      - {series: 'millrace_remote_backup_late_partitions{instance="1"}', values: 0x40}
+      - {series: 'millrace_remote_damaged_objects{instance="2"}', values: _x39 1 1}
+    promql_expr_test:
+      - eval_time: 4m
+        expr: *firing
+        exp_samples: []
+      - eval_time: 40m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="MillraceObjectStoreFails", instance="1"}', value: 1}
+          - {labels: '{alertname="MillraceUploadsLate", instance="1"}', value: 1}
+          - {labels: '{alertname="MillraceDiskFillsWithoutUploads", instance="1"}', value: 1}
+          - {labels: '{alertname="MillraceBackupBehind"}', value: 1}
+          - {labels: '{alertname="MillraceHistoryDamaged", instance="2"}', value: 1}

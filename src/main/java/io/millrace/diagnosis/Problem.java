@@ -64,6 +64,11 @@ public record Problem(
     NODE_AWAY("a node is away", "nodes are away"),
     DISK_FAILED("a disk failed", "disks failed"),
     DISK_FULL("a disk fills up", "disks fill up"),
+    STORE_NOT_OWNED("the object store is not this cluster's", "nodes find another cluster's store"),
+    STORE_FAILS("a node cannot use the object store", "nodes cannot use the object store"),
+    OBJECTS_DAMAGED("a node finds history damaged", "nodes find history damaged"),
+    UPLOADS_LATE("a node's uploads are late", "nodes' uploads are late"),
+    BACKUP_OLD("the backup is behind", "nodes find the backup behind"),
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
     KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),
     KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),
@@ -78,6 +83,8 @@ public record Problem(
     RETENTION_DIFFERS(
         "a retention default differs between nodes", "retention defaults differ between nodes"),
     STRAY_FOLDERS("a node has set records aside", "nodes have set records aside"),
+    SWEEP_FAILS("the object store is not swept", "nodes cannot sweep the object store"),
+    UNNAMED_FOLDERS("the object store has unnamed folders", "nodes find unnamed folders"),
     NODE_UNKNOWN("a node was not examined", "nodes were not examined"),
     OPEN_TRANSACTION("a transaction hangs", "transactions hang"),
     REBALANCES_OFTEN("a group rebalances again and again", "groups rebalance again and again"),
@@ -121,6 +128,7 @@ public record Problem(
       return this == NO_MEMBERS
               || this == NO_WORKERS
               || this == GROUP_MISSED_RECORDS
+              || this == UNNAMED_FOLDERS
               || this == NOT_EXAMINED
           ? "note"
           : "warn";

@@ -5,6 +5,7 @@ import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.StartReport;
+import io.millrace.bus.report.StoreReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
@@ -14,6 +15,7 @@ import io.millrace.diagnosis.Readers;
 import io.millrace.diagnosis.RebalanceLog;
 import io.millrace.diagnosis.RetentionProblems;
 import io.millrace.diagnosis.StateNearBudget;
+import io.millrace.diagnosis.StoreProblems;
 import io.millrace.diagnosis.StrayRecords;
 import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.endpoint.Listener;
@@ -35,6 +37,7 @@ import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaValidation;
 import io.millrace.verticle.NodeReportVerticle;
+import io.millrace.verticle.backup.StoreStatuses;
 import io.millrace.verticle.coordinator.NodeEnvironment;
 import io.millrace.verticle.diagnosis.DiagnosisEnvironment;
 import io.millrace.verticle.diagnosis.NodeDiagnosis;
@@ -311,6 +314,10 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     NodeLoad load =
         new NodeLoad(
             loops.vertx(), shards.topicMeters(), data.directory().path(), TimeSource.SYSTEM);
+    StoreStatuses stores =
+        new StoreStatuses(
+            store.store(), shards.tierStatus(), backup::status, settings, TimeSource.SYSTEM);
+    stores.measure(loops.metrics());
     NodeDiagnosis diagnosis =
         new NodeDiagnosis(
             new DiagnosisEnvironment(
@@ -333,13 +340,17 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 access.quotas()::pauses,
                 shards.topicMeters(),
                 shards.unserved()::offline,
-                problemSources(shards.keyIndexes()),
+                problemSources(shards.keyIndexes(), stores),
                 data.directory().path(),
                 TimeSource.SYSTEM));
     diagnosis.measure(loops.metrics(), replication().lease());
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
     reports.put(LinkReport.NAME, links::report);
+    reports.put(
+        StoreReport.NAME,
+        any ->
+            loops.vertx().executeBlocking(() -> StoreReport.of(stores.status()).toJson(), false));
     reports.put(StartReport.NAME, any -> Future.succeededFuture(startReport().toJson()));
     return reports;
   }
@@ -352,7 +363,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         List.copyOf(logLevels.all().keySet()));
   }
 
-  private List<ProblemSource> problemSources(NodeKeyIndexes keys) {
+  private List<ProblemSource> problemSources(NodeKeyIndexes keys, StoreStatuses stores) {
     List<ProblemSource> sources = new ArrayList<>();
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
@@ -361,6 +372,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new StateNearBudget(memory, metadataLog::self));
     sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));
     sources.add(links.problems());
+    sources.add(new StoreProblems(metadataLog.self(), settings, stores::status, TimeSource.SYSTEM));
     return sources;
   }
 

@@ -1,5 +1,5 @@
 // The nodes: who is away, full, or being drained.
-import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, OnDemand, Table, Text, Warn, say} from './ui.js';
 import {request} from './api.js';
 import {Events} from './events.js';
 import {UNKNOWN, ago, bytes, count, duration, percent, plural, short} from './format.js';
@@ -98,6 +98,7 @@ export default function Nodes() {
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
     <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="What changed" kind="node" /></div>
+    ${nodes.some((b) => b.remote) && html`<${OnDemand} file="store" nodes=${nodes} close=${() => location.reload()} />`}
     ${forget && html`<${Forget} node=${forget} close=${() => { setForget(null); again(); }} />`}
     ${drain && html`<${Drain} node=${drain} all=${nodes} close=${() => { setDrain(null); again(); }} />`}`;
 }

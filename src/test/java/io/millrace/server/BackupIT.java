@@ -120,4 +120,37 @@ final class BackupIT {
     Await.until(
         () -> Optional.of(store.list(objects, "").names()).filter(List::isEmpty).orElseThrow());
   }
+
+  @Test
+  void shouldShowItsFiguresAndTellWhenAnotherClusterTakesTheStore() throws Exception {
+    // given
+    fill("shown");
+    awaitCatalog(newest -> pointer(newest, "shown").filter(at -> at.endOffset() == 2).isPresent());
+    assertThat(
+            broker
+                .get("/v1/cluster")
+                .getJsonArray("brokers")
+                .getJsonObject(0)
+                .getJsonObject("remote")
+                .fieldNames())
+        .contains("storedBytes", "uploadLagBytes", "uploadLagMs");
+    assertThat(broker.send("GET", "/metrics", "").body())
+        .contains("\nmillrace_remote_backup_age_seconds ");
+
+    // when
+    Owners.claim(store, 2, "other");
+
+    // then
+    try {
+      Await.until(
+          () ->
+              Optional.of(broker.get("/v1/problems").encode())
+                  .filter(all -> all.contains("The store belongs to cluster other."))
+                  .orElseThrow());
+    } finally {
+      store.delete(List.of("owners/2"));
+    }
+    long nowMs = System.currentTimeMillis();
+    awaitCatalog(newest -> newest.id().timeMs() > nowMs);
+  }
 }

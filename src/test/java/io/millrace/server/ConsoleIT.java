@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.model.access.ScramVerifier;
+import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,7 +61,12 @@ class ConsoleIT {
   static void logIn() throws Exception {
     assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
     broker =
-        new GuardedBroker(data, "console.trace.url", "https://traces.example.org/trace/{traceId}");
+        new GuardedBroker(
+            data,
+            "console.trace.url",
+            "https://traces.example.org/trace/{traceId}",
+            "remote.upload.interval.ms",
+            "200");
     broker.post("/v1/topics/flights", "{\"partitions\":2}");
     broker.post("/v1/topics/orders.v2", "{\"partitions\":6}");
     broker.post(
@@ -140,6 +147,27 @@ class ConsoleIT {
 
     // then
     assertThat(found).isEmpty();
+  }
+
+  @Test
+  @Order(2)
+  void shouldShowTheBackupAndTheUploadsOfTieredTopics() throws Exception {
+    // given
+    broker.post("/v1/topics/tiered", "{\"settings\":{\"remote.storage.enable\":\"true\"}}");
+    Await.until(
+        () ->
+            Optional.of(broker.get("/v1/cluster").encode())
+                .filter(all -> all.contains("backupMs"))
+                .orElseThrow());
+
+    // when
+    console.visit("#/nodes");
+
+    // then
+    page.awaitText("The newest backup is");
+    page.awaitText("Not uploaded");
+    console.assertUsable("store");
+    broker.send("DELETE", "/v1/topics/tiered", "");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.millrace.endpoint.admin;
 import io.millrace.bus.client.RestoreClient;
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.StoreReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
@@ -14,6 +15,7 @@ import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.vertx.core.Future;
+import java.util.Map;
 
 /** The operations that describe the cluster, move replicas between its nodes, and restore it. */
 public final class ClusterAdmin {
@@ -55,6 +57,14 @@ public final class ClusterAdmin {
   public Future<Reports<LoadReport>> loads() {
     access.require(Operation.DESCRIBE);
     return LoadReport.ask(services.reports());
+  }
+
+  /** Asks all nodes for their figures of the object store, if some partition is tiered. */
+  public Future<Map<NodeId, StoreReport>> stores() {
+    access.require(Operation.DESCRIBE);
+    return services.metadata().image().tiers().pointerCount() == 0
+        ? Future.succeededFuture(Map.of())
+        : StoreReport.ask(services.reports()).map(Reports::byNode);
   }
 
   /** Distributes replicas and leaders evenly over the nodes; returns the number of moves. */

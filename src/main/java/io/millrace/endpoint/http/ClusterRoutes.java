@@ -6,6 +6,7 @@ import static io.millrace.model.access.ResourceType.CLUSTER;
 
 import io.millrace.bus.report.LoadReport;
 import io.millrace.bus.report.Reports;
+import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.NodeState;
@@ -24,11 +25,13 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.ReplicationSummary.NodeShare;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Collection;
+import java.util.Map;
 
 /** Routes that show the cluster as this node knows it and change it: {@code /v1/cluster}. */
 final class ClusterRoutes implements HttpRoutes {
@@ -137,16 +140,28 @@ final class ClusterRoutes implements HttpRoutes {
 
   private void describe(RoutingContext context, ClientAccess access) {
     ClusterAdmin cluster = new ClusterAdmin(admin, access);
-    JsonReply.answer(context, cluster.loads().map(loads -> description(cluster.status(), loads)));
+    Future<Reports<LoadReport>> loads = cluster.loads();
+    Future<Map<NodeId, StoreReport>> stores = cluster.stores();
+    JsonReply.answer(
+        context,
+        Future.all(loads, stores)
+            .map(both -> description(cluster.status(), loads.result(), stores.result())));
   }
 
-  private JsonObject description(ClusterAdmin.Status status, Reports<LoadReport> loads) {
+  private JsonObject description(
+      ClusterAdmin.Status status, Reports<LoadReport> loads, Map<NodeId, StoreReport> stores) {
     ClusterImage image = status.image();
     ReplicationSummary summary = status.replication();
     JsonArray brokers = new JsonArray();
     for (BrokerImage broker : image.brokers()) {
       JsonObject described = broker(broker, summary.of(broker.id()));
       LoadReport load = loads.byNode().get(broker.id());
+      StoreReport store = stores.get(broker.id());
+      if (store != null) {
+        JsonObject remote = new JsonObject();
+        store.figures().forEach((name, value) -> remote.put(name, JsonReply.number(value)));
+        described.put("remote", remote);
+      }
       brokers.add(load == null ? described : withLoad(described, load));
     }
     return new JsonObject()

@@ -58,6 +58,7 @@ final class ConsoleFiles {
           "search.js",
           "settings.js",
           "skip.js",
+          "store.js",
           "topic.js",
           "topics.js",
           "transactions.js",

@@ -69,12 +69,13 @@ final class BackupTerm {
   private void repeat(
       long firstPauseMs, Round round, long maxRetryMs, Consumer<IOException> whenFailed) {
     long pauseMs = firstPauseMs;
-    long retryMs = FIRST_RETRY_MS;
+    long firstRetryMs = Math.max(FIRST_RETRY_MS, firstPauseMs);
+    long retryMs = firstRetryMs;
     while (!cluster.isClosed()) {
       try {
         cluster.pause(pauseMs);
         pauseMs = round.run();
-        retryMs = FIRST_RETRY_MS;
+        retryMs = firstRetryMs;
       } catch (IOException | RuntimeException e) {
         if (!cluster.isClosed()) {
           whenFailed.accept(

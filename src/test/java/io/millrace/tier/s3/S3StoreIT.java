@@ -3,16 +3,28 @@ package io.millrace.tier.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.server.Server;
+import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.SettingPairs;
 import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.ObjectStoreContract;
+import io.millrace.tier.backup.Catalogs;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,6 +127,48 @@ final class S3StoreIT extends ObjectStoreContract {
     assertPutFails(file + " (remote.storage.s3.credentials.file) does not exist");
     S3Account.writeKeys(file, S3Account.KEY, S3Account.SECRET);
     assertThat(store.putIfAbsent("a", text("a"))).isTrue();
+  }
+
+  @Test
+  void shouldLetABrokerStartWithAWrongKeyTellWhyAndUploadOnceItIsRight() throws Exception {
+    // given
+    Path file = Path.of(settings.get("remote.storage.s3.credentials.file"));
+    S3Account.writeKeys(file, S3Account.KEY, "wrong");
+    settings.putAll(
+        SettingPairs.ofBroker(
+            folder.resolve("data"),
+            "remote.upload.interval.ms",
+            "100",
+            "topic.defaults.remote.storage.enable",
+            "true"));
+    try (Server broker = Server.open(BrokerSettings.of(settings))) {
+      URI base = URI.create("http://127.0.0.1:" + broker.port(Listener.HTTP));
+      ask(base, "POST", "/v1/topics/t", "{}");
+      ask(base, "POST", "/v1/topics/t/records", "{\"value\":\"a\"}");
+      Await.until(
+          () ->
+              Optional.of(ask(base, "GET", "/v1/problems", ""))
+                  .filter(all -> all.contains("the secret key is wrong"))
+                  .orElseThrow());
+
+      // when
+      S3Account.writeKeys(file, S3Account.KEY, S3Account.SECRET);
+
+      // then
+      Await.until(() -> Catalogs.read(store, Catalogs.list(store).get(0)));
+      assertThat(names("partitions/")).anyMatch(name -> name.endsWith(".records"));
+    }
+  }
+
+  private static String ask(URI base, String method, String path, String json) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(base.resolve(path))
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofString(json))
+            .build();
+    HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
+    return answer.body();
   }
 
   private void assertPutFails(String cause) {

@@ -1,0 +1,212 @@
+package io.millrace.diagnosis;
+
+import static io.millrace.diagnosis.Quantities.bytes;
+import static io.millrace.diagnosis.Quantities.count;
+import static io.millrace.diagnosis.Quantities.duration;
+import static io.millrace.diagnosis.Sentences.sentence;
+
+import io.millrace.diagnosis.Problem.Evidence;
+import io.millrace.diagnosis.Problem.Kind;
+import io.millrace.diagnosis.StoreStatus.Upload;
+import io.millrace.model.NodeId;
+import io.millrace.model.TimeSource;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The rules that find what is wrong with a node's object store, its uploads and the backup. */
+public final class StoreProblems implements ProblemSource {
+  private static final int SHOWN = 5;
+
+  private final NodeId self;
+  private final SettingValues settings;
+  private final Supplier<StoreStatus> statuses;
+  private final TimeSource time;
+
+  public StoreProblems(
+      NodeId self, SettingValues settings, Supplier<StoreStatus> statuses, TimeSource time) {
+    this.self = self;
+    this.settings = settings;
+    this.statuses = statuses;
+    this.time = time;
+  }
+
+  @Override
+  public List<Problem> problems(ClusterImage image) {
+    StoreStatus status = statuses.get();
+    List<Problem> problems = new ArrayList<>();
+    status.failure().ifPresent(failure -> problems.add(failing(failure, status)));
+    if (!status.late().isEmpty()) {
+      problems.add(late(status, image));
+    }
+    if (!status.damaged().isEmpty()) {
+      problems.add(damaged(status.damaged()));
+    }
+    status.backup().ifPresent(backup -> addOfBackup(backup, status, problems));
+    return problems;
+  }
+
+  private Problem failing(StoreStatus.Failure failure, StoreStatus status) {
+    return problem(
+            Kind.STORE_FAILS,
+            status.uploads(),
+            "Requests of node %s to the object store fail.".formatted(self),
+            failure.cause(),
+            List.of(),
+            "Mend the store or the node's remote.storage settings; requests are repeated until then. Writes and local reads go on, and disks fill up.")
+        .since(failure.sinceMs());
+  }
+
+  private Problem late(StoreStatus status, ClusterImage image) {
+    List<Upload> late = status.late();
+    Optional<String> failure =
+        late.stream().map(Upload::problem).filter(problem -> !problem.isEmpty()).findFirst();
+    String disk =
+        status.diskFullInMs().stream()
+            .mapToObj(ms -> ", and its disk is full in about " + duration(ms))
+            .collect(Collectors.joining());
+    return problem(
+        Kind.UPLOADS_LATE,
+        late,
+        "Node %s has not uploaded %s of %s for up to %s%s."
+            .formatted(
+                self,
+                bytes(late.stream().mapToLong(Upload::lagBytes).sum()),
+                count(late.size(), "partition"),
+                duration(late.get(0).lagMs()),
+                disk),
+        image.tierOwner().isEmpty()
+            ? "this cluster does not own the store, or only reads it"
+            : failure.orElse(
+                "no request has failed, so a transaction is open or uploads are slower than writes"),
+        late.stream()
+            .limit(SHOWN)
+            .map(
+                each ->
+                    new Evidence(
+                        nameOf(each.partition()),
+                        bytes(each.lagBytes()) + ", " + duration(each.lagMs())))
+            .toList(),
+        "These records are in no backup, and stay on the disks of all replicas. Look at the store, at open transactions, and at "
+            + RemoteSettings.COPY_MAX_BYTES_PER_SECOND
+            + ".");
+  }
+
+  private Problem damaged(List<String> damaged) {
+    return problem(
+        Kind.OBJECTS_DAMAGED,
+        List.of(),
+        "Node %s cannot read history in %s.".formatted(self, count(damaged.size(), "place")),
+        damaged.get(0),
+        damaged.stream().skip(1).limit(SHOWN).map(each -> new Evidence("also", each)).toList(),
+        "Put the objects back from the bucket's versions or a copy, or move readers past them. No lifecycle rule may delete or archive objects.");
+  }
+
+  private void addOfBackup(BackupStatus backup, StoreStatus status, List<Problem> problems) {
+    long ageMs = backup.ageMs(time.wallClockMs());
+    if (backup.isRefused()) {
+      problems.add(refused(backup, status));
+    } else if (ageMs
+        > RemoteSettings.lateAfterMs(settings) + settings.get(RemoteSettings.UPLOAD_INTERVAL_MS)) {
+      problems.add(old(backup, ageMs));
+    } else if (!backup.late().isEmpty()) {
+      problems.add(incomplete(backup.late()));
+    }
+    if (!backup.isRefused() && !backup.sweepProblem().isEmpty()) {
+      problems.add(
+          problem(
+              Kind.SWEEP_FAILS,
+              List.of(),
+              "Unused objects stay in the store.",
+              backup.sweepProblem(),
+              List.of(),
+              "Nothing is lost by that. Check that the credentials may list, read and delete objects."));
+    }
+    if (!backup.unnamed().isEmpty()) {
+      problems.add(unnamed(backup.unnamed()));
+    }
+  }
+
+  private Problem refused(BackupStatus backup, StoreStatus status) {
+    return problem(
+        Kind.STORE_NOT_OWNED,
+        status.uploads(),
+        "This cluster neither uploads nor writes backups.",
+        backup.problem(),
+        List.of(new Evidence(RemoteSettings.STORAGE_URL.name(), RemoteSettings.urlOf(settings))),
+        "Correct remote.storage.url; each cluster needs its own prefix. To continue from the store's backup instead, run 'millrace cluster restore' on empty nodes.");
+  }
+
+  private Problem old(BackupStatus backup, long ageMs) {
+    return problem(
+        Kind.BACKUP_OLD,
+        List.of(),
+        (backup.lastMs().isPresent()
+                ? "The newest backup is %s old."
+                : "No backup was written for at least %s.")
+            .formatted(duration(ageMs)),
+        backup.problem().isEmpty()
+            ? "the next one waits for uploads or for the store"
+            : backup.problem(),
+        List.of(),
+        "A restore now would lose all that happened since. The controller goes on trying.");
+  }
+
+  private Problem incomplete(List<TopicPartition> late) {
+    return problem(
+        Kind.BACKUP_OLD,
+        List.of(),
+        "The newest backup lacks recent records of %s.".formatted(count(late.size(), "partition")),
+        "they had no leader, or their uploads were late",
+        late.stream().limit(SHOWN).map(each -> new Evidence("partition", nameOf(each))).toList(),
+        "After a restore, applications may skip the work that wrote those records. Ask why of these partitions.");
+  }
+
+  private Problem unnamed(List<String> folders) {
+    return problem(
+        Kind.UNNAMED_FOLDERS,
+        List.of(),
+        "The object store has at least %s that nothing names."
+            .formatted(count(folders.size(), "folder")),
+        "their topics are in no backup and not known to be deleted, as those created shortly before a restore",
+        folders.stream().limit(SHOWN).map(folder -> new Evidence("folder", folder)).toList(),
+        "They may be the only copy. If they are not needed, delete them from the store; nothing else does.");
+  }
+
+  /** A problem of this node, which also answers for the topics and partitions of these uploads. */
+  private Problem problem(
+      Kind kind,
+      List<Upload> about,
+      String text,
+      String cause,
+      List<Evidence> evidence,
+      String todo) {
+    Set<String> subjects = new LinkedHashSet<>(List.of("node " + self));
+    for (Upload upload : about) {
+      subjects.add("topic " + upload.partition().topic());
+      subjects.add("partition " + nameOf(upload.partition()));
+    }
+    return new Problem(
+        kind,
+        List.copyOf(subjects),
+        Problem.SINCE_SEEN,
+        text,
+        sentence(cause),
+        evidence,
+        todo,
+        "",
+        List.of(Resource.CLUSTER));
+  }
+
+  private static String nameOf(TopicPartition partition) {
+    return partition.topic() + " " + partition.partition();
+  }
+}
