@@ -1,6 +1,7 @@
 package io.millrace.verticle.backup;
 
 import io.millrace.diagnosis.BackupStatus;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.tier.Manifests;
@@ -10,6 +11,7 @@ import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.backup.NotOwnerException;
 import io.millrace.tier.backup.Sweep;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,7 @@ final class BackupTerm {
   private final Backup backup;
   private final long intervalMs;
   private final long sinceMs;
+  private boolean isWarned;
   private volatile OptionalLong lastMs = OptionalLong.empty();
   private volatile List<TopicPartition> late = List.of();
   private volatile Optional<IOException> backupFailure = Optional.empty();
@@ -98,7 +101,8 @@ final class BackupTerm {
               .findFirst();
     }
     Catalog catalog = backup.write();
-    if (backupFailure.isPresent()) {
+    if (isWarned) {
+      isWarned = false;
       LOG.info("the backup is written again");
     }
     lastMs = OptionalLong.of(catalog.id().timeMs());
@@ -108,7 +112,10 @@ final class BackupTerm {
   }
 
   private void onBackupFailed(IOException failure) {
-    if (!backupFailure.map(IOException::getClass).equals(Optional.of(failure.getClass()))) {
+    // Coordinators load after each start; if that lasts, the backup's age tells.
+    boolean isRetriable = failure.getCause() instanceof StreamException cause && cause.retriable();
+    if (!isWarned && !isRetriable) {
+      isWarned = true;
       LOG.warn("no backup is written: {}", failure.getMessage());
     }
     backupFailure = Optional.of(failure);
@@ -155,7 +162,7 @@ final class BackupTerm {
   }
 
   /** A sweep that is under way goes on to its end: what it has found unused stays so. */
-  void stop() {
-    cluster.close();
+  Future<?> stop() {
+    return cluster.close();
   }
 }

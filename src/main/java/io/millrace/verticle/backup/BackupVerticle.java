@@ -85,12 +85,10 @@ public final class BackupVerticle extends VerticleBase {
     return Optional.ofNullable(term).map(BackupTerm::status);
   }
 
-  private void endTerm() {
+  private Future<?> endTerm() {
     BackupTerm ended = term;
     term = null;
-    if (ended != null) {
-      ended.stop();
-    }
+    return ended == null ? Future.succeededFuture() : ended.stop();
   }
 
   @Override
@@ -98,7 +96,6 @@ public final class BackupVerticle extends VerticleBase {
     if (images != null) {
       images.close();
     }
-    endTerm();
-    return Future.succeededFuture();
+    return endTerm();
   }
 }

@@ -27,6 +27,7 @@ import io.millrace.tier.backup.Catalog.SchemaEntry;
 import io.millrace.tier.backup.ClusterPort;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The cluster over the event bus, for as long as this node is its controller. */
@@ -54,6 +56,7 @@ final class BusClusterPort implements ClusterPort {
   private final BackupEnvironment node;
   private final Queue<Runnable> cancellations = new ConcurrentLinkedQueue<>();
   private volatile boolean isClosed;
+  private Future<?> underWay = Future.succeededFuture();
 
   /**
    * @param context that of the clients
@@ -213,28 +216,25 @@ final class BusClusterPort implements ClusterPort {
   }
 
   private ReadResult fetch(PartitionId partition, long offset) throws IOException {
-    CompletableFuture<ReadResult> result = new CompletableFuture<>();
     List<FetchRequest.Entry> entries =
         List.of(new FetchRequest.Entry(partition, offset, -1, FETCH_BYTES));
-    return await(
+    return call(
         "read the schemas",
-        result,
         () -> {
+          Promise<ReadResult> result = Promise.promise();
           var unused =
               node.partitions()
                   .fetch(
                       new FetchRequest(entries, 0, FETCH_BYTES, image().version(), deadlineNanos()),
-                      reply -> {
-                        if (!result.complete(reply.results().get(0))) {
-                          reply.results().get(0).slice().ifPresent(RecordSlice::release);
-                        }
-                      });
-        });
+                      reply -> result.complete(reply.results().get(0)));
+          return result.future();
+        },
+        unwanted -> unwanted.slice().ifPresent(RecordSlice::release));
   }
 
   @Override
   public void pause(long ms) throws IOException {
-    call("wait", () -> context.owner().timer(Math.max(1, ms)).map(true));
+    await("wait", new CompletableFuture<Long>().completeOnTimeout(ms, ms, TimeUnit.MILLISECONDS));
   }
 
   private long deadlineNanos() {
@@ -242,32 +242,42 @@ final class BusClusterPort implements ClusterPort {
   }
 
   private <T> T call(String action, Supplier<Future<T>> request) throws IOException {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    return await(
-        action,
-        result,
-        () ->
-            Future.succeededFuture()
-                .compose(begun -> request.get())
-                .onSuccess(result::complete)
-                .onFailure(result::completeExceptionally));
+    return call(action, request, unwanted -> {});
   }
 
-  /** Sends a request on the context, and waits for its result or for {@link #close}. */
-  private <T> T await(String action, CompletableFuture<T> result, Runnable send)
+  private <T> T call(String action, Supplier<Future<T>> request, Consumer<T> afterClose)
       throws IOException {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    context.runOnContext(
+        now -> {
+          if (!isClosed) {
+            Future<T> reply = Future.succeededFuture().compose(begun -> request.get());
+            underWay = underWay.isComplete() ? reply : Future.join(underWay, reply);
+            reply
+                .onFailure(result::completeExceptionally)
+                .onSuccess(
+                    value -> {
+                      if (!result.complete(value)) {
+                        afterClose.accept(value);
+                      }
+                    });
+          }
+        });
+    return await(action, result);
+  }
+
+  /** Waits for a result, or for {@link #close}. */
+  private <T> T await(String action, CompletableFuture<T> result) throws IOException {
     Runnable cancel = () -> result.cancel(false);
     cancellations.add(cancel);
     try {
       if (isClosed) {
         cancel.run();
-      } else {
-        context.runOnContext(now -> send.run());
       }
       return result.get();
     } catch (ExecutionException e) {
-      throw new IOException(
-          "cannot %s: %s".formatted(action, Objects.requireNonNull(e.getCause()).getMessage()), e);
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      throw new IOException("cannot %s: %s".formatted(action, cause.getMessage()), cause);
     } catch (CancellationException e) {
       throw new IOException("this node no longer writes the backup", e);
     } catch (InterruptedException e) {
@@ -282,9 +292,13 @@ final class BusClusterPort implements ClusterPort {
     return isClosed;
   }
 
-  /** Fails the calls that wait, and all later ones. */
-  void close() {
+  /**
+   * Fails the calls that wait, and all later ones; on the context. Completes when the replies that
+   * are under way have arrived, or after a second.
+   */
+  Future<?> close() {
     isClosed = true;
     cancellations.forEach(Runnable::run);
+    return Future.any(underWay.otherwiseEmpty(), context.owner().timer(1_000));
   }
 }
