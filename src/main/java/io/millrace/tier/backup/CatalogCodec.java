@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.codec.MetadataRecordCodec;
 import io.millrace.metadata.codec.UnreadableRecordException;
 import io.millrace.metadata.file.ProposalBytes;
+import io.millrace.model.Feature;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.tier.backup.Catalog.Position;
@@ -109,6 +110,8 @@ final class CatalogCodec {
               readList(in, CatalogCodec::readPartition));
       if (in.read() >= 0) {
         throw new IOException("bytes follow its end");
+      } else if (!catalog.image().supports(Feature.TIERED_STORAGE)) {
+        throw new IOException("its metadata is not that of a cluster with tiered storage");
       }
       return catalog;
     } catch (UnreadableRecordException | RuntimeException e) {
