@@ -113,7 +113,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.loops = new VertxStep(settings, data);
     JoinStep joining = new JoinStep(settings, data, loops, limits, this::image);
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
-    this.store = new StoreStep(settings, loops);
+    this.store = new StoreStep(settings, loops, this::image);
     this.links = new LinkStep(settings, loops, metadataLog::self, this::image, this::clients);
     this.backup = new BackupStep(settings, loops, store, memory, metadataLog::self, this::clients);
     ShardsStep shards =

@@ -150,7 +150,7 @@ final class ShardsStep implements StartStep {
     Path cache = data.directory().path().resolve("remote-cache");
     data.disk().delete(cache);
     return new NodeTier(
-        store.store().uploads(),
+        store.owned(),
         store.store().downloads(),
         new Manifests(),
         data.disk(),

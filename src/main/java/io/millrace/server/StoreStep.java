@@ -4,13 +4,16 @@ import io.millrace.log.NioDisk;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.tier.NodeStore;
 import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.OwnedStore;
 import io.millrace.tier.directory.DirectoryStore;
 import io.millrace.tier.s3.S3Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The start step of the object store, which it does not touch: a start never waits for it. */
@@ -20,9 +23,11 @@ final class StoreStep implements StartStep {
 
   private final SettingValues settings;
   private final VertxStep loops;
+  private final Supplier<ClusterImage> image;
   private @Nullable NodeStore store;
 
-  StoreStep(SettingValues settings, VertxStep loops) {
+  StoreStep(SettingValues settings, VertxStep loops, Supplier<ClusterImage> image) {
+    this.image = image;
     this.settings = settings;
     this.loops = loops;
   }
@@ -34,6 +39,11 @@ final class StoreStep implements StartStep {
 
   NodeStore store() {
     return Objects.requireNonNull(store, "the object store's step has not started");
+  }
+
+  /** The store for the uploads of leaders. */
+  ObjectStore owned() {
+    return new OwnedStore(store().uploads(), () -> image.get().tiers().owner());
   }
 
   @Override
