@@ -104,6 +104,21 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfTheProducersThatALogStartsOverWith() throws IOException {
+    // given
+    ResetWithProducers reset = new ResetWithProducers(operation -> false);
+    reset.run();
+    Set<String> own = new TreeSet<>(reset.syncSites);
+    complete.syncSites().forEach(site -> own.remove(site.name()));
+    // then
+    assertThat(own).isNotEmpty();
+    for (String site : own) {
+      ResetWithProducers without = new ResetWithProducers(one -> one.site().equals(site));
+      assertThatThrownBy(without::run).as(site).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -127,6 +142,9 @@ final class CrashPointSimulationTest {
     ReserveCreation reserve = new ReserveCreation(operation -> false);
     reserve.run();
     reserve.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    ResetWithProducers reset = new ResetWithProducers(operation -> false);
+    reset.run();
+    reset.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }
