@@ -12,6 +12,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingScope;
 import io.millrace.server.Server;
+import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -82,7 +83,7 @@ class LiveSettingsIT {
 
   /** With these, the broker would never do what the tests wait for. */
   private static final Map<String, String> START =
-      Map.of(
+      SettingPairs.of(
           DEFAULTS + "flush.ms",
           "" + HOUR_MS,
           DEFAULTS + "min.compaction.lag.ms",
@@ -99,6 +100,8 @@ class LiveSettingsIT {
           "1",
           "log.hot.bytes",
           "0",
+          "remote.upload.interval.ms",
+          "500",
           "http.port",
           "0",
           "tcp.port",
@@ -261,8 +264,41 @@ class LiveSettingsIT {
             topic -> until("all is compacted", () -> stored(topic).length() < 500_000)));
   }
 
+  private static Stream<Change> ofTiers() {
+    String tiered = SMALL + "remote.storage.enable=true";
+    String off = "\"remote.storage.enable\":\"false\"";
+    Step fill = LiveSettingsIT::fill;
+    Step moved = topic -> until("records leave the node", () -> baseOffset(topic) > 0);
+    return Stream.of(
+        new Change(
+            DEFAULTS + "remote.storage.enable",
+            "true",
+            SMALL + "local.retention.ms=1",
+            fill,
+            moved),
+        new Change(DEFAULTS + "local.retention.ms", "1", tiered, fill, moved),
+        new Change(DEFAULTS + "local.retention.bytes", "0", tiered, fill, moved),
+        new Change(
+            DEFAULTS + "remote.log.copy.disable",
+            "true",
+            tiered,
+            topic ->
+                assertThat(alter(topic, "\"local.retention.ms\":\"1\""))
+                    .contains("with remote.log.copy.disable=true")),
+        new Change(
+            DEFAULTS + "remote.log.delete.on.disable",
+            "true",
+            tiered,
+            topic -> assertThat(alter(topic, off)).contains("INVALID_CONFIG"),
+            topic -> assertThat(alter(topic, off)).doesNotContain("\"error\"")));
+  }
+
+  private static String alter(String topic, String member) throws Exception {
+    return http("PATCH", "/v1/topics/" + topic, "{\"settings\":{" + member + "}}");
+  }
+
   private static Stream<Change> ofLogs() {
-    return Stream.of(ofRecords(), ofFiles(), ofKeeping()).flatMap(changes -> changes);
+    return Stream.of(ofRecords(), ofFiles(), ofKeeping(), ofTiers()).flatMap(changes -> changes);
   }
 
   private static Stream<Change> ofLimits() {
@@ -542,8 +578,7 @@ class LiveSettingsIT {
   private static void leavePartlyClean(String topic, String ratio) throws Exception {
     fill(topic);
     isCompacted(topic);
-    String settings = "{\"settings\":{\"min.cleanable.dirty.ratio\":" + ratio + "}}";
-    assertThat(http("PATCH", "/v1/topics/" + topic, settings)).doesNotContain("\"error\"");
+    assertThat(alter(topic, "\"min.cleanable.dirty.ratio\":" + ratio)).doesNotContain("\"error\"");
     fill(topic);
   }
 
