@@ -1,36 +1,32 @@
 package io.millrace.tier.backup;
 
 import io.millrace.model.image.TierOwner;
-import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.Owners.Owner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The store as leaders write to it: only where it has the cluster's claim. A node whose store is
- * another than the controller's would upload where nobody reads, and all replicas would then delete
- * those records.
+ * The store as leaders write to it: only while it names this cluster as its owner. Otherwise a node
+ * would upload where nobody reads, or where the next owner sweeps, and all replicas would then
+ * delete those records.
  *
  * @param owner the cluster's right as it is now; thread-safe
  */
 public record OwnedStore(ObjectStore store, Supplier<TierOwner> owner) implements ObjectStore {
   private void requireClaim() throws IOException {
     TierOwner own = owner.get();
-    try {
-      if (!Owners.read(store, own.number()).clusterId().equals(own.claimedAs())) {
-        throw notShared(own);
-      }
-    } catch (MissingObjectException e) {
-      throw notShared(own);
+    Optional<Owner> found = Owners.newest(store);
+    if (!found.equals(Optional.of(new Owner(own.number(), own.claimedAs())))) {
+      throw new NotOwnerException(
+          found
+                  .map(other -> "this node's store belongs to cluster " + other.clusterId())
+                  .orElse("this node's store has no owner")
+              + "; remote.storage.url must be the same store on all nodes, and no other cluster's");
     }
-  }
-
-  private static NotOwnerException notShared(TierOwner own) {
-    return new NotOwnerException(
-        "this node's store has no object %s that names this cluster; remote.storage.url must be the same store on all nodes"
-            .formatted(Owners.nameOf(own.number())));
   }
 
   @Override

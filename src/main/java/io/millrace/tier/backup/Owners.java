@@ -58,7 +58,7 @@ public final class Owners {
         : read(store, number);
   }
 
-  static Owner read(ObjectStore store, int number) throws IOException {
+  private static Owner read(ObjectStore store, int number) throws IOException {
     try (InputStream in = store.get(nameOf(number))) {
       String line = new String(in.readNBytes(MAX_BYTES), US_ASCII).strip();
       if (!line.matches("[\\w-]+")) {

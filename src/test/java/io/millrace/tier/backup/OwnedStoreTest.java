@@ -30,6 +30,18 @@ final class OwnedStoreTest {
   }
 
   @Test
+  void shouldUploadNothingOnceAnotherClusterHasTakenTheStoreOver() throws IOException {
+    // given
+    Owners.claim(store, 1, "us");
+
+    // when
+    Owners.claim(store, 2, "restored");
+
+    // then
+    assertThatThrownBy(this::upload).hasMessageContaining("belongs to cluster restored");
+  }
+
+  @Test
   void shouldUploadNeitherToAnEmptyStoreNorToThatOfAnotherCluster() throws IOException {
     assertThatThrownBy(this::upload).hasMessageContaining("the same store on all nodes");
     Owners.claim(store, 1, "them");
