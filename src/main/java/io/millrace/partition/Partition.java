@@ -179,6 +179,10 @@ public final class Partition {
     return repair.mayLead() && offline.isEmpty();
   }
 
+  boolean isClosed() {
+    return isClosed;
+  }
+
   /** Whether it is elected, and can serve. */
   boolean isChosen() {
     return !isClosed && followed != null && followed.isLedBy(environment.self()) && canLead();

@@ -48,12 +48,14 @@ public final class PartitionTier {
   private final class Attached {
     final TierHost host;
     final StoreCopy copy;
+    final StoreSight sight;
     final Runnable wake = PartitionTier.this::onDownloaded;
     final List<Runnable> waitingReads = new ArrayList<>();
 
     Attached(TierHost host) {
       this.host = host;
       this.copy = new StoreCopy(partition, host);
+      this.sight = new StoreSight(host.shard(), PartitionTier.this::onStoreSeen);
     }
   }
 
@@ -93,12 +95,20 @@ public final class PartitionTier {
   /** Gives the log its settings, in which the local limits stand for those of retention. */
   void configure() {
     SettingValues settings = partition.settings();
-    if (keepsHistory() && !isOver()) {
+    if (keepsHistory() && !isOver() && attached != null && attached.sight.isSeen()) {
       settings = instead(settings, TopicSettings.LOCAL_RETENTION_MS, TopicSettings.RETENTION_MS);
       settings =
           instead(settings, TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES);
     }
     log.configure(settings);
+  }
+
+  private void onStoreSeen() {
+    if (!partition.isClosed()) {
+      configure();
+      partition.changed();
+      attached().host.onChanged();
+    }
   }
 
   private static SettingValues instead(
@@ -333,7 +343,8 @@ public final class PartitionTier {
     repeatReads();
     boolean isCopying = attached().copy.proceed();
     PartitionUploads current = uploads();
-    return (current != null && current.proceed()) || isCopying;
+    boolean isLooking = pointer != null && keepsHistory() && attached().sight.proceed(pointer);
+    return (current != null && current.proceed()) || isCopying || isLooking;
   }
 
   /** The state of this replica's work with the store; empty unless it is elected and tiered. */

@@ -7,6 +7,7 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tier.InMemoryStore;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,21 @@ class TieredFollowerTest {
         .containsExactly(0L);
     assertAllHave(values("r", 0, 101));
     assertThat(world.node(0).log.startOffset()).as("the local start of another replica").isZero();
+  }
+
+  @Test
+  void shouldKeepItsSegmentsIfItsNodeHasAnotherStore() {
+    // given
+    world.storeOfNodes = new InMemoryStore();
+    world.node(2).restart();
+
+    // when
+    world.write(100, "r");
+    world.upload();
+
+    // then
+    assertThat(world.node(1).log.startOffset()).isPositive();
+    assertThat(world.node(2).log.startOffset()).isZero();
   }
 
   @Test

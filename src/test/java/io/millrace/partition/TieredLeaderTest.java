@@ -404,6 +404,7 @@ class TieredLeaderTest {
 
     // when
     world.store.objects().compute(manifest, (name, bytes) -> isMissing ? null : new byte[9]);
+    world.node(1).restart(); // It has had the manifest in memory.
     world.elect(1, 0, 2);
     writeAndUpload(1);
 
