@@ -77,7 +77,7 @@ final class TierSettingRules {
         && TieredTopics.isCompacted(next)
             != TieredTopics.isCompacted(TieredTopics.inForce(name, now, defaults))) {
       throw invalid(
-          "compaction cannot be turned on or off while topic '%s' has records in the object store; turn %s off first"
+          "compaction cannot be turned on or off while topic '%s' has records in the object store; turning %s off first would delete those that only the store has"
               .formatted(name, REMOTE_STORAGE_ENABLE));
     }
     checkLocal(next, changes, TopicSettings.LOCAL_RETENTION_MS, TopicSettings.RETENTION_MS);

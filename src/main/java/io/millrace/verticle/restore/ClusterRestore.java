@@ -70,6 +70,8 @@ final class ClusterRestore {
         restore.topic(catalog, topic, topic.name(), topic.settings());
         if (!old.tiers().hasPointers(topic)) {
           restore.warn("topics that were not tiered, and are empty", topic.name());
+        } else if (topic.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)) {
+          restore.warn("topics whose uploads were stopped, and lack what came later", topic.name());
         }
       }
     }
@@ -94,9 +96,9 @@ final class ClusterRestore {
               .formatted(isReadOnly ? "without" : "with"));
     }
     Catalog catalog =
-        Catalogs.read(
-            store,
-            begun.isRestoring() ? Catalog.Id.of(begun.restoredFrom()).orElseThrow() : newest());
+        begun.isRestoring()
+            ? Catalogs.read(store, Catalog.Id.of(begun.restoredFrom()).orElseThrow())
+            : readNewest();
     int present = Owners.newest(store).map(Owners.Owner::number).orElse(0);
     int last = Math.max(present, catalog.id().owner());
     int number = begun.isRestoring() ? begun.number() : isReadOnly ? TierOwner.NO_NUMBER : last + 1;
@@ -112,6 +114,17 @@ final class ClusterRestore {
           "another cluster has taken over the object store meanwhile; to take it back, restore into nodes with empty data directories");
     }
     return catalog;
+  }
+
+  /** An older one has fewer records, so only the operator may choose it. */
+  private Catalog readNewest() throws IOException {
+    Catalog.Id id = newest();
+    try {
+      return Catalogs.read(store, id);
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage() + "; if it is damaged, move it away to restore the backup before it", e);
+    }
   }
 
   private Catalog.Id newest() throws IOException {
