@@ -332,12 +332,12 @@ enum Row {
       trial.interfere(closed, Outcome.ABORTED);
       trial.interfere(open, Outcome.OPEN);
       trial.write(open, trial.messages().some());
-      trial.findings().expect("topic " + trial.topic(), Kind.OPEN_TRANSACTION);
+      trial.findings().expect("topic " + trial.topic(), new Tiers(trial).ofOpenTransaction());
     }
 
     @Override
     void onMirror(Trial trial) {
-      trial.findings().expect("topic " + trial.topic(), Kind.OPEN_TRANSACTION);
+      trial.findings().expect("topic " + trial.topic(), new Tiers(trial).ofOpenTransaction());
     }
   },
 

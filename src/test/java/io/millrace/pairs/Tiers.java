@@ -2,6 +2,7 @@ package io.millrace.pairs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.pairs.Client.Read;
@@ -24,6 +25,11 @@ record Tiers(Trial trial) {
       trial.set(TopicSettings.REMOTE_STORAGE_ENABLE, true);
       trial.set(TopicSettings.LOCAL_RETENTION_BYTES, 0);
     }
+  }
+
+  /** The worst problem that an open transaction leads to: it also holds uploads back. */
+  Kind ofOpenTransaction() {
+    return trial.has(Row.TIERS) && isPossible() ? Kind.UPLOADS_LATE : Kind.OPEN_TRANSACTION;
   }
 
   /** Makes the next record begin an object, if the topic is tiered, and returns it. */
