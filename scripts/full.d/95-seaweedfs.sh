@@ -10,7 +10,7 @@ if ! command -v weed >/dev/null; then
     echo 'not run: the tests against SeaweedFS (install it, or micromamba to get it here)'
     exit 0
   fi
-  [[ -x target/seaweedfs/bin/weed ]] || micromamba create --yes --quiet --prefix "$PWD/target/seaweedfs" --channel conda-forge seaweedfs=4.18
+  [[ -x target/seaweedfs/bin/weed ]] || micromamba create --yes --quiet --prefix "$PWD/target/seaweedfs" --override-channels --channel conda-forge seaweedfs=4.18
   PATH=$PWD/target/seaweedfs/bin:$PATH
 fi
 
