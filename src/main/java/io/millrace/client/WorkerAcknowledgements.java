@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.message.Acknowledge;
@@ -124,10 +125,7 @@ final class WorkerAcknowledgements {
     List<Entry> waiting = List.copyOf(unsent);
     unsent.clear();
     if (stream.isOpen()) {
-      int most = DecodeLimits.MAX_ACKNOWLEDGED_RECORDS;
-      for (int from = 0; from < waiting.size(); from += most) {
-        request(waiting.subList(from, Math.min(waiting.size(), from + most)));
-      }
+      Lists.inParts(waiting, DecodeLimits.MAX_ACKNOWLEDGED_RECORDS).forEach(this::request);
       return;
     }
     for (Entry each : waiting) {

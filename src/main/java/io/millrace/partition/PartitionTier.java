@@ -128,17 +128,13 @@ public final class PartitionTier {
     return pointer != null && !partition.isCompacted();
   }
 
-  static boolean hasRecords(TierPointer pointer) {
-    return pointer.startOffset() < pointer.endOffset();
-  }
-
   /**
    * Whether uploads are stopped and the store has no history, so that the local log is on its own.
    */
   private boolean isOver() {
     return pointer == null
         || (partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)
-            && (partition.isCompacted() || !hasRecords(pointer)));
+            && (partition.isCompacted() || !pointer.hasRecords()));
   }
 
   /** The log start offset. */
@@ -146,7 +142,7 @@ public final class PartitionTier {
     if (pointer == null || partition.isCompacted()) {
       return log.startOffset();
     }
-    return hasRecords(pointer)
+    return pointer.hasRecords()
         ? pointer.startOffset()
         : Math.max(pointer.startOffset(), log.startOffset());
   }
@@ -168,7 +164,7 @@ public final class PartitionTier {
     }
     return !partition.replication().isTruncating()
             && (reachesPointer() || log.latestEpoch() == pointer.lastEpoch())
-        ? Math.max(pointer.startOffset(), pointer.endOffset())
+        ? pointer.nextOffset()
         : 0;
   }
 
@@ -181,7 +177,7 @@ public final class PartitionTier {
   boolean reachesPointer() {
     if (pointer == null) {
       return true;
-    } else if (!hasRecords(pointer)) {
+    } else if (!pointer.hasRecords()) {
       return log.endOffset() >= pointer.startOffset();
     }
     EpochEnd end = log.endOfEpoch(pointer.lastEpoch());

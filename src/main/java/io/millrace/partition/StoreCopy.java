@@ -80,7 +80,7 @@ final class StoreCopy {
 
   /** Whether the leader has deleted more than the pointer lets it, and so has a newer one. */
   private boolean isOutdated(TierPointer pointer, ReplicaReply answer) {
-    return answer.logStartOffset() > Math.max(pointer.startOffset(), pointer.endOffset())
+    return answer.logStartOffset() > pointer.nextOffset()
         && !partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE);
   }
 
@@ -131,7 +131,7 @@ final class StoreCopy {
       download(stored::producers, producers -> start = new Start(pointer.endOffset(), producers));
     } else if (pointer.startOffset() > pointer.endOffset() || pointer.manifest().isEmpty()) {
       moveEndTo(pointer.startOffset(), ByteBuffer.allocate(0));
-    } else if (partition.isCompacted() && PartitionTier.hasRecords(pointer)) {
+    } else if (partition.isCompacted() && pointer.hasRecords()) {
       download(() -> stored.from(end), asElected(piece -> fill(pointer, piece)));
     } else if (end < pointer.endOffset()) {
       download(

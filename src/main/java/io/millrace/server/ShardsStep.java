@@ -26,7 +26,6 @@ import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShardEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
-import io.millrace.verticle.shard.TierCommits;
 import io.millrace.verticle.shard.TierEnvironment;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Context;
@@ -135,10 +134,6 @@ final class ShardsStep implements StartStep {
 
   NodeKeyIndexes keyIndexes() {
     return Objects.requireNonNull(keyIndexes, "the shards have not started");
-  }
-
-  TierCommits tierCommits() {
-    return Objects.requireNonNull(tierCommits, "the shards have not started");
   }
 
   TierStatus tierStatus() {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** The next bytes of a stream, of a known number: it throws if the stream ends before them. */
-public final class ExactInput extends InputStream {
+public final class ExactInput extends BulkInput {
   private final InputStream in;
   private final long sizeBytes;
   private final String subject;
@@ -18,12 +18,6 @@ public final class ExactInput extends InputStream {
     this.sizeBytes = sizeBytes;
     this.subject = subject;
     this.leftBytes = sizeBytes;
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Comparator;
@@ -245,7 +244,8 @@ public final class NodeStore implements AutoCloseable {
   }
 
   /** The body of a reply, whose request is counted when it is closed. */
-  private final class Download extends FilterInputStream {
+  private final class Download extends BulkInput {
+    private final InputStream body;
     private final RequestGate gate;
     private final long takenBytes;
     private long readBytes;
@@ -253,21 +253,15 @@ public final class NodeStore implements AutoCloseable {
     private boolean isCounted;
 
     Download(InputStream body, RequestGate gate, long takenBytes) {
-      super(body);
+      this.body = body;
       this.gate = gate;
       this.takenBytes = takenBytes;
     }
 
     @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       try {
-        int count = in.read(target, offset, length);
+        int count = body.read(target, offset, length);
         readBytes += Math.max(0, count);
         return count;
       } catch (IOException e) {
@@ -285,7 +279,7 @@ public final class NodeStore implements AutoCloseable {
         count(Operation.GET, result);
         countBytes(Operation.GET, readBytes);
       }
-      in.close();
+      body.close();
     }
   }
 }

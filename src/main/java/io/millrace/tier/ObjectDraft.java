@@ -143,18 +143,12 @@ public final class ObjectDraft {
     return new SequenceInputStream(Collections.enumeration(parts.toList()));
   }
 
-  private static final class SliceInput extends InputStream {
+  private static final class SliceInput extends BulkInput {
     private final RecordSlice slice;
     private int position;
 
     SliceInput(RecordSlice slice) {
       this.slice = slice;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

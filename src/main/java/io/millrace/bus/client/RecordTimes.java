@@ -3,6 +3,7 @@ package io.millrace.bus.client;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.Isolation;
+import io.millrace.model.Lists;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.group.FirstRecord;
@@ -65,9 +66,7 @@ public final class RecordTimes {
   /** Searches, a few partitions at a time. The results are in the same order; never fails. */
   public Future<List<Found>> find(List<Start> starts) {
     Future<List<Found>> all = Future.succeededFuture(new ArrayList<>());
-    for (int from = 0; from < starts.size(); from += MAX_PARTITIONS_PER_FETCH) {
-      List<Start> some =
-          starts.subList(from, Math.min(starts.size(), from + MAX_PARTITIONS_PER_FETCH));
+    for (List<Start> some : Lists.inParts(starts, MAX_PARTITIONS_PER_FETCH)) {
       all =
           all.compose(
               before ->

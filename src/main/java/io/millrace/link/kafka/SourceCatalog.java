@@ -2,6 +2,7 @@ package io.millrace.link.kafka;
 
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
+import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -81,12 +82,8 @@ final class SourceCatalog {
               Source.Catalog catalog =
                   new Source.Catalog(snapshot.clusterId(), new ArrayList<>(), new TreeMap<>());
               List<CompletableFuture<?>> parts = new ArrayList<>();
-              for (int from = 0; from < names.size(); from += TOPICS_PER_REQUEST) {
-                parts.add(
-                    describe(
-                        snapshot,
-                        names.subList(from, Math.min(names.size(), from + TOPICS_PER_REQUEST)),
-                        catalog));
+              for (List<String> some : Lists.inParts(names, TOPICS_PER_REQUEST)) {
+                parts.add(describe(snapshot, some, catalog));
               }
               return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
                   .thenApply(done -> catalog);

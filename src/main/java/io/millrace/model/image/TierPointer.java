@@ -31,6 +31,15 @@ public record TierPointer(
     return new TierPointer("", 0, "", startOffset, startOffset, -1, 0);
   }
 
+  public boolean hasRecords() {
+    return startOffset < endOffset;
+  }
+
+  /** The first offset that is neither uploaded nor deleted. */
+  public long nextOffset() {
+    return Math.max(startOffset, endOffset);
+  }
+
   /** A copy that starts at this offset or later. */
   public TierPointer startingAtLeast(long offset) {
     return new TierPointer(

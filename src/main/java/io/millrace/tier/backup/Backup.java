@@ -13,6 +13,7 @@ import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog.Position;
@@ -151,10 +152,7 @@ public final class Backup {
 
   /** 0 without a pointer, since the partition is restored empty. */
   private static long uploadedEnd(ClusterImage image, PartitionId id) {
-    return image
-        .tier(id)
-        .map(pointer -> Math.max(pointer.startOffset(), pointer.endOffset()))
-        .orElse(0L);
+    return image.tier(id).map(TierPointer::nextOffset).orElse(0L);
   }
 
   /** The position, at most at the end of what is restored; empty if its topic is another by now. */

@@ -1,5 +1,6 @@
 package io.millrace.tier.backup;
 
+import io.millrace.model.Lists;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
@@ -159,10 +160,8 @@ public final class Sweep {
           }
         });
     deleteAtLeast(1);
-    List<String> swept = List.copyOf(over);
-    for (int from = 0; from < swept.size(); from += TierPointer.MAX_PER_COMMAND) {
-      int to = Math.min(swept.size(), from + TierPointer.MAX_PER_COMMAND);
-      cluster.change(new TierChange.ForgetFolders(swept.subList(from, to)));
+    for (List<String> swept : Lists.inParts(List.copyOf(over), TierPointer.MAX_PER_COMMAND)) {
+      cluster.change(new TierChange.ForgetFolders(swept));
     }
     return new Result(List.copyOf(unnamed), problem);
   }

@@ -3,6 +3,7 @@ package io.millrace.tier.s3;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.RemoteSettings.Bucket;
 import io.millrace.model.config.SettingValues;
+import io.millrace.tier.BulkInput;
 import io.millrace.tier.ExactInput;
 import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
@@ -312,7 +313,7 @@ public final class S3Store implements ObjectStore {
   }
 
   /** The body of a reply. A close before its end drops the connection instead of draining it. */
-  private final class Download extends InputStream {
+  private final class Download extends BulkInput {
     private final String name;
     private final ResponseInputStream<GetObjectResponse> reply;
     private final ExactInput exact;
@@ -321,12 +322,6 @@ public final class S3Store implements ObjectStore {
       this.name = name;
       this.reply = reply;
       this.exact = new ExactInput(reply, sizeBytes, "the reply for " + name + " from " + place());
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

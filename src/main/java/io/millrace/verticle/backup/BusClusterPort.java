@@ -5,6 +5,7 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
+import io.millrace.model.Lists;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -114,8 +115,7 @@ final class BusClusterPort implements ClusterPort {
 
   private List<Position> positionsOf(String action, List<Listed> groups) throws IOException {
     List<Position> all = new ArrayList<>();
-    for (int from = 0; from < groups.size(); from += GROUPS_AT_ONCE) {
-      List<Listed> some = groups.subList(from, Math.min(groups.size(), from + GROUPS_AT_ONCE));
+    for (List<Listed> some : Lists.inParts(groups, GROUPS_AT_ONCE)) {
       call(action, () -> Future.all(some.stream().map(this::positionsOf).toList()))
           .<List<Position>>list()
           .forEach(all::addAll);

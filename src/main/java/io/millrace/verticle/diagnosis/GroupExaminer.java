@@ -8,6 +8,7 @@ import io.millrace.diagnosis.GroupStatus.Blocked;
 import io.millrace.diagnosis.GroupStatus.Member;
 import io.millrace.diagnosis.GroupStatus.Unread;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
@@ -176,8 +177,7 @@ final class GroupExaminer {
       List<T> done,
       long deadlineNanos) {
     Future<Optional<String>> all = Future.succeededFuture(Optional.empty());
-    for (int from = 0; from < groupIds.size(); from += GROUPS_AT_ONCE) {
-      List<String> batch = groupIds.subList(from, Math.min(groupIds.size(), from + GROUPS_AT_ONCE));
+    for (List<String> batch : Lists.inParts(groupIds, GROUPS_AT_ONCE)) {
       all =
           all.compose(
               omission -> {

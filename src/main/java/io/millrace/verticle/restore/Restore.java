@@ -1,6 +1,7 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Lists;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
@@ -74,11 +75,7 @@ final class Restore {
 
   /** The parts of a list that each fit into a command. */
   static <T> List<List<T>> inParts(List<T> all) {
-    List<List<T>> parts = new ArrayList<>();
-    for (int first = 0; first < all.size(); first += TierPointer.MAX_PER_COMMAND) {
-      parts.add(all.subList(first, Math.min(all.size(), first + TierPointer.MAX_PER_COMMAND)));
-    }
-    return parts;
+    return Lists.inParts(all, TierPointer.MAX_PER_COMMAND);
   }
 
   /** Creates a topic of the backup, with the pointers to its records. */
@@ -157,7 +154,7 @@ final class Restore {
       int number = position.partition().partition();
       long end =
           uploaded(catalog, catalog.image().topic(old).orElseThrow().partitionId(number))
-              .map(pointer -> Math.max(pointer.startOffset(), pointer.endOffset()))
+              .map(TierPointer::nextOffset)
               .orElse(0L);
       long offset = Math.min(position.offset(), end);
       if (position.isQueue()) {

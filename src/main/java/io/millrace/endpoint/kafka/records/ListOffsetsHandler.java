@@ -100,8 +100,8 @@ final class ListOffsetsHandler extends ApiHandler<ListOffsetsRequestData> {
 
   private static void fill(ListOffsetsPartitionResponse slot, long timestamp, TierPointer pointer) {
     if (timestamp == EARLIEST_PENDING_UPLOAD) {
-      slot.setOffset(Math.max(pointer.startOffset(), pointer.endOffset()));
-    } else if (pointer.startOffset() < pointer.endOffset()) {
+      slot.setOffset(pointer.nextOffset());
+    } else if (pointer.hasRecords()) {
       slot.setOffset(pointer.endOffset() - 1).setLeaderEpoch(pointer.lastEpoch());
     }
   }
