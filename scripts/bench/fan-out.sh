@@ -65,7 +65,8 @@ fan_out() {
     *) options=(-b "127.0.0.1:$(node_port 1 tcp)" --http "127.0.0.1:$(node_port 1 http)" --partitions "${PARTITIONS:-1}" --format avro) ;;
   esac
   [ "$system" != millrace-json ] || options[-1]=json
-  "$root/scripts/millrace" bench fanout "${options[@]}" ${keyed:+"$keyed"} --consumers "$1" --rate "$rate" --size "$size" --seconds "${SECONDS_EACH:-20}" \
+  # MILLRACE_JAR names the broker alone, so that two builds get the same load.
+  MILLRACE_JAR=$root/target/millrace.jar "$root/scripts/millrace" bench fanout "${options[@]}" ${keyed:+"$keyed"} --consumers "$1" --rate "$rate" --size "$size" --seconds "${SECONDS_EACH:-20}" \
     --warm-up "$warm_up" --patience 30 --broker-pid "${pids[1]}" --output json >"$work/out" 2>"$work/err" || status=$?
   json=$(grep '^{' "$work/out") || { echo "fan-out.sh: $system, $1 consumers: nothing was measured: $(tail -n 2 "$work/err")" >&2; return 0; }
   [ "$status" = 0 ] || echo "fan-out.sh: $system, $1 consumers: $(jq -r '"\(.lost) lost, \(.repeated) repeated, \(.stray) stray of \(.deliveries)"' <<<"$json")" >&2
