@@ -44,6 +44,10 @@ public final class StoreProblems implements ProblemSource {
     StoreStatus status = statuses.get();
     List<Problem> problems = new ArrayList<>();
     status.failure().ifPresent(failure -> problems.add(failing(failure, status)));
+    List<Upload> stuck = status.uploads().stream().filter(Upload::isStuck).toList();
+    if (!stuck.isEmpty()) {
+      problems.add(stuck(stuck));
+    }
     if (!status.late().isEmpty()) {
       problems.add(late(status, image));
     }
@@ -63,6 +67,19 @@ public final class StoreProblems implements ProblemSource {
             List.of(),
             "Mend the store or the node's remote.storage settings; requests are repeated until then. Writes and local reads go on, and disks fill up.")
         .since(failure.sinceMs());
+  }
+
+  private Problem stuck(List<Upload> stuck) {
+    return problem(
+        Kind.STORE_AWAITED,
+        stuck,
+        "Node %s cannot lead or upload %s.".formatted(self, count(stuck.size(), "partition")),
+        stuck.get(0).problem(),
+        stuck.stream()
+            .limit(SHOWN)
+            .map(each -> new Evidence("partition", nameOf(each.partition())))
+            .toList(),
+        "Mend the store, or put the object back. To go on without what only the store has, set remote.log.delete.on.disable=true and remote.storage.enable=false for the topic.");
   }
 
   private Problem late(StoreStatus status, ClusterImage image) {

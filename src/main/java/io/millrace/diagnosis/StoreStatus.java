@@ -28,9 +28,15 @@ public record StoreStatus(
    * The uploads of one partition.
    *
    * @param problem why the last attempt failed; empty if it did not
+   * @param isStuck whether it cannot lead, or its uploads need a lost object
    */
   public record Upload(
-      TopicPartition partition, long lagBytes, long lagMs, long storedBytes, String problem) {}
+      TopicPartition partition,
+      long lagBytes,
+      long lagMs,
+      long storedBytes,
+      String problem,
+      boolean isStuck) {}
 
   /**
    * Failures of requests.

@@ -117,6 +117,6 @@ public final class SurvivorState {
         false,
         List.of(),
         lastKnown.stream().filter(old.replacedReplicas()::contains).toList(),
-        -1);
+        old.lossAcceptedEpoch());
   }
 }

@@ -26,7 +26,8 @@ import java.util.Optional;
 
 /**
  * The rules for pointers into the object store and for its owner. They are the only fencing of
- * uploads: a pointer moves only for the current leader epoch, and by one round at a time.
+ * uploads: a pointer moves only for the current leader epoch, and by one round at a time, unless it
+ * catches up with the store after {@code cluster recover}.
  */
 final class TierRules {
   /** So that the name of a folder stays within the 255 bytes of a file name. */
@@ -84,7 +85,8 @@ final class TierRules {
       throw outdated(next);
     } else if (next.round() == now.round() && next.manifest().equals(now.manifest())) {
       return now.startingAtLeast(next.startOffset());
-    } else if (next.round() != now.round() + 1) {
+    } else if (next.round() <= now.round()
+        || (next.round() > now.round() + 1 && !image.awaitsStoreTakeover())) {
       throw outdated(next);
     }
     requireOwner(image);

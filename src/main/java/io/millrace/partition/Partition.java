@@ -252,7 +252,7 @@ public final class Partition {
       awaitsOtherLeader = true;
     }
     boolean isChosen = image.isLedBy(environment.self());
-    boolean leads = isChosen && canLead() && tier.reachesPointer();
+    boolean leads = isChosen && canLead() && tier.reachesPointer() && !tier.isHeld();
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
       stopRole("the partition's leader changed before the batch was committed");

@@ -9,6 +9,8 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierPointer;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
@@ -41,6 +43,7 @@ public final class PartitionTier {
   private final Partition partition;
   private final PartitionLog log;
   private @Nullable TierPointer pointer;
+  private boolean awaitsTakeover;
   private @Nullable Attached attached;
   private @Nullable PartitionUploads uploads;
 
@@ -79,7 +82,16 @@ public final class PartitionTier {
   }
 
   /** Takes the pointer of an image, before the partition follows the rest of it. */
-  public void follow(Optional<TierPointer> next) {
+  public void follow(ClusterImage image) {
+    boolean wasHeld = isHeld();
+    awaitsTakeover = image.awaitsStoreTakeover();
+    follow(image.tier(partition.id()));
+    if (wasHeld) {
+      partition.changed();
+    }
+  }
+
+  void follow(Optional<TierPointer> next) {
     if (next.equals(pointer())) {
       return;
     }
@@ -147,6 +159,19 @@ public final class PartitionTier {
         : Math.max(pointer.startOffset(), log.startOffset());
   }
 
+  /**
+   * The offset from which on readers get the local log. Before an accepted loss that has gaps,
+   * which the store does not.
+   */
+  long localStart() {
+    PartitionImage image = partition.image();
+    if (pointer == null || image == null || image.lossAcceptedEpoch() < 0 || !keepsHistory()) {
+      return log.startOffset();
+    }
+    long acceptedAt = log.endOfEpoch(image.lossAcceptedEpoch() - 1).endOffset();
+    return Math.max(log.startOffset(), Math.min(acceptedAt, pointer.endOffset()));
+  }
+
   /** The epoch of the newest record, also if the local log has started over behind it. */
   public int latestEpoch() {
     return pointer != null && log.endOffset() == pointer.endOffset()
@@ -171,6 +196,13 @@ public final class PartitionTier {
   /** The offset below which a compaction may begin now. */
   public long compactionLimit() {
     return uploads != null && uploads.isReplacing() ? 0 : uploadedEnd();
+  }
+
+  /**
+   * Whether the store may have records behind the pointer, whose offsets must not be given again.
+   */
+  boolean isHeld() {
+    return awaitsTakeover && pointer != null;
   }
 
   /** Whether the log has the last uploaded record, or begins behind it: only then may it lead. */
@@ -215,18 +247,18 @@ public final class PartitionTier {
     TierPointer at = pointer;
     long from = offset;
     if (at != null && keepsHistory()) {
+      long localStart = localStart();
       if (offset < startOffset() || offset > log.endOffset()) {
         return new ReadOutcome.OutOfRange(startOffset(), log.endOffset());
-      } else if (offset < log.startOffset()) {
-        RemoteReads.Read read =
-            new RemoteReads.Read(offset, maxBytes, limitOffset, log.startOffset());
+      } else if (offset < localStart) {
+        RemoteReads.Read read = new RemoteReads.Read(offset, maxBytes, limitOffset, localStart);
         ReadOutcome stored = attached().host.shard().reads().read(at, read, attached().wake);
         if (!(stored instanceof ReadOutcome.Nothing)) {
           return stored;
         } else if (partition.leading() == null) {
           return new ReadOutcome.Pending("this follower does not know of the last upload yet");
         }
-        from = log.startOffset(); // The offsets between have no records.
+        from = localStart; // The offsets between have no records.
       }
     }
     return isCommitted
@@ -262,11 +294,10 @@ public final class PartitionTier {
    * @param timestampMs empty for the newest one
    */
   OffsetLookup.Search search(OptionalLong timestampMs, LogTask<Optional<TimestampOffset>> local) {
-    if (pointer == null || startOffset() >= log.startOffset()) {
+    if (pointer == null || startOffset() >= localStart()) {
       return new OffsetLookup.Search(local, false);
     }
-    RemoteSearch stored =
-        new RemoteSearch(attached().host.shard().node(), pointer, log.startOffset());
+    RemoteSearch stored = new RemoteSearch(attached().host.shard().node(), pointer, localStart());
     if (timestampMs.isPresent() && stored.isKnownToEndBefore(timestampMs.getAsLong())) {
       return new OffsetLookup.Search(local, false);
     }

@@ -215,7 +215,7 @@ final class PartitionUploads {
   }
 
   private boolean hasAllRecords() {
-    return log.startOffset() <= partition.tier().startOffset();
+    return partition.tier().localStart() <= partition.tier().startOffset();
   }
 
   private boolean isCheckDue() {
@@ -331,6 +331,7 @@ final class PartitionUploads {
       return Optional.empty();
     }
     boolean isWaiting = folder.isEmpty() || hasNewRecords();
+    IOException failure = backoff.failure();
     return Optional.of(
         new TierStatus.Upload(
             partition.name(),
@@ -339,6 +340,7 @@ final class PartitionUploads {
                 : folder.isEmpty() ? log.sizeBytes() : log.sizeBytesFrom(firstNewOffset()),
             isWaiting ? TimeUnit.NANOSECONDS.toMillis(now() - waitingSinceNanos.orElse(now())) : 0,
             folder.isEmpty() ? 0 : pointer().sizeBytes(),
-            backoff.problem()));
+            backoff.problem(),
+            failure != null && DamagedObjectException.isLasting(failure)));
   }
 }

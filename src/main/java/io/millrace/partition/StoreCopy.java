@@ -104,6 +104,8 @@ final class StoreCopy {
     TierPointer pointer = partition.tier().pointer().orElse(null);
     if (isBusy) {
       return true;
+    } else if (partition.tier().isHeld()) {
+      return false;
     } else if (isElected() && (pointer == null || partition.tier().reachesPointer())) {
       lead(pointer == null ? 0 : pointer.startOffset());
       return false;
@@ -221,7 +223,10 @@ final class StoreCopy {
 
   /** The reason why an elected replica does not lead yet. */
   Optional<TierStatus.Upload> status() {
-    String problem = backoff.problem();
+    String problem =
+        partition.tier().isHeld()
+            ? "the store may have uploads that the recovered metadata lacks"
+            : backoff.problem();
     return partition
         .tier()
         .pointer()
@@ -233,6 +238,7 @@ final class StoreCopy {
                     0,
                     0,
                     pointer.sizeBytes(),
-                    "it cannot lead before it has read from the store: " + problem));
+                    "it cannot lead before it has read from the store: " + problem,
+                    true));
   }
 }

@@ -34,6 +34,13 @@ public final class Manifests {
     return names;
   }
 
+  /** The names of those that the store lacks. */
+  public static Set<String> missing(ObjectStore store, TierPointer pointer) throws IOException {
+    Set<String> names = reachable(store, pointer);
+    store.forEach(pointer.folder() + "/", names::remove);
+    return names;
+  }
+
   private static void addReachable(ObjectStore store, String name, Set<String> names)
       throws IOException {
     Manifest manifest = download(store, name);
@@ -48,7 +55,7 @@ public final class Manifests {
     }
   }
 
-  private static Manifest download(ObjectStore store, String name) throws IOException {
+  static Manifest download(ObjectStore store, String name) throws IOException {
     try (InputStream in = store.get(name)) {
       return ManifestCodec.decode(name, in.readNBytes(ManifestCodec.MAX_BYTES));
     }

@@ -31,9 +31,15 @@ public final class TierStatus {
    * @param lagMs for how long the oldest of that has waited at least
    * @param storedBytes the size of its objects
    * @param problem why the last attempt with the store failed; empty if it did not
+   * @param isStuck whether it cannot lead, or its uploads need a lost object
    */
   public record Upload(
-      TopicPartition name, long lagBytes, long lagMs, long storedBytes, String problem) {}
+      TopicPartition name,
+      long lagBytes,
+      long lagMs,
+      long storedBytes,
+      String problem,
+      boolean isStuck) {}
 
   public TierStatus(Metrics metrics) {
     hits =

@@ -1,5 +1,8 @@
 package io.millrace.cli;
 
+import static io.millrace.cli.BackedUpBrokers.awaitBackup;
+import static io.millrace.cli.BackedUpBrokers.awaitValues;
+import static io.millrace.cli.BackedUpBrokers.broker;
 import static io.millrace.cli.CommandBroker.numbers;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,7 +11,6 @@ import io.millrace.log.NioDisk;
 import io.millrace.model.image.TierPointer;
 import io.millrace.testing.Await;
 import io.millrace.tier.ObjectStore;
-import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.directory.DirectoryStore;
 import java.io.IOException;
@@ -21,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -89,44 +90,12 @@ class RestoreIT {
     old.close();
   }
 
-  private static CommandBroker broker(Path data, Path bucket, String... more) {
-    Stream<String> usual =
-        Stream.of(
-            "remote.storage.url",
-            bucket.toString(),
-            "remote.upload.interval.ms",
-            "100",
-            "kafka.port",
-            "0",
-            "offsets.topic.num.partitions",
-            "1",
-            "share.coordinator.state.topic.num.partitions",
-            "1");
-    return new CommandBroker(data, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
-  }
-
   private static String schema(CommandBroker broker, String... words) {
     List<String> command = new ArrayList<>(List.of("schema"));
     command.addAll(List.of(words));
     command.addAll(List.of("--registry", "http://" + broker.http() + "/registry"));
     return new String(
         TerminalRun.result(command.toArray(String[]::new)).succeeded(), StandardCharsets.UTF_8);
-  }
-
-  /** Waits for a backup that begins after this call, and for which no upload is late. */
-  private static void awaitBackup(Path bucket) throws IOException {
-    long nowMs = System.currentTimeMillis();
-    ObjectStore store = DirectoryStore.open(new NioDisk(), bucket, 1000, nowMs);
-    Await.until(
-        () -> {
-          List<Catalog.Id> ids = Catalogs.list(store);
-          Await.require(
-              ids.size() > 1
-                  && ids.get(1).timeMs() > nowMs
-                  && Catalogs.read(store, ids.get(0)).late().isEmpty(),
-              "no new backup among " + ids);
-          return ids;
-        });
   }
 
   /** A copy of the bucket, in which every catalog has its objects. */
@@ -175,16 +144,6 @@ class RestoreIT {
             20),
         new StringDeserializer(),
         new StringDeserializer());
-  }
-
-  /** Reads a partition, whose leader may still be downloading. */
-  private static void awaitValues(CommandBroker broker, String topic, String expected) {
-    Await.until(
-        () -> {
-          CommandResult read = broker.talk("consume", topic, "--format", "raw");
-          Await.require(read.out().equals(expected), read.out() + read.err());
-          return read;
-        });
   }
 
   @Test

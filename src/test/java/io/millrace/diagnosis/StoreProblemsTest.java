@@ -59,7 +59,8 @@ class StoreProblemsTest {
   @Test
   void shouldTellLateUploadsWithTheTimeUntilTheDiskIsFull() {
     // given
-    List<Upload> late = List.of(new Upload(ORDERS, 3_000_000_000L, 20 * MINUTE_MS, 0, "no space"));
+    List<Upload> late =
+        List.of(new Upload(ORDERS, 3_000_000_000L, 20 * MINUTE_MS, 0, "no space", false));
     StoreStatus status =
         new StoreStatus(
             late,

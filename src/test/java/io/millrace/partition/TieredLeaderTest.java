@@ -74,7 +74,7 @@ class TieredLeaderTest {
     assertThat(world.replicas).allMatch(each -> each.log.startOffset() > 30);
     assertThat(world.replicas).allMatch(each -> each.values(false).equals(values("r", 0, 50)));
     assertThat(world.leader().partition.tier().status())
-        .contains(new TierStatus.Upload(status.name(), 0, 0, status.lagBytes(), ""));
+        .contains(new TierStatus.Upload(status.name(), 0, 0, status.lagBytes(), "", false));
   }
 
   @Test

@@ -323,6 +323,25 @@ public final class ClusterImage {
         : OptionalInt.of(owner.number());
   }
 
+  /**
+   * Whether the cluster's claim of the object store is from before {@code cluster recover}. Its
+   * pointers may then be older than the store, and their partitions have no leader.
+   */
+  public boolean awaitsStoreTakeover() {
+    return tierOwner().isPresent() && !tiers.owner().claimedAs().equals(clusterId());
+  }
+
+  /**
+   * The partitions whose pointers are new, changed or gone, and all once the store is taken over.
+   */
+  public List<PartitionId> tiersChangedSince(ClusterImage older) {
+    List<PartitionId> changed = tiers.changedSince(older.tiers);
+    if (older.awaitsStoreTakeover() && !awaitsStoreTakeover()) {
+      changed.addAll(tiers.pointers().keySet());
+    }
+    return changed;
+  }
+
   /** The number of partitions of all topics. */
   public int partitionCount() {
     return topics.partitionCount();

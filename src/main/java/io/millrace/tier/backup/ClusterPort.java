@@ -3,6 +3,7 @@ package io.millrace.tier.backup;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.tier.backup.Catalog.Position;
 import io.millrace.tier.backup.Catalog.SchemaEntry;
@@ -23,6 +24,9 @@ public interface ClusterPort {
   ClusterImage image();
 
   void change(TierChange change) throws IOException;
+
+  /** Moves a pointer as its leader would; a refusal is thrown. */
+  void commit(TierCommit commit) throws IOException;
 
   /** The positions of all groups and queues, or an exception: never those of some. */
   List<Position> positions() throws IOException;

@@ -1,13 +1,19 @@
 package io.millrace.tier.backup;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierOwner;
+import io.millrace.model.image.TierPointer;
+import io.millrace.tier.LaterRounds;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Owners.Owner;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -33,6 +39,9 @@ final class Ownership {
     }
     try {
       int number = check(store, cluster, owner);
+      if (image.awaitsStoreTakeover()) {
+        catchUp(store, cluster);
+      }
       if (!image.tierOwner().equals(OptionalInt.of(number))) {
         cluster.change(new TierChange.SetOwner(number));
       }
@@ -42,6 +51,19 @@ final class Ownership {
         cluster.change(new TierChange.Suspend());
       }
       throw e;
+    }
+  }
+
+  /** Moves the pointers to what the lost nodes have uploaded, which a sweep would else delete. */
+  private static void catchUp(ObjectStore store, ClusterPort cluster) throws IOException {
+    for (Map.Entry<PartitionId, TierPointer> known :
+        cluster.image().tiers().pointers().entrySet()) {
+      PartitionId id = known.getKey();
+      Optional<TierPointer> later = LaterRounds.last(store, id.topicId(), known.getValue());
+      Optional<PartitionImage> partition = cluster.image().partition(id);
+      if (later.isPresent() && partition.isPresent()) {
+        cluster.commit(new TierCommit(id, partition.get().leaderEpoch(), later.get()));
+      }
     }
   }
 

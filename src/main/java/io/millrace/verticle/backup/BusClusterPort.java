@@ -11,7 +11,10 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.Listed;
 import io.millrace.model.group.GroupRequest;
@@ -77,6 +80,20 @@ final class BusClusterPort implements ClusterPort {
     call(
         "change the metadata",
         () -> node.metadata().execute(new ControllerCommand.ChangeTier(change)));
+  }
+
+  @Override
+  public void commit(TierCommit commit) throws IOException {
+    ControllerResult done =
+        call(
+            "move a pointer",
+            () -> node.metadata().execute(new ControllerCommand.CommitTier(List.of(commit))));
+    PartitionResult result = ((ControllerResult.PartitionsDone) done).results().get(0);
+    if (result.error() != ErrorCode.NONE) {
+      throw new IOException(
+          "cannot move a pointer: " + result.reason(),
+          new StreamException(result.error(), result.reason()));
+    }
   }
 
   /**

@@ -58,7 +58,8 @@ public final class StoreStatuses {
                         each.lagBytes(),
                         each.lagMs(),
                         each.storedBytes(),
-                        each.problem()))
+                        each.problem(),
+                        each.isStuck()))
             .toList();
     List<Upload> late =
         uploads.stream()

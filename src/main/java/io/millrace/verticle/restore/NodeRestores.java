@@ -101,7 +101,7 @@ public final class NodeRestores {
 
   private RestoreReport run(BlockingCalls calls, Work work) {
     try {
-      RestoreReport report = work.run(new Restore(calls));
+      RestoreReport report = work.run(new Restore(calls, store.get()));
       LOG.info("the restore has ended: {}", report);
       return report;
     } catch (IOException e) {

@@ -14,10 +14,16 @@ import io.millrace.model.control.TierChange.RestoredPartition;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
+import io.millrace.tier.DamagedObjectException;
+import io.millrace.tier.Manifests;
+import io.millrace.tier.MissingObjectException;
+import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalog.Position;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +53,7 @@ final class Restore {
           ErrorCode.NON_EMPTY_GROUP);
 
   private final BlockingCalls calls;
+  private final ObjectStore store;
 
   /** The names in this cluster of the restored topics, by those in the backup. */
   private final Map<TopicName, TopicName> names = new HashMap<>();
@@ -56,8 +63,9 @@ final class Restore {
 
   private int groups;
 
-  Restore(BlockingCalls calls) {
+  Restore(BlockingCalls calls, ObjectStore store) {
     this.calls = calls;
+    this.store = store;
   }
 
   /** The pointer of a partition if it leads to an upload. */
@@ -182,7 +190,41 @@ final class Restore {
         + (subjects.size() > MAX_NAMES ? " and " + (subjects.size() - MAX_NAMES) + " more" : "");
   }
 
+  /** Looks for the objects of the restored topics, without reading their records. */
+  private void checkObjects(Catalog catalog) throws IOException {
+    for (Map.Entry<TopicName, TopicName> name : names.entrySet()) {
+      TopicImage old = catalog.image().topic(name.getKey()).orElseThrow();
+      for (int number = 0; number < old.partitions().size(); number++) {
+        Optional<TierPointer> pointer = uploaded(catalog, old.partitionId(number));
+        if (pointer.isPresent()) {
+          checkObjects(new TopicPartition(name.getValue(), number), pointer.get());
+        }
+      }
+    }
+  }
+
+  private void checkObjects(TopicPartition partition, TierPointer pointer) throws IOException {
+    try {
+      Set<String> missing = Manifests.missing(store, pointer);
+      if (!missing.isEmpty()) {
+        warn(
+            "partitions whose history has objects that the store lacks",
+            "%s (%s, first %s)".formatted(partition, missing.size(), Collections.min(missing)));
+      }
+    } catch (DamagedObjectException | MissingObjectException e) {
+      warn(
+          "partitions whose list of objects cannot be read",
+          "%s (%s)".formatted(partition, e.getMessage()));
+    }
+  }
+
+  /** The last step, which cannot fail: the restore is complete, and would not be repeated. */
   RestoreReport report(Catalog catalog, int users) {
+    try {
+      checkObjects(catalog);
+    } catch (IOException e) {
+      warn("not all objects are known to be in the store", String.valueOf(e.getMessage()));
+    }
     List<String> sentences = new ArrayList<>();
     warnings.forEach((warning, subjects) -> sentences.add(warning + ": " + some(subjects)));
     return new RestoreReport(catalog.id().timeMs(), names.size(), groups, users, sentences);

@@ -188,7 +188,7 @@ final class ShardPartitions {
       followSettings();
       ImageChanges changes = following.next.changesSince(image);
       changes.deleted().forEach(topic -> closeAll(topic, following));
-      following.next.tiers().changedSince(image.tiers()).forEach(this::followPointer);
+      following.next.tiersChangedSince(image).forEach(this::followPointer);
       toFollow(following.next, changes).forEach(topic -> openOrFollow(topic, following));
       removeClosed(following);
       image = following.next;
@@ -200,7 +200,7 @@ final class ShardPartitions {
   private void followPointer(PartitionId id) {
     HostedPartition hosted = open.get(id);
     if (hosted != null) {
-      hosted.partition().tier().follow(latestImage().tier(id));
+      hosted.partition().tier().follow(latestImage());
       listener.onPointer(hosted);
     }
   }
@@ -341,9 +341,13 @@ final class ShardPartitions {
         });
   }
 
-  /** Whether a single node, which holds no elections, may give up lost records by itself. */
-  private boolean mayLoseRecords(TopicPartition name, SettingValues settings) {
+  /**
+   * Whether a single node, which holds no elections, may give up lost records by itself. Only a
+   * loss that is in the metadata sends readers to the object store.
+   */
+  private boolean mayLoseRecords(PartitionId id, TopicPartition name, SettingValues settings) {
     return environment.isAlone()
+        && latestImage().tier(id).isEmpty()
         && settings.get(TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE)
         && !name.topic().equals(InternalTopics.TRANSACTIONS);
   }
@@ -381,7 +385,7 @@ final class ShardPartitions {
             return;
           }
           offline.add(id, name, partition, failure, environment.time().monotonicNanos());
-          if (offline.hasLostRecords(id) && mayLoseRecords(name, settings)) {
+          if (offline.hasLostRecords(id) && mayLoseRecords(id, name, settings)) {
             acceptLoss(id, name, partition, settings, following);
           }
           following.stepDone();
@@ -396,7 +400,7 @@ final class ShardPartitions {
       SettingValues settings) {
     Partition opened = new Partition(id, name, partitionEnvironment, log, settings);
     opened.mirror().follow(latestImage().topic(id.topicId()).flatMap(TopicImage::mirror));
-    opened.tier().follow(latestImage().tier(id));
+    opened.tier().follow(latestImage());
     opened.follow(partition, settings);
     HostedPartition hosted =
         new HostedPartition(opened, environment.topicMeters().acquire(name.topic()), tasks);

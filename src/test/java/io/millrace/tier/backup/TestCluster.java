@@ -11,6 +11,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.TierChange;
+import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierImage;
 import io.millrace.model.image.TierOwner;
@@ -179,6 +180,11 @@ class TestCluster implements ClusterPort, TimeSource {
       owner = owner.with(true, owner.backupIndex());
     }
     commit(image.withTiers(tiers.withOwner(owner)));
+  }
+
+  @Override
+  public void commit(TierCommit commit) {
+    commit(commit.partition(), commit.next());
   }
 
   @Override

@@ -1,0 +1,189 @@
+package io.millrace.cli;
+
+import static io.millrace.cli.BackedUpBrokers.awaitBackup;
+import static io.millrace.cli.BackedUpBrokers.awaitValues;
+import static io.millrace.cli.BackedUpBrokers.broker;
+import static io.millrace.cli.CommandBroker.numbers;
+import static io.millrace.cli.CommandBroker.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testing.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tiered topics after the loss of metadata, of local segments, and of objects. */
+class HistoryAfterLossIT {
+  @TempDir private Path folder;
+
+  private Path bucket() {
+    return folder.resolve("bucket");
+  }
+
+  private CommandBroker start(String data) {
+    return broker(folder.resolve(data), bucket());
+  }
+
+  private static void create(CommandBroker broker, String setting) {
+    broker.done(
+        "topic",
+        "create",
+        "t",
+        "--partitions",
+        "1",
+        "--config",
+        "remote.storage.enable=true",
+        "--config",
+        setting);
+  }
+
+  /** Writes each number in a batch of its own, and as its own key. */
+  private static void write(CommandBroker broker, int from, int to) {
+    for (int i = from; i < to; i++) {
+      broker.pass(utf8(i + ":n" + i + "\n"), "produce", "t", "--key-separator", ":");
+    }
+  }
+
+  private void writeAndUpload(CommandBroker broker, int from, int to) throws IOException {
+    write(broker, from, to);
+    awaitBackup(bucket());
+  }
+
+  private static List<Path> files(Path folder, String suffix) throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+    }
+  }
+
+  /** Leaves a recovered directory with two records, and a store with six. */
+  private void recoverOlderCopy(String setting) throws IOException {
+    Path data = folder.resolve("lost");
+    try (CommandBroker broker = start("lost")) {
+      create(broker, setting);
+      writeAndUpload(broker, 0, 2);
+    }
+    for (Path file : files(data, "")) {
+      Files.copy(file, folder.resolve("older").resolve(data.relativize(file)));
+    }
+    try (CommandBroker broker = start("lost")) {
+      writeAndUpload(broker, 2, 4);
+      writeAndUpload(broker, 4, 6);
+    }
+    TerminalRun.result(
+            "cluster", "recover", "--data", folder.resolve("older").toString(), "--force")
+        .succeeded();
+  }
+
+  private static void awaitWhy(CommandBroker broker, String... texts) {
+    Await.until(
+        () -> {
+          String said = broker.talk("why", "topic", "t").out().replaceAll("\\s+", " ");
+          Await.require(Stream.of(texts).allMatch(said::contains), said);
+          return said;
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cleanup.policy=delete", "cleanup.policy=compact"})
+  void shouldKeepWhatWasUploadedAfterTheMetadataOfARecovery(String setting) throws Exception {
+    // given
+    recoverOlderCopy(setting);
+
+    try (CommandBroker recovered = start("older")) {
+      // when
+      writeAndUpload(recovered, 6, 7);
+
+      // then
+      awaitValues(recovered, "t", numbers(0, 7));
+    }
+    try (CommandBroker restored = start("empty")) {
+      assertThat(restored.done("cluster", "restore")).doesNotContain("warning");
+      awaitValues(restored, "t", numbers(0, 7));
+    }
+  }
+
+  @Test
+  void shouldWaitForAFailingStoreAfterARecoveryButNotForAnEmptyOne() throws Exception {
+    // given
+    recoverOlderCopy("cleanup.policy=delete");
+    Files.writeString(bucket().resolve("owners/1"), "?");
+
+    // when // then
+    try (CommandBroker recovered = start("older")) {
+      awaitWhy(recovered, "cannot lead or upload 1 partition", "the recovered metadata");
+    }
+    try (CommandBroker recovered = broker(folder.resolve("older"), folder.resolve("another"))) {
+      write(recovered, 2, 3);
+      awaitValues(recovered, "t", numbers(0, 3));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldReadFromTheStoreWhatAnAcceptedLossHasTakenFromTheLog(boolean isUnclean)
+      throws Exception {
+    // given
+    try (CommandBroker broker = start("data")) {
+      create(broker, "segment.ms=1");
+      broker.done("topic", "alter", "t", "--config", "unclean.leader.election.enable=" + isUnclean);
+      for (int i = 0; i < 3; i++) {
+        writeAndUpload(broker, i, i + 1);
+      }
+    }
+    List<Path> segments = files(folder.resolve("data/t-0"), ".log");
+    assertThat(segments).hasSizeGreaterThanOrEqualTo(3);
+    Files.delete(segments.get(1));
+
+    try (CommandBroker broker = start("data")) {
+      // when
+      assertThat(broker.done("topic", "accept-loss", "t")).contains("loss accepted");
+      write(broker, 3, 4);
+
+      // then
+      awaitValues(broker, "t", numbers(0, 4));
+    }
+    try (CommandBroker broker = start("data")) {
+      assertThat(broker.values("t")).isEqualTo(numbers(0, 4));
+    }
+  }
+
+  @Test
+  void shouldNameThePartitionsOfARestoreWhoseObjectsAreMissing() throws Exception {
+    // given
+    try (CommandBroker broker = start("lost")) {
+      create(broker, "cleanup.policy=delete");
+      writeAndUpload(broker, 0, 2);
+    }
+    Path records = files(bucket(), ".records").get(0);
+    Files.delete(records);
+
+    // when // then
+    try (CommandBroker rehearsal = start("rehearsal")) {
+      assertThat(rehearsal.done("cluster", "restore", "--read-only"))
+          .contains("that the store lacks: t-0 (1, first " + bucket().relativize(records));
+    }
+    for (Path manifest : files(bucket(), ".manifest")) {
+      Files.delete(manifest);
+    }
+    try (CommandBroker restored = start("empty")) {
+      assertThat(restored.done("cluster", "restore")).contains("cannot be read: t-0 (the object");
+      awaitWhy(restored, "cannot lead or upload 1 partition", ".manifest is missing");
+      restored.done(
+          "topic",
+          "alter",
+          "t",
+          "--config",
+          "remote.log.delete.on.disable=true",
+          "--config",
+          "remote.storage.enable=false");
+      write(restored, 2, 3);
+      awaitValues(restored, "t", numbers(2, 3));
+    }
+  }
+}
