@@ -44,6 +44,7 @@ public final class BusPartitionClient implements PartitionClient {
           ErrorCode.OFFSET_NOT_AVAILABLE);
 
   private final LoopBus loop;
+  private final LocalShards local;
   private final ShardPorts ports;
   private final boolean patient;
   private final LongSupplier imageVersion;
@@ -58,11 +59,20 @@ public final class BusPartitionClient implements PartitionClient {
    *     version
    */
   public BusPartitionClient(LoopBus loop, List<Admission> admissions, LongSupplier imageVersion) {
-    this(loop, new LocalShards(loop.bus(), admissions), imageVersion, false);
+    this(loop, new LocalShards(loop.bus(), admissions), imageVersion);
+  }
+
+  private BusPartitionClient(LoopBus loop, LocalShards local, LongSupplier imageVersion) {
+    this(loop, local, local, imageVersion, false);
   }
 
   private BusPartitionClient(
-      LoopBus loop, ShardPorts ports, LongSupplier imageVersion, boolean patient) {
+      LoopBus loop,
+      LocalShards local,
+      ShardPorts ports,
+      LongSupplier imageVersion,
+      boolean patient) {
+    this.local = local;
     this.loop = loop;
     this.patient = patient;
     this.ports = ports;
@@ -99,10 +109,10 @@ public final class BusPartitionClient implements PartitionClient {
     LocalShards local = new LocalShards(loop.bus(), admissions);
     LongSupplier version = () -> latest.get().version();
     if (loop.bus().selfKey().isEmpty()) {
-      return new BusPartitionClient(loop, local, version, false);
+      return new BusPartitionClient(loop, local, version);
     }
     ShardPorts leading = new LeadingShards(loop.bus(), local, self, latest::get, localOnly);
-    BusPartitionClient client = new BusPartitionClient(loop, leading, version, !localOnly);
+    BusPartitionClient client = new BusPartitionClient(loop, local, leading, version, !localOnly);
     loop.onImage(changed -> client.onImage());
     return client;
   }
@@ -195,6 +205,16 @@ public final class BusPartitionClient implements PartitionClient {
 
   @Override
   public Future<LogsReply> describeLogs(List<PartitionId> partitions, long deadlineNanos) {
+    return describe(ports, partitions, deadlineNanos);
+  }
+
+  @Override
+  public Future<LogsReply> describeReplicas(List<PartitionId> partitions, long deadlineNanos) {
+    return describe(local, partitions, deadlineNanos);
+  }
+
+  private Future<LogsReply> describe(
+      ShardPorts shards, List<PartitionId> partitions, long deadlineNanos) {
     long version = imageVersion.getAsLong();
     RepeatableCall<PartitionId, LogsReply.Result> call =
         new RepeatableCall<>(
@@ -203,7 +223,7 @@ public final class BusPartitionClient implements PartitionClient {
             reply -> ((ShardReply.LogsDescribed) reply).results(),
             LogsReply.Result::failed,
             deadlineNanos);
-    return call.start(loop, ports, List.copyOf(partitions), Function.identity())
+    return call.start(loop, shards, List.copyOf(partitions), Function.identity())
         .map(LogsReply::new);
   }
 }

@@ -47,6 +47,11 @@ public interface PartitionClient {
   /** Describes logs; completes with a result for each partition, never fails. */
   Future<LogsReply> describeLogs(List<PartitionId> partitions, long deadlineNanos);
 
+  /** The same for the replicas on this node, whoever leads them. */
+  default Future<LogsReply> describeReplicas(List<PartitionId> partitions, long deadlineNanos) {
+    return describeLogs(partitions, deadlineNanos);
+  }
+
   /** A fetch in flight. */
   interface Waiting {
     /**

@@ -172,6 +172,28 @@ class KafkaClusterIT {
   }
 
   @Test
+  void shouldListAPartitionInTheLogDirectoriesOfAllItsReplicas() {
+    // given
+    TopicPartition partition = create("sized", 2, Map.of());
+
+    // when
+    List<Integer> holders =
+        KafkaBroker.await(admin.describeLogDirs(List.of(1, 2, 3)).allDescriptions())
+            .entrySet()
+            .stream()
+            .filter(
+                node ->
+                    node.getValue().values().stream()
+                        .anyMatch(directory -> directory.replicaInfos().containsKey(partition)))
+            .map(Map.Entry::getKey)
+            .toList();
+
+    // then
+    assertThat(holders)
+        .containsExactlyInAnyOrderElementsOf(cluster.partition("sized").replicaNodes());
+  }
+
+  @Test
   void shouldChangeAReplicationFactorAndTellWhatADrainWouldDrop() throws Exception {
     // given
     create("factor", 1, Map.of());

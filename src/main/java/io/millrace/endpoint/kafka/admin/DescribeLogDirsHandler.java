@@ -52,7 +52,7 @@ final class DescribeLogDirsHandler extends ApiHandler<DescribeLogDirsRequestData
       topic.partitions().forEach(number -> partitions.add(topic.topic().partitionId(number)));
     }
     call.answerWith(
-        loop.partitions().describeLogs(partitions, loop.deadlineNanos()),
+        loop.partitions().describeReplicas(partitions, loop.deadlineNanos()),
         reply -> response(asked, reply));
   }
 
