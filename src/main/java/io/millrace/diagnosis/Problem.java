@@ -66,7 +66,7 @@ public record Problem(
     DISK_FULL("a disk fills up", "disks fill up"),
     STORE_NOT_OWNED("the object store is not this cluster's", "nodes find another cluster's store"),
     STORE_FAILS("a node cannot use the object store", "nodes cannot use the object store"),
-    STORE_AWAITED("a node's partitions wait for the store", "nodes' partitions wait for the store"),
+    OBJECT_NEEDED("a partition needs a lost object", "partitions need lost objects"),
     OBJECTS_DAMAGED("a node finds history damaged", "nodes find history damaged"),
     UPLOADS_LATE("a node's uploads are late", "nodes' uploads are late"),
     BACKUP_OLD("the backup is behind", "nodes find the backup behind"),

@@ -9,6 +9,7 @@ import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.diagnosis.StoreStatus.Upload;
 import io.millrace.model.NodeId;
+import io.millrace.model.StoreStall;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
@@ -44,10 +45,9 @@ public final class StoreProblems implements ProblemSource {
     StoreStatus status = statuses.get();
     List<Problem> problems = new ArrayList<>();
     status.failure().ifPresent(failure -> problems.add(failing(failure, status)));
-    List<Upload> stuck = status.uploads().stream().filter(Upload::isStuck).toList();
-    if (!stuck.isEmpty()) {
-      problems.add(stuck(stuck));
-    }
+    status.uploads().stream()
+        .filter(upload -> upload.stall() != StoreStall.NONE)
+        .forEach(upload -> problems.add(stalled(upload)));
     if (!status.late().isEmpty()) {
       problems.add(late(status, image));
     }
@@ -69,17 +69,36 @@ public final class StoreProblems implements ProblemSource {
         .since(failure.sinceMs());
   }
 
-  private Problem stuck(List<Upload> stuck) {
-    return problem(
-        Kind.STORE_AWAITED,
-        stuck,
-        "Node %s cannot lead or upload %s.".formatted(self, count(stuck.size(), "partition")),
-        stuck.get(0).problem(),
-        stuck.stream()
-            .limit(SHOWN)
-            .map(each -> new Evidence("partition", nameOf(each.partition())))
-            .toList(),
-        "Mend the store, or put the object back. To go on without what only the store has, set remote.log.delete.on.disable=true and remote.storage.enable=false for the topic.");
+  private Problem stalled(Upload upload) {
+    String name = nameOf(upload.partition());
+    String text;
+    String todo;
+    switch (upload.stall()) {
+      case LEADING -> {
+        text = "can be neither read nor written: node %s must first read from the object store.";
+        todo =
+            "Mend the store, or put the object back. To go on without all that only the store has of this topic, set remote.log.delete.on.disable=true and remote.storage.enable=false.";
+      }
+      case UPLOADS -> {
+        text = "is not uploaded: node %s cannot read the list of its objects.";
+        todo =
+            "Put the object back, and check that all nodes have the same store. To give the partition's history up, delete its records up to the last uploaded one.";
+      }
+      default -> {
+        text = "keeps its segments on node %s, which does not find its leader's uploads.";
+        todo = "All nodes need the same store; a copy of it is not enough.";
+      }
+    }
+    return new Problem(
+        upload.stall() == StoreStall.LEADING ? Kind.NO_LEADER : Kind.OBJECT_NEEDED,
+        List.of("partition " + name, "topic " + upload.partition().topic(), "node " + self),
+        Problem.SINCE_SEEN,
+        "Partition %s %s".formatted(name, text.formatted(self)),
+        sentence(upload.problem()),
+        List.of(),
+        todo,
+        "",
+        List.of(Resource.CLUSTER));
   }
 
   private Problem late(StoreStatus status, ClusterImage image) {
@@ -193,9 +212,9 @@ public final class StoreProblems implements ProblemSource {
         List.of(),
         "The object store has at least %s that nothing names."
             .formatted(count(folders.size(), "folder")),
-        "their topics are in no backup and not known to be deleted, as those created shortly before a restore",
+        "their topics neither exist nor are known to be deleted, as those created shortly before a restore or unknown to a recovered node",
         folders.stream().limit(SHOWN).map(folder -> new Evidence("folder", folder)).toList(),
-        "They may be the only copy. If they are not needed, delete them from the store; nothing else does.");
+        "They may be the only copy; while a backup has their topic, 'millrace topic restore' brings it back. If they are not needed, delete them from the store; nothing else does.");
   }
 
   /** A problem of this node, which also answers for the topics and partitions of these uploads. */

@@ -1,5 +1,6 @@
 package io.millrace.diagnosis;
 
+import io.millrace.model.StoreStall;
 import io.millrace.model.TopicPartition;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +9,7 @@ import java.util.OptionalLong;
 /**
  * A node's view of the object store.
  *
- * @param uploads of the tiered partitions that it leads
+ * @param uploads of the tiered partitions that it leads, and its stalled followers
  * @param late those that have missed two rounds, the latest first
  * @param failure of requests that go on failing
  * @param damaged a sentence for each object that was damaged or missing when it was last read
@@ -28,7 +29,6 @@ public record StoreStatus(
    * The uploads of one partition.
    *
    * @param problem why the last attempt failed; empty if it did not
-   * @param isStuck whether it cannot lead, or its uploads need a lost object
    */
   public record Upload(
       TopicPartition partition,
@@ -36,7 +36,7 @@ public record StoreStatus(
       long lagMs,
       long storedBytes,
       String problem,
-      boolean isStuck) {}
+      StoreStall stall) {}
 
   /**
    * Failures of requests.

@@ -154,6 +154,9 @@ final class LossRules {
     if (copyingMirror().isPresent()) {
       return " The mirror stops: delete the topic to copy it anew, or fail it over.";
     }
+    if (image.tiers().hasPointers(topic)) {
+      return " Unless the topic is compacted, uploaded records are still read from the object store.";
+    }
     return topic.name().equals(InternalTopics.TRANSACTIONS)
         ? " Transactions whose outcome is among the lost records may be aborted in part, or stay open."
         : "";

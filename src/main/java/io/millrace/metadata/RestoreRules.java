@@ -50,8 +50,8 @@ final class RestoreRules {
     } else if (change instanceof RestorePartitions partitions) {
       restore(partitions);
     } else if (change instanceof TierChange.ReleaseFolders release) {
-      if (!now.isRestoring()) {
-        throw refused("this cluster is not being restored");
+      if (!now.isRestoring() && draft.image().tierOwner().isEmpty()) {
+        throw refused("this cluster is not being restored, and does not own the object store");
       }
       draft.add(new TierFoldersChanged(release.folders(), List.of()));
     } else if (now.isRestoring()) {

@@ -6,6 +6,7 @@ import io.millrace.log.PartitionLog.TimestampOffset;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StoreStall;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -44,6 +45,13 @@ public final class PartitionTier {
   private final PartitionLog log;
   private @Nullable TierPointer pointer;
   private boolean awaitsTakeover;
+
+  /**
+   * The end of a pointer that is gone. Groups may have read that far, so a shorter log is filled
+   * before it leads.
+   */
+  private long formerEnd;
+
   private @Nullable Attached attached;
   private @Nullable PartitionUploads uploads;
 
@@ -96,6 +104,7 @@ public final class PartitionTier {
       return;
     }
     long start = startOffset();
+    formerEnd = pointer == null ? 0 : pointer.nextOffset();
     pointer = next.orElse(null);
     configure();
     partition.changed();
@@ -107,7 +116,7 @@ public final class PartitionTier {
   /** Gives the log its settings, in which the local limits stand for those of retention. */
   void configure() {
     SettingValues settings = partition.settings();
-    if (keepsHistory() && !isOver() && attached != null && attached.sight.isSeen()) {
+    if (hasLocalLimits()) {
       settings = instead(settings, TopicSettings.LOCAL_RETENTION_MS, TopicSettings.RETENTION_MS);
       settings =
           instead(settings, TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES);
@@ -115,9 +124,16 @@ public final class PartitionTier {
     log.configure(settings);
   }
 
+  private boolean hasLocalLimits() {
+    SettingValues settings = partition.settings();
+    return keepsHistory()
+        && !isOver()
+        && (settings.get(TopicSettings.LOCAL_RETENTION_MS) != TopicSettings.AS_RETENTION
+            || settings.get(TopicSettings.LOCAL_RETENTION_BYTES) != TopicSettings.AS_RETENTION);
+  }
+
   private void onStoreSeen() {
     if (!partition.isClosed()) {
-      configure();
       partition.changed();
       attached().host.onChanged();
     }
@@ -187,10 +203,13 @@ public final class PartitionTier {
     if (pointer == null || isOver()) {
       return Long.MAX_VALUE;
     }
-    return !partition.replication().isTruncating()
-            && (reachesPointer() || log.latestEpoch() == pointer.lastEpoch())
-        ? pointer.nextOffset()
-        : 0;
+    if (partition.replication().isTruncating()
+        || !(reachesPointer() || log.latestEpoch() == pointer.lastEpoch())) {
+      return 0;
+    }
+    return hasLocalLimits()
+        ? Math.max(pointer.startOffset(), Math.min(pointer.endOffset(), attached().sight.seenEnd()))
+        : pointer.nextOffset();
   }
 
   /** The offset below which a compaction may begin now. */
@@ -208,13 +227,17 @@ public final class PartitionTier {
   /** Whether the log has the last uploaded record, or begins behind it: only then may it lead. */
   boolean reachesPointer() {
     if (pointer == null) {
-      return true;
+      return log.endOffset() >= formerEnd;
     } else if (!pointer.hasRecords()) {
       return log.endOffset() >= pointer.startOffset();
     }
     EpochEnd end = log.endOfEpoch(pointer.lastEpoch());
     return log.startOffset() >= pointer.endOffset()
         || (end.leaderEpoch() == pointer.lastEpoch() && end.endOffset() >= pointer.endOffset());
+  }
+
+  long formerEnd() {
+    return formerEnd;
   }
 
   /** Whether a follower ends with the last uploaded record, whose epoch a leader's log may lack. */
@@ -370,13 +393,25 @@ public final class PartitionTier {
     repeatReads();
     boolean isCopying = attached().copy.proceed();
     PartitionUploads current = uploads();
-    boolean isLooking = pointer != null && keepsHistory() && attached().sight.proceed(pointer);
+    boolean isLooking = pointer != null && hasLocalLimits() && attached().sight.proceed(pointer);
     return (current != null && current.proceed()) || isCopying || isLooking;
   }
 
-  /** The state of this replica's work with the store; empty unless it is elected and tiered. */
+  /** The state of this replica's work with the store; empty unless it is elected or stalled. */
   public Optional<TierStatus.Upload> status() {
     PartitionUploads current = uploads();
-    return current == null ? attached().copy.status() : current.status();
+    if (current != null) {
+      return current.status();
+    } else if (partition.isChosen()) {
+      return attached().copy.status();
+    }
+    return attached()
+        .sight
+        .problem()
+        .filter(problem -> hasLocalLimits())
+        .map(
+            problem ->
+                new TierStatus.Upload(
+                    partition.name(), 0, 0, 0, problem, StoreStall.LOCAL_RETENTION));
   }
 }

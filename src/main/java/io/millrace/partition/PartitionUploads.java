@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StoreStall;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
@@ -341,6 +342,8 @@ final class PartitionUploads {
             isWaiting ? TimeUnit.NANOSECONDS.toMillis(now() - waitingSinceNanos.orElse(now())) : 0,
             folder.isEmpty() ? 0 : pointer().sizeBytes(),
             backoff.problem(),
-            failure != null && DamagedObjectException.isLasting(failure)));
+            failure != null && DamagedObjectException.isLasting(failure)
+                ? StoreStall.UPLOADS
+                : StoreStall.NONE));
   }
 }

@@ -5,8 +5,10 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StoreStall;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TierPointer;
+import io.millrace.record.BatchRewriter;
 import io.millrace.replication.ReplicaReply;
 import io.millrace.tier.Backoff;
 import io.millrace.tier.StoredLog;
@@ -106,9 +108,12 @@ final class StoreCopy {
       return true;
     } else if (partition.tier().isHeld()) {
       return false;
-    } else if (isElected() && (pointer == null || partition.tier().reachesPointer())) {
+    } else if (isElected() && partition.tier().reachesPointer()) {
       lead(pointer == null ? 0 : pointer.startOffset());
       return false;
+    } else if (isElected() && pointer == null) {
+      long last = Math.min(partition.tier().formerEnd(), log.endOffset() + Integer.MAX_VALUE) - 1;
+      append(BatchRewriter.inPlaceOf(log.endOffset(), last, partition.leaderEpoch(), 0));
     } else if (pointer == null || !(isElected() || (startsOver(pointer) && start == null))) {
       backoff.onSucceeded();
       return false;
@@ -130,14 +135,18 @@ final class StoreCopy {
   private void step(StoredLog stored, TierPointer pointer) {
     long end = log.endOffset();
     if (!isElected()) {
-      download(stored::producers, producers -> start = new Start(pointer.endOffset(), producers));
+      boolean isOnlyWay = isLeftBehind && end == log.startOffset();
+      download(
+          () -> stored.producers(isOnlyWay),
+          producers -> start = new Start(pointer.endOffset(), producers));
     } else if (pointer.startOffset() > pointer.endOffset() || pointer.manifest().isEmpty()) {
       moveEndTo(pointer.startOffset(), ByteBuffer.allocate(0));
     } else if (partition.isCompacted() && pointer.hasRecords()) {
       download(() -> stored.from(end), asElected(piece -> fill(pointer, piece)));
     } else if (end < pointer.endOffset()) {
       download(
-          stored::producers, asElected(producers -> moveEndTo(pointer.endOffset(), producers)));
+          () -> stored.producers(true),
+          asElected(producers -> moveEndTo(pointer.endOffset(), producers)));
     } else {
       long common =
           Math.min(log.endOfEpoch(pointer.lastEpoch()).endOffset(), pointer.endOffset() - 1);
@@ -164,21 +173,25 @@ final class StoreCopy {
     fillingEpoch = partition.leaderEpoch();
     if (isFirst
         && log.endOffset() > log.startOffset()
-        && log.latestEpoch() != pointer.lastEpoch()) {
+        && (piece.isRestored() || log.latestEpoch() != pointer.lastEpoch())) {
       moveEndTo(log.startOffset(), ByteBuffer.allocate(0));
     } else if (piece.offset() > log.endOffset()) {
       moveEndTo(piece.offset(), ByteBuffer.allocate(0));
     } else {
-      long before = log.endOffset();
-      AppendOutcome outcome = log.appendAsFollower(piece.batches(), partition.leaderEpoch());
-      partition.noteWritten();
-      partition.checkHealth();
-      host.onChanged();
-      if (log.endOffset() == before) {
-        onFailed(new IOException("the log does not take the uploaded records: " + outcome));
-      } else {
-        backoff.onSucceeded();
-      }
+      append(piece.batches());
+    }
+  }
+
+  private void append(ByteBuffer batches) {
+    long before = log.endOffset();
+    AppendOutcome outcome = log.appendAsFollower(batches, partition.leaderEpoch());
+    partition.noteWritten();
+    partition.checkHealth();
+    host.onChanged();
+    if (log.endOffset() == before) {
+      onFailed(new IOException("the log does not take the uploaded records: " + outcome));
+    } else {
+      backoff.onSucceeded();
     }
   }
 
@@ -234,11 +247,6 @@ final class StoreCopy {
         .map(
             pointer ->
                 new TierStatus.Upload(
-                    partition.name(),
-                    0,
-                    0,
-                    pointer.sizeBytes(),
-                    "it cannot lead before it has read from the store: " + problem,
-                    true));
+                    partition.name(), 0, 0, pointer.sizeBytes(), problem, StoreStall.LEADING));
   }
 }

@@ -2,12 +2,15 @@ package io.millrace.partition;
 
 import io.millrace.model.image.TierPointer;
 import io.millrace.tier.Backoff;
+import io.millrace.tier.DamagedObjectException;
 import io.millrace.tier.NodeTier;
 import io.millrace.tier.ShardTier;
+import java.io.IOException;
+import java.util.Optional;
 
 /**
- * A replica's proof that its node reads the store to which its leader uploads. Without it the
- * replica keeps its segments: with a directory that is not shared, one copy would be left.
+ * A replica's proof that its node reads what its leader uploads. Without it the replica keeps its
+ * segments: if each node had a directory of its own, or a copy, only one would have the records.
  *
  * <p>Threading: the partition's owner thread.
  */
@@ -16,7 +19,8 @@ final class StoreSight {
   private final Runnable whenSeen;
   private final Backoff backoff;
   private boolean isLooking;
-  private boolean isSeen;
+  private String seenManifest = "";
+  private long seenEnd;
 
   StoreSight(ShardTier shard, Runnable whenSeen) {
     this.shard = shard;
@@ -24,13 +28,21 @@ final class StoreSight {
     this.backoff = new Backoff(shard.node());
   }
 
-  boolean isSeen() {
-    return isSeen;
+  /** The end of the last upload that this node has found. */
+  long seenEnd() {
+    return seenEnd;
+  }
+
+  /** The reason why the last look has failed, if the store itself works. */
+  Optional<String> problem() {
+    return Optional.ofNullable(backoff.failure())
+        .filter(DamagedObjectException::isLasting)
+        .map(IOException::getMessage);
   }
 
   /** Looks for the pointer's manifest if that is due; returns whether to call again soon. */
   boolean proceed(TierPointer pointer) {
-    if (isSeen || pointer.manifest().isEmpty()) {
+    if (pointer.manifest().isEmpty() || pointer.manifest().equals(seenManifest)) {
       return false;
     } else if (!isLooking && backoff.isOver()) {
       isLooking = true;
@@ -40,7 +52,10 @@ final class StoreSight {
           .run(
               () -> node.manifests().load(node.downloads(), pointer.manifest()),
               found -> {
-                isSeen = true;
+                isLooking = false;
+                backoff.onSucceeded();
+                seenManifest = pointer.manifest();
+                seenEnd = pointer.endOffset();
                 whenSeen.run();
               },
               failure -> {

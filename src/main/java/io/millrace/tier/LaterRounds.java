@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class LaterRounds {
   private static final Logger LOG = LoggerFactory.getLogger(LaterRounds.class);
   private static final Pattern MANIFEST = Pattern.compile(".*/(\\d{1,18})-[^/]+\\.manifest");
+  private static final TopicId NO_TOPIC = new TopicId(0, 0);
 
   private LaterRounds() {}
 
@@ -55,6 +56,28 @@ public final class LaterRounds {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Uploads one more round, with the same records under no topic's id. Replicas then take them as
+   * those of a restored topic, without producers: a coordinator with older state would give epochs
+   * that these fence, and would not know their transactions.
+   */
+  public static TierPointer asRestored(ObjectStore store, TierPointer last) throws IOException {
+    List<Manifest.Part> parts = Manifests.download(store, last.manifest()).parts();
+    long round = last.round() + 1;
+    String name =
+        last.folder() + "/" + round + last.manifest().substring(last.manifest().lastIndexOf('-'));
+    store.put(
+        name, ObjectStore.Content.of(ManifestCodec.encode(new Manifest(NO_TOPIC, "", parts))));
+    return new TierPointer(
+        last.folder(),
+        round,
+        name,
+        last.startOffset(),
+        last.endOffset(),
+        last.lastEpoch(),
+        last.sizeBytes());
   }
 
   /** A folder also has the rounds of topics that were restored from it, under their own ids. */

@@ -31,18 +31,32 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
   /**
    * The snapshot of the producers at the pointer's end; without bytes if none applies. If it is
    * lost, a log only cannot tell resent batches, which is better than no log.
+   *
+   * @param isOnlyWay whether the same holds for a lost manifest, as the replica has no other source
    */
-  public ByteBuffer producers() throws IOException {
-    Manifest manifest = load(pointer.manifest());
+  public ByteBuffer producers(boolean isOnlyWay) throws IOException {
+    Manifest manifest;
+    try {
+      manifest = load(pointer.manifest());
+    } catch (DamagedObjectException | MissingObjectException e) {
+      if (!isOnlyWay) {
+        throw e;
+      }
+      return withoutProducers(e);
+    }
     if (manifest.producers().isEmpty() || !manifest.topicId().equals(topicId)) {
       return ByteBuffer.allocate(0);
     }
     try (InputStream in = node.downloads().get(manifest.producers())) {
       return ByteBuffer.wrap(in.readNBytes(MAX_PRODUCERS_BYTES));
     } catch (MissingObjectException e) {
-      LOG.warn("starting without producers: cause={}", e.getMessage());
-      return ByteBuffer.allocate(0);
+      return withoutProducers(e);
     }
+  }
+
+  private static ByteBuffer withoutProducers(IOException cause) {
+    LOG.warn("starting without producers: cause={}", cause.getMessage());
+    return ByteBuffer.allocate(0);
   }
 
   /**
@@ -50,25 +64,26 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
    *
    * @param offset where it begins; if that is above the log's end, it has no batches
    * @param batches without gaps: empty batches stand for missing offsets, up to the pointer's end
+   * @param isRestored whether they lack producers and markers, and so continue no other log
    */
-  public record Piece(long offset, ByteBuffer batches) {}
+  public record Piece(long offset, ByteBuffer batches, boolean isRestored) {}
 
   /** The next block, for a log that ends at this offset. */
   public Piece from(long offset) throws IOException {
     long first = firstOffset();
+    boolean isRestored = !load(pointer.manifest()).topicId().equals(topicId);
     return first > offset
-        ? new Piece(first, ByteBuffer.allocate(0))
-        : new Piece(offset, batchesFrom(offset));
+        ? new Piece(first, ByteBuffer.allocate(0), isRestored)
+        : new Piece(offset, batchesFrom(offset, isRestored), isRestored);
   }
 
-  private ByteBuffer batchesFrom(long offset) throws IOException {
+  private ByteBuffer batchesFrom(long offset, boolean isRestored) throws IOException {
     ByteArrayOutputStream batches = new ByteArrayOutputStream();
     Manifest.Block block = blockAt(offset);
     if (block == null) {
       fill(offset, pointer.endOffset(), pointer.lastEpoch(), batches);
       return ByteBuffer.wrap(batches.toByteArray());
     }
-    boolean isRestored = !load(pointer.manifest()).topicId().equals(topicId);
     long end = offset;
     try (BlockInput input = new BlockInput(node.downloads(), block)) {
       ByteBuffer batch = input.next();

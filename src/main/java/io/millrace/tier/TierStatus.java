@@ -2,6 +2,7 @@ package io.millrace.tier;
 
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StoreStall;
 import io.millrace.model.TopicPartition;
 import java.io.IOException;
 import java.util.List;
@@ -25,13 +26,12 @@ public final class TierStatus {
   private final Metrics.Counter misses;
 
   /**
-   * The uploads of a tiered partition that this node leads.
+   * The uploads of a tiered partition that this node leads, or the stall of a follower.
    *
    * @param lagBytes about how much is not in the store
    * @param lagMs for how long the oldest of that has waited at least
    * @param storedBytes the size of its objects
    * @param problem why the last attempt with the store failed; empty if it did not
-   * @param isStuck whether it cannot lead, or its uploads need a lost object
    */
   public record Upload(
       TopicPartition name,
@@ -39,7 +39,7 @@ public final class TierStatus {
       long lagMs,
       long storedBytes,
       String problem,
-      boolean isStuck) {}
+      StoreStall stall) {}
 
   public TierStatus(Metrics metrics) {
     hits =

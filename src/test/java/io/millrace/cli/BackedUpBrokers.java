@@ -26,6 +26,8 @@ final class BackedUpBrokers {
             "0",
             "offsets.topic.num.partitions",
             "1",
+            "transaction.state.log.num.partitions",
+            "1",
             "share.coordinator.state.topic.num.partitions",
             "1");
     return new CommandBroker(data, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));

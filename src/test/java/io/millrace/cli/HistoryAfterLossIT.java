@@ -12,7 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +51,26 @@ class HistoryAfterLossIT {
   /** Writes each number in a batch of its own, and as its own key. */
   private static void write(CommandBroker broker, int from, int to) {
     for (int i = from; i < to; i++) {
-      broker.pass(utf8(i + ":n" + i + "\n"), "produce", "t", "--key-separator", ":");
+      broker.pass(
+          utf8(i + ":n" + i + "\n"), "produce", "t", "--partition", "0", "--key-separator", ":");
+    }
+  }
+
+  /** Writes the number 6 in a transaction of a new producer with the same id. */
+  private static void transact(CommandBroker broker, boolean commits) {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", broker.kafka(), "transactional.id", "app");
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("t", 0, "6", "n6"));
+      producer.flush();
+      if (commits) {
+        producer.commitTransaction();
+      } else {
+        producer.abortTransaction();
+      }
     }
   }
 
@@ -62,10 +86,11 @@ class HistoryAfterLossIT {
   }
 
   /** Leaves a recovered directory with two records, and a store with six. */
-  private void recoverOlderCopy(String setting) throws IOException {
+  private void recoverOlderCopy(String setting, Consumer<CommandBroker> later) throws IOException {
     Path data = folder.resolve("lost");
     try (CommandBroker broker = start("lost")) {
       create(broker, setting);
+      transact(broker, false);
       writeAndUpload(broker, 0, 2);
     }
     for (Path file : files(data, "")) {
@@ -73,6 +98,7 @@ class HistoryAfterLossIT {
     }
     try (CommandBroker broker = start("lost")) {
       writeAndUpload(broker, 2, 4);
+      later.accept(broker);
       writeAndUpload(broker, 4, 6);
     }
     TerminalRun.result(
@@ -93,11 +119,17 @@ class HistoryAfterLossIT {
   @ValueSource(strings = {"cleanup.policy=delete", "cleanup.policy=compact"})
   void shouldKeepWhatWasUploadedAfterTheMetadataOfARecovery(String setting) throws Exception {
     // given
-    recoverOlderCopy(setting);
+    recoverOlderCopy(
+        setting,
+        broker -> {
+          transact(broker, false);
+          transact(broker, false);
+        });
 
     try (CommandBroker recovered = start("older")) {
       // when
-      writeAndUpload(recovered, 6, 7);
+      transact(recovered, true);
+      awaitBackup(bucket());
 
       // then
       awaitValues(recovered, "t", numbers(0, 7));
@@ -109,14 +141,50 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  void shouldRestoreTopicsAndPartitionsThatARecoveryDoesNotKnow() throws Exception {
+    // given
+    recoverOlderCopy(
+        "cleanup.policy=delete",
+        broker -> {
+          broker.done(
+              "topic",
+              "create",
+              "late",
+              "--partitions",
+              "1",
+              "--config",
+              "remote.storage.enable=true");
+          broker.pass(utf8(numbers(10, 12)), "produce", "late");
+          broker.done("topic", "alter", "t", "--partitions", "2");
+          broker.pass(utf8(numbers(20, 22)), "produce", "t", "--partition", "1");
+        });
+
+    try (CommandBroker recovered = start("older")) {
+      // when
+      writeAndUpload(recovered, 6, 7);
+      recovered.done("topic", "restore", "late");
+      String report = recovered.done("topic", "restore", "t", "--as", "added");
+
+      // then
+      awaitValues(recovered, "late", numbers(10, 12));
+      awaitValues(recovered, "added", numbers(20, 22));
+      awaitValues(recovered, "t", numbers(0, 7));
+      assertThat(report).contains("empty partitions, whose records another topic has: added");
+      recovered
+          .talk("topic", "restore", "t", "--as", "again")
+          .assertFailed(ExitCode.FAILED, "no backup has");
+    }
+  }
+
+  @Test
   void shouldWaitForAFailingStoreAfterARecoveryButNotForAnEmptyOne() throws Exception {
     // given
-    recoverOlderCopy("cleanup.policy=delete");
+    recoverOlderCopy("cleanup.policy=delete", broker -> {});
     Files.writeString(bucket().resolve("owners/1"), "?");
 
     // when // then
     try (CommandBroker recovered = start("older")) {
-      awaitWhy(recovered, "cannot lead or upload 1 partition", "the recovered metadata");
+      awaitWhy(recovered, "neither read nor written", "the recovered metadata");
     }
     try (CommandBroker recovered = broker(folder.resolve("older"), folder.resolve("another"))) {
       write(recovered, 2, 3);
@@ -157,7 +225,7 @@ class HistoryAfterLossIT {
   void shouldNameThePartitionsOfARestoreWhoseObjectsAreMissing() throws Exception {
     // given
     try (CommandBroker broker = start("lost")) {
-      create(broker, "cleanup.policy=delete");
+      create(broker, "cleanup.policy=compact");
       writeAndUpload(broker, 0, 2);
     }
     Path records = files(bucket(), ".records").get(0);
@@ -173,7 +241,7 @@ class HistoryAfterLossIT {
     }
     try (CommandBroker restored = start("empty")) {
       assertThat(restored.done("cluster", "restore")).contains("cannot be read: t-0 (the object");
-      awaitWhy(restored, "cannot lead or upload 1 partition", ".manifest is missing");
+      awaitWhy(restored, "neither read nor written", ".manifest is missing");
       restored.done(
           "topic",
           "alter",
@@ -183,7 +251,7 @@ class HistoryAfterLossIT {
           "--config",
           "remote.storage.enable=false");
       write(restored, 2, 3);
-      awaitValues(restored, "t", numbers(2, 3));
+      assertThat(restored.values("t", "--partition", "0", "--from", "2")).isEqualTo(numbers(2, 3));
     }
   }
 }

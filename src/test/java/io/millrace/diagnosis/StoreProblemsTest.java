@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.diagnosis.StoreStatus.Upload;
 import io.millrace.model.NodeId;
+import io.millrace.model.StoreStall;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
@@ -60,7 +61,7 @@ class StoreProblemsTest {
   void shouldTellLateUploadsWithTheTimeUntilTheDiskIsFull() {
     // given
     List<Upload> late =
-        List.of(new Upload(ORDERS, 3_000_000_000L, 20 * MINUTE_MS, 0, "no space", false));
+        List.of(new Upload(ORDERS, 3_000_000_000L, 20 * MINUTE_MS, 0, "no space", StoreStall.NONE));
     StoreStatus status =
         new StoreStatus(
             late,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StoreStall;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.InMemoryStore;
 import java.nio.ByteBuffer;
@@ -74,6 +75,54 @@ class TieredFollowerTest {
     // then
     assertThat(world.node(1).log.startOffset()).isPositive();
     assertThat(world.node(2).log.startOffset()).isZero();
+  }
+
+  @Test
+  void shouldKeepWhatACopyOfTheStoreLacks() {
+    // given
+    world.write(50, "r");
+    world.upload();
+    InMemoryStore copy = new InMemoryStore();
+    copy.objects().putAll(world.store.objects());
+    world.storeOfNodes = copy;
+    world.node(2).restart();
+    world.upload();
+
+    // when
+    world.write(100, "r");
+    world.upload();
+
+    // then
+    assertThat(world.node(1).log.startOffset()).isGreaterThan(50);
+    assertThat(world.node(2).log.startOffset()).isBetween(1L, 50L);
+    assertThat(world.node(2).partition.tier().status().orElseThrow().stall())
+        .isEqualTo(StoreStall.LOCAL_RETENTION);
+  }
+
+  @Test
+  void shouldContinueARestoredTopicWithoutItsManifestAndUploadOnceItsHistoryIsDeleted() {
+    // given
+    world.write(50, "r");
+    world.upload();
+    world.store.objects().remove(world.pointer.manifest());
+
+    // when
+    world.restore();
+    world.upload();
+    world.write(5, "r");
+    world.upload();
+
+    // then
+    assertThat(world.leader().partition.highWatermark()).isEqualTo(55);
+    assertThat(world.leader().read(0, false).error()).isEqualTo(ErrorCode.STORAGE_ERROR);
+    assertThat(world.leader().partition.tier().status().orElseThrow().stall())
+        .isEqualTo(StoreStall.UPLOADS);
+    world.deleteBefore(50);
+    world.pass(60_000);
+    assertThat(world.pointer.endOffset()).isEqualTo(55);
+    assertThat(world.leader().partition.tier().status().orElseThrow().stall())
+        .isEqualTo(StoreStall.NONE);
+    assertAllHave(values("r", 50, 55));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.StoreStall;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.ReadResult;
@@ -74,7 +75,8 @@ class TieredLeaderTest {
     assertThat(world.replicas).allMatch(each -> each.log.startOffset() > 30);
     assertThat(world.replicas).allMatch(each -> each.values(false).equals(values("r", 0, 50)));
     assertThat(world.leader().partition.tier().status())
-        .contains(new TierStatus.Upload(status.name(), 0, 0, status.lagBytes(), "", false));
+        .contains(
+            new TierStatus.Upload(status.name(), 0, 0, status.lagBytes(), "", StoreStall.NONE));
   }
 
   @Test

@@ -41,7 +41,8 @@ public sealed interface TierChange {
   record BeginRestore(String catalog, int number, long leastProducerId) implements TierChange {}
 
   /**
-   * The backup that is being loaded does not need these folders.
+   * The backup that is being loaded does not need these folders, or a topic that the metadata has
+   * lost is about to be restored from them.
    *
    * @param folders at most {@link TierPointer#MAX_PER_COMMAND}
    */

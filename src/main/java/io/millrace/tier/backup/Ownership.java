@@ -62,7 +62,8 @@ final class Ownership {
       Optional<TierPointer> later = LaterRounds.last(store, id.topicId(), known.getValue());
       Optional<PartitionImage> partition = cluster.image().partition(id);
       if (later.isPresent() && partition.isPresent()) {
-        cluster.commit(new TierCommit(id, partition.get().leaderEpoch(), later.get()));
+        TierPointer next = LaterRounds.asRestored(store, later.get());
+        cluster.commit(new TierCommit(id, partition.get().leaderEpoch(), next));
       }
     }
   }

@@ -59,7 +59,7 @@ public final class StoreStatuses {
                         each.lagMs(),
                         each.storedBytes(),
                         each.problem(),
-                        each.isStuck()))
+                        each.stall()))
             .toList();
     List<Upload> late =
         uploads.stream()

@@ -2,6 +2,7 @@ package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
+import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -9,6 +10,8 @@ import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TierImage;
+import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
@@ -17,10 +20,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * The restore of a deleted topic from the newest catalog that has it. Its folders count as released
- * until the last step, by which a repetition knows that there is still work.
+ * The restore of a deleted topic, or of one that {@code cluster recover} has lost, from the newest
+ * catalog that has it. Its folders count as released until the last step, by which a repetition
+ * knows that there is still work.
  *
  * <p>Threading: the restore's thread.
  */
@@ -51,16 +57,32 @@ final class TopicRestore {
           ErrorCode.TOPIC_ALREADY_EXISTS,
           "topic '%s' exists; restore a deleted one under another name, with --as".formatted(name));
     }
-    List<Catalog.Id> ids = released.isEmpty() ? List.of() : Catalogs.list(store);
+    int owner = image.tierOwner().orElse(0);
+    Set<String> used =
+        image.tiers().pointers().values().stream()
+            .map(TierPointer::folder)
+            .collect(Collectors.toSet());
+    List<Catalog.Id> ids = released.isEmpty() && owner <= 1 ? List.of() : Catalogs.list(store);
     for (Catalog.Id id : ids) {
-      Catalog catalog = Catalogs.read(store, id);
-      TopicImage old = catalog.image().topic(deleted).orElse(null);
-      List<String> folders = old == null ? List.of() : Restore.folders(catalog, old);
-      if (old != null
-          && !folders.isEmpty()
-          && released.containsAll(folders)
-          && !begun.map(TopicImage::id).equals(Optional.of(old.id()))) {
+      Catalog whole = Catalogs.read(store, id);
+      TopicImage old = whole.image().topic(deleted).orElse(null);
+      if (old == null || begun.map(TopicImage::id).equals(Optional.of(old.id()))) {
+        continue;
+      }
+      Catalog catalog =
+          withOnly(
+              whole,
+              old,
+              folder ->
+                  released.contains(folder) || (id.owner() < owner && !used.contains(folder)));
+      List<String> folders = Restore.folders(catalog, old);
+      if (!folders.isEmpty()) {
+        Restore.inParts(folders.stream().filter(folder -> !released.contains(folder)).toList())
+            .forEach(part -> calls.change(new TierChange.ReleaseFolders(part)));
         restore.topic(catalog, old, name, old.settings());
+        if (folders.size() < Restore.folders(whole, old).size()) {
+          restore.warn("topics with empty partitions, whose records another topic has", name);
+        }
         restore.positions(catalog);
         Restore.inParts(folders).forEach(part -> calls.change(new TierChange.ForgetFolders(part)));
         return restore.report(catalog, 0);
@@ -71,6 +93,26 @@ final class TopicRestore {
         "no backup has records of a deleted topic '%s'; backups have those of topics with %s=true, for %s"
             .formatted(
                 deleted, TopicSettings.REMOTE_STORAGE_ENABLE, RemoteSettings.BACKUP_RETENTION_MS));
+  }
+
+  /** A copy in which the topic's other partitions have no upload. */
+  private static Catalog withOnly(Catalog catalog, TopicImage topic, Predicate<String> isFree) {
+    TierImage tiers = catalog.image().tiers();
+    for (int number = 0; number < topic.partitions().size(); number++) {
+      PartitionId id = topic.partitionId(number);
+      if (Restore.uploaded(catalog, id)
+          .map(TierPointer::folder)
+          .filter(isFree.negate())
+          .isPresent()) {
+        tiers = tiers.with(id, TierPointer.request(0));
+      }
+    }
+    return new Catalog(
+        catalog.id(),
+        catalog.image().withTiers(tiers),
+        catalog.positions(),
+        catalog.schemas(),
+        catalog.late());
   }
 
   private static boolean isUnfinished(ClusterImage image, TopicImage topic) {
