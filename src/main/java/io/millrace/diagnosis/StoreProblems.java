@@ -82,7 +82,7 @@ public final class StoreProblems implements ProblemSource {
       case UPLOADS -> {
         text = "is not uploaded: node %s cannot read the list of its objects.";
         todo =
-            "Put the object back, and check that all nodes have the same store. To give the partition's history up, delete its records up to the last uploaded one.";
+            "Put the object back, and check that all nodes have the same store. Or give up what only the store has: after 'millrace topic delete-records' up to that offset, the rest is uploaded again.";
       }
       default -> {
         text = "keeps its segments on node %s, which does not find its leader's uploads.";

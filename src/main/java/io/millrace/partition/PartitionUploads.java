@@ -321,8 +321,7 @@ final class PartitionUploads {
           partition.name().partition(),
           failure.getMessage());
     }
-    // A missing object proves nothing: this node may look into another store than the others.
-    isOutdated |= failure instanceof DamagedObjectException;
+    isOutdated |= DamagedObjectException.isLasting(failure);
     backoff.onFailed(failure);
     partition.changed();
   }
@@ -333,6 +332,8 @@ final class PartitionUploads {
     }
     boolean isWaiting = folder.isEmpty() || hasNewRecords();
     IOException failure = backoff.failure();
+    boolean isStalled =
+        failure != null && DamagedObjectException.isLasting(failure) && !mustReplace();
     return Optional.of(
         new TierStatus.Upload(
             partition.name(),
@@ -341,9 +342,10 @@ final class PartitionUploads {
                 : folder.isEmpty() ? log.sizeBytes() : log.sizeBytesFrom(firstNewOffset()),
             isWaiting ? TimeUnit.NANOSECONDS.toMillis(now() - waitingSinceNanos.orElse(now())) : 0,
             folder.isEmpty() ? 0 : pointer().sizeBytes(),
-            backoff.problem(),
-            failure != null && DamagedObjectException.isLasting(failure)
-                ? StoreStall.UPLOADS
-                : StoreStall.NONE));
+            backoff.problem()
+                + (isStalled
+                    ? ", and the local log begins at offset " + partition.tier().localStart()
+                    : ""),
+            isStalled ? StoreStall.UPLOADS : StoreStall.NONE));
   }
 }

@@ -56,9 +56,7 @@ public final class RoundDraft {
     TierPointer before = plan.before();
     long start = Math.max(plan.localStart(), before.startOffset());
     round.fromOffset = plan.replacesAll() ? start : Math.max(start, before.endOffset());
-    if (!plan.replacesAll()
-        && !before.manifest().isEmpty()
-        && (before.hasRecords() || plan.end().offset() == before.endOffset())) {
+    if (!plan.replacesAll() && !before.manifest().isEmpty()) {
       Manifest manifest = node.manifests().load(node.uploads(), before.manifest());
       round.producers = manifest.topicId().equals(topicId) ? manifest.producers() : "";
       round.parts.addAll(round.kept(manifest));

@@ -97,6 +97,20 @@ class TieredFollowerTest {
     assertThat(world.node(2).log.startOffset()).isBetween(1L, 50L);
     assertThat(world.node(2).partition.tier().status().orElseThrow().stall())
         .isEqualTo(StoreStall.LOCAL_RETENTION);
+
+    // when
+    long localStart = world.node(2).log.startOffset();
+    cutOff(0, 2);
+    world.node(1).isCutOff = true;
+    world.upload();
+
+    // then
+    assertThat(world.leader().partition.tier().status().orElseThrow().problem())
+        .endsWith("the local log begins at offset " + localStart);
+    world.deleteBefore(localStart);
+    world.pass(60_000);
+    assertThat(world.leader().log.startOffset()).isGreaterThan(localStart);
+    assertThat(world.leader().values(false)).isEqualTo(values("r", localStart, 150));
   }
 
   @Test

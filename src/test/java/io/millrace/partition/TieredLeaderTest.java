@@ -398,7 +398,7 @@ class TieredLeaderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void shouldUploadAWholeLogAgainIfItsManifestIsDamagedButNotIfItIsMissing(boolean isMissing) {
+  void shouldUploadAWholeLogAgainIfItsManifestIsDamagedOrMissing(boolean isMissing) {
     // given
     world.set("local.retention.bytes", "-2");
     writeAndUpload(20);
@@ -411,9 +411,10 @@ class TieredLeaderTest {
     writeAndUpload(1);
 
     // then
-    assertThat(world.pointer.endOffset()).isEqualTo(isMissing ? 20 : 21);
-    assertThat(world.leader().partition.tier().status().orElseThrow().problem().contains(manifest))
-        .isEqualTo(isMissing);
+    assertThat(world.pointer.endOffset()).isEqualTo(21);
+    world.restore();
+    world.upload();
+    assertThat(world.leader().values(false)).isEqualTo(values("r", 0, 21));
   }
 
   @Test
