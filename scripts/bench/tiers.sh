@@ -118,7 +118,7 @@ measure_replay() {
   for delay in ${DELAYS_MS:-0 50}; do
     stop_store
     start_store "$delay"
-    begin_tail tail $((warm_up + 4 * rounds * (seconds + 5) + 60))
+    begin_tail tail $((warm_up + 5 * rounds * (seconds + 5) + 60))
     $load replay "$bootstrap" history "http://127.0.0.1:$(node_port 1 http)/metrics=${pids[1]}" "$endpoint=$store" "$buckets" \
       "$delay ms added" "$warm_up" "$seconds" "$rounds" >&"$phases"
     end_tail

@@ -22,7 +22,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Phases in turn, printed for {@link Tail}: nothing; plain ranged GETs from the store, past the
- * broker; one consumer that replays a {@link History} as fast as it can; and the same at a rate.
+ * broker; one consumer that replays a {@link History} as fast as it can; the same at a rate; and
+ * as fast as it can over the local log alone, which is the most that this consumer can do.
  */
 final class Replay {
   // As the broker downloads.
@@ -92,6 +93,7 @@ final class Replay {
       System.out.println("plain GETs" + label + phase(gets, seconds));
       System.out.println("replay" + label + phase(replay, seconds));
       System.out.println("paced replay" + label + phase(List.of(() -> replay(PACED_MB_S)), seconds));
+      System.out.println("local replay" + label + phase(List.of(this::replayLocalLog), seconds));
     }
   }
 
@@ -173,6 +175,20 @@ final class Replay {
     HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
     connection.setReadTimeout(TIMEOUT_MS);
     return connection;
+  }
+
+  private Void replayLocalLog() {
+    try (KafkaConsumer<byte[], byte[]> consumer = History.reader(bootstrap, partition)) {
+      // A fetch at the log's end would wait.
+      long end = consumer.endOffsets(List.of(partition)).get(partition) - BLOCK_BYTES / History.SIZE;
+      while (!isOver) {
+        consumer.seek(partition, localStart);
+        while (!isOver && consumer.position(partition) < end) {
+          bytes.addAndGet(History.poll(consumer, partition) * History.SIZE);
+        }
+      }
+    }
+    return null;
   }
 
   /** Goes on where the last replay ended, and begins again where the local log begins. */
