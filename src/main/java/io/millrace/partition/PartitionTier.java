@@ -208,7 +208,7 @@ public final class PartitionTier {
       return 0;
     }
     return hasLocalLimits()
-        ? Math.max(pointer.startOffset(), Math.min(pointer.endOffset(), attached().sight.seenEnd()))
+        ? Math.max(pointer.startOffset(), attached().sight.seenEnd(pointer))
         : pointer.nextOffset();
   }
 

@@ -28,9 +28,9 @@ final class StoreSight {
     this.backoff = new Backoff(shard.node());
   }
 
-  /** The end of the last upload that this node has found. */
-  long seenEnd() {
-    return seenEnd;
+  /** The end of the last upload that this node has found in the pointer's folder. */
+  long seenEnd(TierPointer pointer) {
+    return seenManifest.startsWith(pointer.folder() + "/") ? seenEnd : 0;
   }
 
   /** The reason why the last look has failed, if the store itself works. */
