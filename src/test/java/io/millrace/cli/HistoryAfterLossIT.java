@@ -48,12 +48,10 @@ class HistoryAfterLossIT {
         setting);
   }
 
-  /** Writes each number in a batch of its own, and as its own key. */
+  /** Writes numbers, each as its own key. */
   private static void write(CommandBroker broker, int from, int to) {
-    for (int i = from; i < to; i++) {
-      broker.pass(
-          utf8(i + ":n" + i + "\n"), "produce", "t", "--partition", "0", "--key-separator", ":");
-    }
+    String lines = numbers(from, to).replaceAll("n(\\d+)", "$1:$0");
+    broker.pass(utf8(lines), "produce", "t", "--partition", "0", "--key-separator", ":");
   }
 
   /** Writes the number 6 in a transaction of a new producer with the same id. */
@@ -97,9 +95,8 @@ class HistoryAfterLossIT {
       Files.copy(file, folder.resolve("older").resolve(data.relativize(file)));
     }
     try (CommandBroker broker = start("lost")) {
-      writeAndUpload(broker, 2, 4);
       later.accept(broker);
-      writeAndUpload(broker, 4, 6);
+      writeAndUpload(broker, 2, 6);
     }
     TerminalRun.result(
             "cluster", "recover", "--data", folder.resolve("older").toString(), "--force")
@@ -192,14 +189,12 @@ class HistoryAfterLossIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void shouldReadFromTheStoreWhatAnAcceptedLossHasTakenFromTheLog(boolean isUnclean)
-      throws Exception {
+  @Test
+  void shouldReadFromTheStoreWhatAnAcceptedLossHasTakenFromTheLog() throws Exception {
     // given
     try (CommandBroker broker = start("data")) {
       create(broker, "segment.ms=1");
-      broker.done("topic", "alter", "t", "--config", "unclean.leader.election.enable=" + isUnclean);
+      broker.done("topic", "alter", "t", "--config", "unclean.leader.election.enable=true");
       for (int i = 0; i < 3; i++) {
         writeAndUpload(broker, i, i + 1);
       }

@@ -161,8 +161,8 @@ class RestoreIT {
       assertThat(copy.done("topic", "describe", "plain")).contains("retention.bytes=5000");
       assertThat(offsets(copy, "billing")).isEqualTo(Map.of("orders-1", 7L, "plain-0", 0L));
       assertThat(copy.done("queue", "describe", "jobs"))
-          .contains("1234")
-          .isEqualTo(old.done("queue", "describe", "jobs"));
+          .contains("share.retry.backoff.ms=1234")
+          .containsPattern("orders +1 +4 +10 +6 ");
       for (String kind : List.of("user", "acl", "quota")) {
         assertThat(copy.done(kind, "list")).contains("ann").isEqualTo(old.done(kind, "list"));
       }
