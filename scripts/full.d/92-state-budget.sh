@@ -6,6 +6,8 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 BASE_PORT=${BASE_PORT:-27300}
+# Else a full collection leaves up to 5 % of the old generation as filler, which the histogram counts.
+export MILLRACE_JAVA_OPTS="-XX:MarkSweepDeadRatio=0 ${MILLRACE_JAVA_OPTS:-}"
 source scripts/lib/local-run.sh
 source scripts/lib/key-run.sh
 require_run
