@@ -116,6 +116,13 @@ class RestoreIT {
     return bucket;
   }
 
+  /** The description of the queue without its last cell, an age that grows between two calls. */
+  private static String queueWithoutAge(CommandBroker broker) {
+    return broker
+        .done("queue", "describe", "jobs")
+        .replaceAll("(?m)^(orders(?: +\\d+){8}) .*$", "$1");
+  }
+
   private static Map<String, Long> offsets(CommandBroker broker, String group) throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.kafka()))) {
       return admin
@@ -160,9 +167,10 @@ class RestoreIT {
       awaitValues(copy, "accounts", "1\n2\n");
       assertThat(copy.done("topic", "describe", "plain")).contains("retention.bytes=5000");
       assertThat(offsets(copy, "billing")).isEqualTo(Map.of("orders-1", 7L, "plain-0", 0L));
-      assertThat(copy.done("queue", "describe", "jobs"))
+      assertThat(queueWithoutAge(copy))
           .contains("share.retry.backoff.ms=1234")
-          .containsPattern("orders +1 +4 +10 +6 ");
+          .containsPattern("orders +1 +4 +10 +6 ")
+          .isEqualTo(queueWithoutAge(old));
       for (String kind : List.of("user", "acl", "quota")) {
         assertThat(copy.done(kind, "list")).contains("ann").isEqualTo(old.done(kind, "list"));
       }
