@@ -3,7 +3,7 @@ package io.millrace.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@link List} lacks. */
+/** Operations on lists that the JDK does not have. */
 public final class Lists {
   private Lists() {}
 

@@ -176,8 +176,8 @@ public final class PartitionTier {
   }
 
   /**
-   * The offset from which on readers get the local log. Before an accepted loss that has gaps,
-   * which the store does not.
+   * The first offset that is read from the local log. An accepted loss leaves gaps in that log, so
+   * the uploaded records from before it are read from the store.
    */
   long localStart() {
     PartitionImage image = partition.image();
@@ -317,10 +317,11 @@ public final class PartitionTier {
    * @param timestampMs empty for the newest one
    */
   OffsetLookup.Search search(OptionalLong timestampMs, LogTask<Optional<TimestampOffset>> local) {
-    if (pointer == null || startOffset() >= localStart()) {
+    long localStart = localStart();
+    if (pointer == null || startOffset() >= localStart) {
       return new OffsetLookup.Search(local, false);
     }
-    RemoteSearch stored = new RemoteSearch(attached().host.shard().node(), pointer, localStart());
+    RemoteSearch stored = new RemoteSearch(attached().host.shard().node(), pointer, localStart);
     if (timestampMs.isPresent() && stored.isKnownToEndBefore(timestampMs.getAsLong())) {
       return new OffsetLookup.Search(local, false);
     }

@@ -331,9 +331,7 @@ final class PartitionUploads {
       return Optional.empty();
     }
     boolean isWaiting = folder.isEmpty() || hasNewRecords();
-    IOException failure = backoff.failure();
-    boolean isStalled =
-        failure != null && DamagedObjectException.isLasting(failure) && !mustReplace();
+    boolean isStalled = backoff.isLasting() && !mustReplace();
     return Optional.of(
         new TierStatus.Upload(
             partition.name(),

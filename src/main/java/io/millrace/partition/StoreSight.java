@@ -2,10 +2,8 @@ package io.millrace.partition;
 
 import io.millrace.model.image.TierPointer;
 import io.millrace.tier.Backoff;
-import io.millrace.tier.DamagedObjectException;
 import io.millrace.tier.NodeTier;
 import io.millrace.tier.ShardTier;
-import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -35,9 +33,7 @@ final class StoreSight {
 
   /** The reason why the last look has failed, if the store itself works. */
   Optional<String> problem() {
-    return Optional.ofNullable(backoff.failure())
-        .filter(DamagedObjectException::isLasting)
-        .map(IOException::getMessage);
+    return backoff.isLasting() ? Optional.of(backoff.problem()) : Optional.empty();
   }
 
   /** Looks for the pointer's manifest if that is due; returns whether to call again soon. */

@@ -39,6 +39,11 @@ public final class Backoff {
     return failure == null ? "" : String.valueOf(failure.getMessage());
   }
 
+  /** Whether that failure is of a damaged or missing object, which no retry mends. */
+  public boolean isLasting() {
+    return failure != null && DamagedObjectException.isLasting(failure);
+  }
+
   public boolean isOver() {
     return failure == null || node.time().monotonicNanos() - untilNanos >= 0;
   }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,11 +43,11 @@ public final class LaterRounds {
             byRound.computeIfAbsent(round, first -> new ArrayList<>()).add(name);
           }
         });
-    for (long round : byRound.keySet()) {
+    for (Map.Entry<Long, List<String>> round : byRound.entrySet()) {
       List<TierPointer> found = new ArrayList<>();
-      for (String name : byRound.getOrDefault(round, List.of())) {
+      for (String name : round.getValue()) {
         try {
-          pointerTo(store, topicId, known, round, name).ifPresent(found::add);
+          pointerTo(store, topicId, known, round.getKey(), name).ifPresent(found::add);
         } catch (DamagedObjectException | MissingObjectException e) {
           LOG.warn("leaving out an upload: manifest={} cause={}", name, e.getMessage());
         }

@@ -34,7 +34,7 @@ public final class Manifests {
     return names;
   }
 
-  /** The names of those that the store lacks. */
+  /** The names of the objects that a pointer leads to and the store lacks. */
   public static Set<String> missing(ObjectStore store, TierPointer pointer) throws IOException {
     Set<String> names = reachable(store, pointer);
     store.forEach(pointer.folder() + "/", names::remove);

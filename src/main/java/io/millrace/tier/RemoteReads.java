@@ -128,16 +128,15 @@ public final class RemoteReads {
       waiting.add(wake);
     }
     Backoff backoff = failures.get(wanted);
-    IOException failure = backoff == null ? null : backoff.failure();
-    if (failure == null) {
+    if (backoff == null || backoff.failure() == null) {
       return new ReadOutcome.Pending(
           waiting == null
               ? "the records wait for room in the cache of history (remote.cache.bytes)"
               : "the records are being downloaded from the object store");
     }
-    return DamagedObjectException.isLasting(failure) && waiting == null
-        ? new ReadOutcome.Unreadable(String.valueOf(failure.getMessage()))
-        : new ReadOutcome.Pending("the records cannot be downloaded: " + failure.getMessage());
+    return backoff.isLasting() && waiting == null
+        ? new ReadOutcome.Unreadable(backoff.problem())
+        : new ReadOutcome.Pending("the records cannot be downloaded: " + backoff.problem());
   }
 
   private boolean mayStart(Object wanted, int maxRunning) {

@@ -47,7 +47,7 @@ public interface PartitionClient {
   /** Describes logs; completes with a result for each partition, never fails. */
   Future<LogsReply> describeLogs(List<PartitionId> partitions, long deadlineNanos);
 
-  /** The same for the replicas on this node, whoever leads them. */
+  /** Describes this node's replicas, whoever leads them; completes as {@link #describeLogs}. */
   default Future<LogsReply> describeReplicas(List<PartitionId> partitions, long deadlineNanos) {
     return describeLogs(partitions, deadlineNanos);
   }
