@@ -7,7 +7,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.ObjectStore;
-import java.util.function.BiConsumer;
 
 /**
  * The parts of the node that backups use. The clients are of the verticle's context, and reach all
@@ -15,7 +14,6 @@ import java.util.function.BiConsumer;
  *
  * @param settings the broker's
  * @param maxSchemaBytes the most that is read from {@code _schemas}
- * @param threads starts a loop on a thread of that name
  */
 public record BackupEnvironment(
     NodeId self,
@@ -25,5 +23,5 @@ public record BackupEnvironment(
     GroupClient groups,
     ObjectStore store,
     long maxSchemaBytes,
-    BiConsumer<String, Runnable> threads,
+    BackupThreads threads,
     TimeSource time) {}

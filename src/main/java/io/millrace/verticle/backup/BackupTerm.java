@@ -60,12 +60,12 @@ final class BackupTerm {
 
   void start() {
     node.threads()
-        .accept(
+        .start(
             "backup",
             () ->
                 repeat(1, this::backUp, Math.min(intervalMs, MAX_RETRY_MS), this::onBackupFailed));
     node.threads()
-        .accept(
+        .start(
             "sweep", () -> repeat(intervalMs, this::sweep, sweepIntervalMs(), this::onSweepFailed));
   }
 

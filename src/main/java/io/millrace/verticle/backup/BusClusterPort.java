@@ -251,7 +251,7 @@ final class BusClusterPort implements ClusterPort {
 
   @Override
   public void pause(long ms) throws IOException {
-    await("wait", new CompletableFuture<Long>().completeOnTimeout(ms, ms, TimeUnit.MILLISECONDS));
+    await("wait", node.threads().timer(ms));
   }
 
   private long deadlineNanos() {
@@ -291,7 +291,7 @@ final class BusClusterPort implements ClusterPort {
       if (isClosed) {
         cancel.run();
       }
-      return result.get();
+      return node.threads().await(result);
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
       throw new IOException("cannot %s: %s".formatted(action, cause.getMessage()), cause);
