@@ -72,6 +72,7 @@ public record Problem(
     BACKUP_OLD("the backup is behind", "nodes find the backup behind"),
     STATE_NEAR_BUDGET("state is near its memory limit", "nodes' state is near its memory limit"),
     KEY_INDEX_FULL("a key index is out of memory", "key indexes are out of memory"),
+    KEY_INDEX_INCOMPLETE("a key index cannot read a batch", "key indexes cannot read batches"),
     KEY_INDEX_BUILDING("a key index is being built", "key indexes are being built"),
     MISSING_REPLICAS("a topic has too few replicas", "topics have too few replicas"),
     OUT_OF_SYNC("a partition lacks a replica", "partitions lack replicas"),

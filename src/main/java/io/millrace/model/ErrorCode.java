@@ -162,7 +162,13 @@ public enum ErrorCode {
   KEY_INDEX_BEHIND(
       104, true, "The key index is being built, or the key's latest record is not committed yet."),
   KEY_INDEX_FULL(105, false, "The partition's key index did not fit into key.index.memory.bytes."),
-  KEY_IN_SEVERAL_PARTITIONS(106, false, "Several partitions have the key; name one of them.");
+  KEY_IN_SEVERAL_PARTITIONS(106, false, "Several partitions have the key; name one of them."),
+  CODEC_UNAVAILABLE(
+      107,
+      false,
+      "The library of the batch's compression does not load; the batch is not damaged."),
+  KEY_INDEX_INCOMPLETE(
+      108, false, "The key's latest record may be in a batch that the key index could not read.");
 
   private final int id;
   private final boolean retriable;
