@@ -123,6 +123,12 @@
 # Maximum size of messages from other voters waiting to be processed; more are dropped, and sent again. [int, bytes, 1048576 to 1073741824]
 #metadata.raft.inbound.bytes: 8388608
 
+# How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller. [int, ms, at least 0]
+#metadata.raft.voter.wait.ms: 5000
+
+# Whether a voter whose data directory is a copy stops waiting for absent voters; what only they have is then lost. [boolean, true or false]
+#metadata.raft.trust.copy: false
+
 # ---- Listeners and connections ----
 
 # Address that HTTP and WebSocket listen on. [string, any text]

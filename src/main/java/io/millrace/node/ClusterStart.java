@@ -7,8 +7,11 @@ import io.millrace.log.directory.Manifest.SyncedEnd;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.metadata.file.SingleNodeLogFiles;
+import io.millrace.metadata.raft.MemberHistory;
 import io.millrace.metadata.raft.StoredJournal;
 import io.millrace.model.NodeId;
+import io.millrace.model.config.RaftSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.NodeIdentity;
 import io.millrace.model.image.BrokerImage;
 import java.io.IOException;
@@ -37,10 +40,13 @@ public final class ClusterStart {
   private final List<BrokerImage> brokers;
   private final Set<NodeId> voters;
   private final int peersNeeded;
+  private final String inodes;
 
   private ClusterStart(
-      NodeFiles files, String directoryId, long starts, Optional<StoredJournal> journal) {
+      NodeFiles files, String directoryId, long starts, Optional<StoredJournal> journal)
+      throws IOException {
     this.files = files;
+    this.inodes = files.manifest().isPresent() ? files.inodes() : "";
     this.directoryId = directoryId;
     this.starts = starts;
     this.brokers =
@@ -171,13 +177,14 @@ public final class ClusterStart {
    * @throws StreamException DATA_DIRECTORY_INVALID if one knows this node in a later broker epoch
    */
   public boolean mayOpenLog(Collection<NodeIdentity> answers) {
+    List<NodeIdentity> peers =
+        answers.stream().filter(peer -> peer.clusterId().equals(clusterId())).toList();
+    peers.forEach(this::requireNotOutgrown);
     Registrations known = manifest().registrations();
     if (known.brokerEpoch() == Registrations.UNKNOWN_EPOCH) {
       return true;
     }
     long latest = known.brokerEpoch() + (known.pending().isEmpty() ? 0 : 1);
-    List<NodeIdentity> peers =
-        answers.stream().filter(peer -> peer.clusterId().equals(clusterId())).toList();
     boolean isEpochKnown = false;
     for (NodeIdentity peer : peers) {
       for (NodeIdentity.Broker broker : peer.brokers()) {
@@ -198,6 +205,58 @@ public final class ClusterStart {
         peers.stream().flatMap(peer -> peer.nodeId().stream()).filter(voters::contains).count();
     return (isEpochKnown ? peers.size() : voting) >= peersNeeded
         || peers.stream().anyMatch(peer -> peer.controller().isPresent());
+  }
+
+  /**
+   * Refuses a copy from the time when this node was the only voter, which would elect itself. Other
+   * nodes can have joined only through the founder's journal, and none of them can have been the
+   * controller since the last entry of a sole voter.
+   */
+  private void requireNotOutgrown(NodeIdentity peer) {
+    NodeId self = nodeId().orElseThrow();
+    boolean wasAlone = voters.isEmpty() && founder().directoryId().equals(directoryId);
+    boolean wasSoleVoter = voters.equals(Set.of(self)) && isCopy();
+    if (wasAlone
+        || (wasSoleVoter && peer.controller().filter(id -> !id.equals(self)).isPresent())) {
+      throw StartRefusal.olderCopy(
+          files.place().path(),
+          "it is from a time when this node was the only voter, and node %s knows a larger cluster"
+              .formatted(peer.nodeId().orElseThrow()));
+    }
+  }
+
+  /**
+   * Whether the files were copied since the node's last registration, so that they may lack what it
+   * has acknowledged. A snapshot of a whole volume is not recognised.
+   */
+  public boolean isCopy() {
+    String noted = files.manifest().map(Manifest::inodes).orElse("");
+    return !noted.isEmpty() && !inodes.isEmpty() && !noted.equals(inodes);
+  }
+
+  /** The node's earlier runs, for its member of the metadata log. */
+  public MemberHistory history(SettingValues settings) {
+    return new MemberHistory() {
+      @Override
+      public long voterWaitMs() {
+        if (isCopy() && !settings.get(RaftSettings.TRUST_COPY)) {
+          return WAIT_FOR_ALL;
+        }
+        // A snapshot of a running node looks like a killed one.
+        return isCopy() || files.stoppedUncleanly() ? settings.get(RaftSettings.VOTER_WAIT_MS) : 0;
+      }
+
+      @Override
+      public Commit lastCommit() {
+        Manifest.Commit noted = files.commit();
+        return new Commit(noted.index(), noted.term());
+      }
+
+      @Override
+      public void onCommit(Commit commit) {
+        files.onCommit(new Manifest.Commit(commit.index(), commit.term()));
+      }
+    };
   }
 
   /** Durably records that this process is about to register. */

@@ -2,12 +2,14 @@ package io.millrace.node;
 
 import io.millrace.log.Disk;
 import io.millrace.log.NioDisk;
+import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.Manifest;
 import io.millrace.metadata.file.FrameFile;
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.WatchedDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -16,8 +18,9 @@ import java.util.Optional;
  *
  * @param path the data directory
  * @param opener opens a directory of metadata on that disk
+ * @param inodes tells the directory from a copy of it
  */
-public record NodeDisk(Disk disk, Path path, Opener opener) {
+public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
 
   static final String METADATA = "metadata";
 
@@ -28,10 +31,38 @@ public record NodeDisk(Disk disk, Path path, Opener opener) {
     MetadataDirectory open(Path directory) throws IOException;
   }
 
+  /** The reader of a mark that a data directory keeps when it is renamed, and a copy lacks. */
+  @FunctionalInterface
+  public interface Inodes {
+    /** The mark; empty if the file system has none. */
+    String of(Path directory) throws IOException;
+  }
+
+  /** A place where copies cannot be recognised. */
+  public NodeDisk(Disk disk, Path path, Opener opener) {
+    this(disk, path, opener, directory -> "");
+  }
+
   /** A data directory of the local file system. */
   public static NodeDisk local(Path path) {
     return new NodeDisk(
-        new NioDisk(), path.toAbsolutePath().normalize(), NioMetadataDirectory::open);
+        new NioDisk(),
+        path.toAbsolutePath().normalize(),
+        NioMetadataDirectory::open,
+        NodeDisk::localInodes);
+  }
+
+  /**
+   * The numbers of two files that a node never replaces. Devices get other numbers at a boot, and a
+   * change of the owner changes the times of files, so neither is part of the mark.
+   */
+  private static String localInodes(Path directory) throws IOException {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return "";
+    }
+    return Files.getAttribute(directory.resolve(Manifest.FILE), "unix:ino")
+        + ","
+        + Files.getAttribute(directory.resolve(DirectoryIdentity.FILE), "unix:ino");
   }
 
   public Path metadataPath() {

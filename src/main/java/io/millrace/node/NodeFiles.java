@@ -43,12 +43,16 @@ public final class NodeFiles implements Closeable {
   private @Nullable ManifestFile file;
   private SyncedEnd metadataEnd;
   private volatile boolean isSynced = true;
+  private volatile Manifest.Commit commit;
+  private volatile Manifest.Commit syncedCommit;
 
   private NodeFiles(NodeDisk place, DataDirectory directory, Optional<Manifest> checked) {
     this.place = place;
     this.directory = directory;
     this.manifest = checked.orElse(null);
     this.metadataEnd = checked.map(Manifest::metadata).orElse(SyncedEnd.NONE);
+    this.commit = checked.map(Manifest::commit).orElse(Manifest.Commit.NONE);
+    this.syncedCommit = commit;
   }
 
   /**
@@ -125,6 +129,24 @@ public final class NodeFiles implements Closeable {
     return ClusterStart.begin(this, !directory.partitions().isEmpty(), random);
   }
 
+  boolean stoppedUncleanly() {
+    return directory.previousStop().needsRecovery();
+  }
+
+  /** The present mark of the directory, once it has an identity. */
+  String inodes() throws IOException {
+    return place.inodes().of(place.path());
+  }
+
+  Manifest.Commit commit() {
+    return commit;
+  }
+
+  /** Notes a commit for the next write of the manifest; does not block. */
+  void onCommit(Manifest.Commit later) {
+    commit = later;
+  }
+
   /** The directory of the metadata log; the manifest follows what is synced through it. */
   public MetadataDirectory metadata() throws IOException {
     return new WatchedDirectory(place.metadata(), this::onMetadataSynced);
@@ -142,7 +164,7 @@ public final class NodeFiles implements Closeable {
       store(manifest);
       return;
     }
-    manifest = manifest.with(metadataEnd);
+    manifest = manifest.with(metadataEnd).with(commit);
     isSynced = false;
     try {
       file.note(manifest);
@@ -155,7 +177,7 @@ public final class NodeFiles implements Closeable {
   /** Durably replaces the manifest, and brings the files in line that repeat parts of it. */
   synchronized void store(Manifest next) throws IOException {
     Disk disk = place.disk();
-    Manifest now = next.with(metadataEnd);
+    Manifest now = next.with(metadataEnd).with(commit);
     if (manifest != null && manifest.rejoins()) {
       // Only while the manifest says that the node rejoins may the two name different clusters.
       directory.establish(now.identity());
@@ -168,6 +190,7 @@ public final class NodeFiles implements Closeable {
     }
     file.store(now);
     manifest = now;
+    syncedCommit = now.commit();
     isSynced = true;
     if (!DirectoryIdentity.namesManifest(disk, place.path())) {
       directory.establish(now.identity());
@@ -190,13 +213,15 @@ public final class NodeFiles implements Closeable {
 
   /** Whether {@link #sync} has nothing to do; does not block. */
   public boolean isSynced() {
-    return isSynced;
+    return isSynced && commit.equals(syncedCommit);
   }
 
   /** Makes the last noted end of the metadata log survive a power loss. */
   public synchronized void sync() throws IOException {
-    if (!isSynced && manifest != null && file != null) {
+    if (!isSynced() && manifest != null && file != null) {
+      manifest = manifest.with(commit);
       file.store(manifest);
+      syncedCommit = manifest.commit();
       isSynced = true;
     }
   }

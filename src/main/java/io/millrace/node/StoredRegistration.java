@@ -1,5 +1,6 @@
 package io.millrace.node;
 
+import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.Manifest.Registrations;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.StreamException;
@@ -49,7 +50,13 @@ final class StoredRegistration implements RegistrationRecord {
     // The epochs of a node that was forgotten begin again, and a stopped node may know the old
     // ones.
     long highest = Math.max(brokerEpoch, known(files).brokerEpoch());
-    store(new Registrations(process.start(), highest, process.equals(own) ? "" : own.id()));
+    boolean isOwn = process.equals(own);
+    Manifest next =
+        files
+            .manifest()
+            .orElseThrow()
+            .with(new Registrations(process.start(), highest, isOwn ? "" : own.id()));
+    files.store(isOwn ? next.withInodes(files.inodes()) : next);
   }
 
   @Override

@@ -66,7 +66,8 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
             files.place().metadataPath(),
             identity.self(),
             new LogMembers(Set.of(identity.founder()), Set.of()),
-            settings);
+            settings,
+            loops.clusterStart().history(settings));
     MetadataLinks links =
         loops
             .startWait()

@@ -210,6 +210,19 @@ class ClusterStartTest {
     assertThat(start.registration(new Random(1)).next().start()).isEqualTo(41);
   }
 
+  @Test
+  void shouldRefuseABackupFromBeforeItsClusterGrew() throws IOException {
+    // given
+    StoredNode backup = new StoredNode(new SimulatedDisk());
+    backup.runAlone(1);
+    ClusterStart start = backup.startInCluster();
+
+    // when // then
+    assertThat(start.mayOpenLog(List.of())).isTrue();
+    assertThatThrownBy(() -> start.mayOpenLog(List.of(peer(start, 1))))
+        .hasMessageContainingAll("the only voter", "millrace node rejoin");
+  }
+
   /** One of three voters, which was last registered in epoch 7. */
   private StoredNode voter() throws IOException {
     StoredNode node = StoredNode.released("three-nodes/node-1", scratch);

@@ -12,6 +12,9 @@ import java.util.Map;
  * @param rejoins whether the node has given up its place in its cluster, and has yet to join anew
  * @param starts the attempts to start in a cluster, including refused ones
  * @param metadata the synced end of the metadata log
+ * @param inodes the numbers of the node's files at its last registration, which a copy does not
+ *     share; empty if they are not known
+ * @param commit the last entry of a cluster's metadata log that is known to be committed
  */
 public record Manifest(
     DirectoryIdentity identity,
@@ -19,7 +22,9 @@ public record Manifest(
     boolean rejoins,
     long starts,
     Registrations registrations,
-    SyncedEnd metadata) {
+    SyncedEnd metadata,
+    String inodes,
+    Commit commit) {
 
   /** The file's name in the data directory. */
   public static final String FILE = "manifest";
@@ -48,6 +53,22 @@ public record Manifest(
     public static final SyncedEnd NONE = new SyncedEnd("", 0);
   }
 
+  /** A committed Raft entry, and the node's term when it learned of that. */
+  public record Commit(long index, long term) {
+    public static final Commit NONE = new Commit(0, 0);
+  }
+
+  /** The manifest of a directory that has yet to register under this identity. */
+  public Manifest(
+      DirectoryIdentity identity,
+      String founder,
+      boolean rejoins,
+      long starts,
+      Registrations registrations,
+      SyncedEnd metadata) {
+    this(identity, founder, rejoins, starts, registrations, metadata, "", Commit.NONE);
+  }
+
   /** The manifest of a node that was never in a cluster. */
   public static Manifest ofSingleNode(DirectoryIdentity identity, SyncedEnd metadata) {
     return new Manifest(identity, "", false, 0, Registrations.NONE, metadata);
@@ -55,19 +76,33 @@ public record Manifest(
 
   /** A copy of a node that has its place in a cluster. */
   public Manifest joined(DirectoryIdentity newIdentity, String newFounder) {
-    return new Manifest(newIdentity, newFounder, false, starts, registrations, metadata);
+    return new Manifest(
+        newIdentity, newFounder, false, starts, registrations, metadata, inodes, commit);
   }
 
   public Manifest withStarts(long newStarts) {
-    return new Manifest(identity, founder, rejoins, newStarts, registrations, metadata);
+    return new Manifest(
+        identity, founder, rejoins, newStarts, registrations, metadata, inodes, commit);
   }
 
   public Manifest with(Registrations newRegistrations) {
-    return new Manifest(identity, founder, rejoins, starts, newRegistrations, metadata);
+    return new Manifest(
+        identity, founder, rejoins, starts, newRegistrations, metadata, inodes, commit);
   }
 
   public Manifest with(SyncedEnd newMetadata) {
-    return new Manifest(identity, founder, rejoins, starts, registrations, newMetadata);
+    return new Manifest(
+        identity, founder, rejoins, starts, registrations, newMetadata, inodes, commit);
+  }
+
+  public Manifest with(Commit newCommit) {
+    return new Manifest(
+        identity, founder, rejoins, starts, registrations, metadata, inodes, newCommit);
+  }
+
+  public Manifest withInodes(String newInodes) {
+    return new Manifest(
+        identity, founder, rejoins, starts, registrations, metadata, newInodes, commit);
   }
 
   byte[] encode() {
@@ -82,6 +117,9 @@ public record Manifest(
     values.put("broker.epoch", Long.toString(registrations.brokerEpoch()));
     values.put("metadata.file", metadata.file());
     values.put("metadata.bytes", Long.toString(metadata.bytes()));
+    values.put("inodes", inodes);
+    values.put("commit.index", Long.toString(commit.index()));
+    values.put("commit.term", Long.toString(commit.term()));
     return KeyValueText.format(values);
   }
 
@@ -97,6 +135,10 @@ public record Manifest(
             text.getLong("registration.granted"),
             text.getLong("broker.epoch"),
             text.getOrEmpty("registration.pending")),
-        new SyncedEnd(text.getOrEmpty("metadata.file"), text.getLong("metadata.bytes")));
+        new SyncedEnd(text.getOrEmpty("metadata.file"), text.getLong("metadata.bytes")),
+        text.getOrEmpty("inodes"),
+        text.getOrEmpty("commit.index").isEmpty()
+            ? Commit.NONE
+            : new Commit(text.getLong("commit.index"), text.getLong("commit.term")));
   }
 }

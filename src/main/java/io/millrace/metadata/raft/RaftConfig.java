@@ -13,14 +13,25 @@ import java.nio.file.Path;
  * @param initialMembers the members with which the log was created: one founder or several nodes;
  *     must always be the same on every member. Other members wait until they are added
  * @param settings the broker's
+ * @param history what the node knows of its earlier runs
  */
 public record RaftConfig(
-    Path directory, MemberId self, LogMembers initialMembers, SettingValues settings) {
+    Path directory,
+    MemberId self,
+    LogMembers initialMembers,
+    SettingValues settings,
+    MemberHistory history) {
   /** The largest message between members, which links between nodes must support. */
   public static final int MAX_MESSAGE_BYTES = 1024 * 1024;
 
   /** The largest proposal, so that it fits into a message. */
   static final int MAX_PROPOSAL_BYTES = 512 * 1024;
+
+  /** The configuration of a member whose journal is beyond doubt. */
+  public RaftConfig(
+      Path directory, MemberId self, LogMembers initialMembers, SettingValues settings) {
+    this(directory, self, initialMembers, settings, MemberHistory.NONE);
+  }
 
   /** Whether this member is one of the initial members. */
   public boolean isFounder() {

@@ -13,8 +13,10 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.transport.Transport;
 import io.millrace.metadata.MemberId;
+import io.millrace.model.config.RaftSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,16 +48,20 @@ final class RaftLink implements Transport {
   private final RaftLoop loop;
   private final Fuse fuse;
   private final long maxWaitingBytes;
+  private final VoterWait voterWait;
+  private final CommitWatch commits;
   private final AtomicLong waitingBytes = new AtomicLong();
   private final Map<MemberId, Boolean> answeredProbes = new HashMap<>();
   private @Nullable RaftNodeImpl node;
 
-  RaftLink(MemberId self, RaftTransport transport, RaftLoop loop, Fuse fuse, long maxWaitingBytes) {
-    this.self = self;
+  RaftLink(RaftConfig config, RaftTransport transport, RaftLoop loop, Fuse fuse, Clock clock) {
+    this.self = config.self();
     this.transport = transport;
     this.loop = loop;
     this.fuse = fuse;
-    this.maxWaitingBytes = maxWaitingBytes;
+    this.maxWaitingBytes = config.settings().get(RaftSettings.INBOUND_BYTES);
+    this.voterWait = new VoterWait(config.history().voterWaitMs(), clock);
+    this.commits = new CommitWatch(config);
   }
 
   /** Sets the node; call this before it starts. */
@@ -67,6 +73,9 @@ final class RaftLink implements Transport {
   public void send(RaftEndpoint target, RaftMessage message) {
     if (fuse.isBlown() || (asksForVote(message) && !votes())) {
       return;
+    }
+    if (node != null) {
+      commits.follow(node.state());
     }
     RaftMessage sent =
         node != null && message instanceof AppendEntriesFailureResponse answer
@@ -136,6 +145,10 @@ final class RaftLink implements Transport {
       message = RaftMessageDecoding.decode(bytes, self);
     } catch (UnreadableRaftBytesException e) {
       LOGGER.warn("dropping an invalid message to member {}: {}", self, e.getMessage());
+      return;
+    }
+    commits.lossShownBy(message).ifPresent(fuse::blow);
+    if (fuse.isBlown() || !voterWait.admits(receiver, message)) {
       return;
     }
     if ((message instanceof AppendEntriesSuccessResponse

@@ -65,9 +65,7 @@ final class RaftReplica {
     this.store = RaftFileStore.open(directory, self, fuse, diskFullPause);
     this.feed = new CommittedFeed(bytes);
     ReplicatedState state = new ReplicatedState(self, bytes, fuse, watch, feed);
-    this.link =
-        new RaftLink(
-            self, transport, loop, fuse, config.settings().get(RaftSettings.INBOUND_BYTES));
+    this.link = new RaftLink(config, transport, loop, fuse, dependencies.clock());
     RaftNode.RaftNodeBuilder builder =
         RaftNode.newBuilder()
             .setGroupId(RaftMessageDecoding.GROUP)

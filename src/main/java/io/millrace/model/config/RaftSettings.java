@@ -30,6 +30,16 @@ public final class RaftSettings {
               "Maximum size of messages from other voters waiting to be processed; more are"
                   + " dropped, and sent again.");
 
+  public static final Setting<Integer> VOTER_WAIT_MS =
+      Setting.integer("metadata.raft.voter.wait.ms", 5_000, 0, Integer.MAX_VALUE)
+          .doc(
+              "How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller.");
+
+  public static final Setting<Boolean> TRUST_COPY =
+      Setting.bool("metadata.raft.trust.copy", false)
+          .doc(
+              "Whether a voter whose data directory is a copy stops waiting for absent voters; what only they have is then lost.");
+
   static final List<Setting<?>> ALL = Setting.constantsOf(RaftSettings.class);
 
   private RaftSettings() {}

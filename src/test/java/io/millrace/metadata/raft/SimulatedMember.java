@@ -55,11 +55,15 @@ final class SimulatedMember implements MetadataLog.Listener {
   }
 
   void start() throws IOException {
+    start(MemberHistory.NONE);
+  }
+
+  void start(MemberHistory earlierRuns) throws IOException {
     state = MetadataState.empty();
     scheduler = new SimulatedScheduler(time);
     log =
         RaftMetadataLog.open(
-            new RaftConfig(Path.of("unused"), id, initialMembers, settings),
+            new RaftConfig(Path.of("unused"), id, initialMembers, settings, earlierRuns),
             directory,
             network.transportOf(id.key()),
             new RaftReplica.Dependencies(scheduler, time.clock(), new Random(random.nextLong())),

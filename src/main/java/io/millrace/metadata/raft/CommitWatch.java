@@ -1,0 +1,64 @@
+package io.millrace.metadata.raft;
+
+import io.microraft.impl.state.RaftState;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.RaftMessage;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.util.Optional;
+
+/**
+ * The check that a leader has the entries that this member has seen committed. A leader lacks them
+ * only if a voter with an older copy of its disk has elected it. The library would drop them
+ * without a word, or stay with a state that no other member has.
+ *
+ * <p>Threading: the thread of Raft.
+ */
+final class CommitWatch {
+  private final RaftConfig config;
+  private MemberHistory.Commit last;
+
+  CommitWatch(RaftConfig config) {
+    this.config = config;
+    this.last = config.history().lastCommit();
+  }
+
+  /** Notes the member's commit index, if it has grown. */
+  void follow(RaftState state) {
+    if (state.commitIndex() > last.index()) {
+      last = new MemberHistory.Commit(state.commitIndex(), state.term());
+      config.history().onCommit(last);
+    }
+  }
+
+  /** The error that ends this member, if the message shows that committed entries are lost. */
+  Optional<StreamException> lossShownBy(RaftMessage message) {
+    if (!replacesCommitted(message)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StreamException(
+            ErrorCode.DATA_DIRECTORY_INVALID,
+            String.format(
+                "the cluster has lost metadata that this node has in %s: a voter was put back from an"
+                    + " older copy of its disk, and helped to elect node %s without this one. Later"
+                    + " topics, settings, users, ACLs and records may be missing there. To go on"
+                    + " without them, run 'millrace node rejoin' here, which keeps these files",
+                config.directory(), RaftMember.idOf(message.getSender()).nodeId())));
+  }
+
+  private boolean replacesCommitted(RaftMessage message) {
+    if (message instanceof AppendEntriesRequest append) {
+      return isOther(append.getPreviousLogIndex(), append.getPreviousLogTerm())
+          || append.getLogEntries().stream()
+              .anyMatch(entry -> isOther(entry.getIndex(), entry.getTerm()));
+    }
+    return message instanceof InstallSnapshotRequest snapshot
+        && isOther(snapshot.getSnapshotIndex(), snapshot.getSnapshotTerm());
+  }
+
+  private boolean isOther(long index, int term) {
+    return index > 0 && index <= last.index() && term > last.term();
+  }
+}

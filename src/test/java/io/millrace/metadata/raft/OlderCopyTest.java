@@ -1,0 +1,179 @@
+package io.millrace.metadata.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.metadata.LogMembers;
+import io.millrace.metadata.MemberId;
+import io.millrace.metadata.file.SimulatedDirectory;
+import io.millrace.model.NodeId;
+import io.millrace.model.config.BrokerSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Three voters after an outage: one was away before it, one has all entries, and one was put back
+ * from a snapshot. The first and the last are a majority that lacks committed entries.
+ */
+class OlderCopyTest {
+  private static final long WAIT_MS = 5_000;
+
+  private final VirtualTime time = new VirtualTime();
+  private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
+  private final History history = new History();
+  private final List<SimulatedMember> members = new ArrayList<>();
+  private final Runs ofWhole = new Runs(WAIT_MS);
+  private SimulatedMember away;
+  private SimulatedMember whole;
+  private SimulatedMember restored;
+
+  private static final class Runs implements MemberHistory {
+    private final long waitMs;
+    private Commit last = new Commit(0, 0);
+
+    Runs(long waitMs) {
+      this.waitMs = waitMs;
+    }
+
+    @Override
+    public long voterWaitMs() {
+      return waitMs;
+    }
+
+    @Override
+    public Commit lastCommit() {
+      return last;
+    }
+
+    @Override
+    public void onCommit(Commit commit) {
+      last = commit;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 130, 270, 410, 2_000, 4_000})
+  void shouldElectTheVoterWithAllEntriesIfItReturnsInTime(int lateMs) throws IOException {
+    // given
+    restoreAfterOutage(WAIT_MS);
+    time.run(lateMs);
+
+    // when
+    whole.start(ofWhole);
+
+    // then
+    assertThat(time.runUntil(whole::leads, 2_000)).isTrue();
+    commitSome();
+    assertThat(history.violations()).isEmpty();
+  }
+
+  @Test
+  void shouldWaitWithoutLimitIfItIsKnownToBeACopy() throws IOException {
+    // given
+    restoreAfterOutage(MemberHistory.WAIT_FOR_ALL);
+
+    // when
+    boolean isElected = awaitLeader(60_000);
+    whole.start(ofWhole);
+
+    // then
+    assertThat(isElected).isFalse();
+    commitSome();
+    assertThat(history.violations()).isEmpty();
+  }
+
+  @Test
+  void shouldNotWaitAgainOnceItHasCaughtUp() throws IOException {
+    // given
+    restoreAfterOutage(MemberHistory.WAIT_FOR_ALL);
+    whole.start(ofWhole);
+    commitSome();
+    restored.crash();
+    restored.start(new Runs(MemberHistory.WAIT_FOR_ALL));
+    commitSome();
+
+    // when
+    whole.crash();
+
+    // then
+    assertThat(awaitLeader(4_000)).isTrue();
+  }
+
+  @Test
+  void shouldReportTheLossAndKeepTheEntriesIfTheVoterReturnsTooLate() throws IOException {
+    // given
+    restoreAfterOutage(WAIT_MS);
+    long kept = whole.state().nextProducerId();
+    commitSome();
+
+    // when
+    whole.start(ofWhole);
+    time.run(10_000);
+
+    // then
+    assertThat(history.violations())
+        .filteredOn(line -> line.contains(" failed: "))
+        .singleElement()
+        .asString()
+        .contains(whole.id().key(), "has lost metadata", "millrace node rejoin");
+    StoredJournal journal = StoredJournal.read(whole.directory(), whole.id()).orElseThrow();
+    assertThat(journal.metadata().state().nextProducerId()).isEqualTo(kept);
+    assertThat(away.leads() || restored.leads()).isTrue();
+  }
+
+  private void restoreAfterOutage(long waitMs) throws IOException {
+    List<MemberId> ids =
+        IntStream.range(0, 3).mapToObj(n -> new MemberId(new NodeId(n), "dir" + n)).toList();
+    for (MemberId id : ids) {
+      members.add(
+          new SimulatedMember(
+              id,
+              time,
+              network,
+              new SplittableRandom(id.nodeId().value()),
+              BrokerSettings.of(Map.of()),
+              new LogMembers(Set.copyOf(ids), Set.of()),
+              history));
+    }
+    away = members.get(0);
+    whole = members.get(1);
+    restored = members.get(2);
+    away.start();
+    whole.start(ofWhole);
+    restored.start();
+    commitSome();
+    SimulatedDirectory snapshot = restored.directory().afterKill();
+    away.crash();
+    for (int forgottenTerms = 0; forgottenTerms < 2; forgottenTerms++) {
+      restored.crash();
+      time.run(5_000);
+      restored.start();
+      commitSome();
+    }
+    whole.crash();
+    restored.crash();
+    time.run(1_000);
+    restored.setDirectory(snapshot);
+    restored.start(new Runs(waitMs));
+    away.start();
+  }
+
+  private boolean awaitLeader(long ms) {
+    return time.runUntil(() -> members.stream().anyMatch(SimulatedMember::leads), ms);
+  }
+
+  private void commitSome() {
+    assertThat(awaitLeader(WAIT_MS + 3_000)).isTrue();
+    for (int i = 0; i < 3; i++) {
+      members.forEach(SimulatedMember::propose);
+      time.run(1_000);
+    }
+  }
+}
