@@ -2,6 +2,7 @@ package io.millrace.tier.backup;
 
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TierImage;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +27,11 @@ public record Catalog(
     List<Position> positions,
     List<SchemaEntry> schemas,
     List<TopicPartition> late) {
+
+  /** A copy with other pointers. */
+  public Catalog withTiers(TierImage tiers) {
+    return new Catalog(id, image.withTiers(tiers), positions, schemas, late);
+  }
 
   /**
    * The name of a catalog; a later one compares as larger.

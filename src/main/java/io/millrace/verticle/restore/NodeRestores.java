@@ -15,6 +15,7 @@ import io.millrace.tier.ObjectStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,7 +72,9 @@ public final class NodeRestores {
         return start(
             context,
             calls,
-            restore -> new TopicRestore(restore, calls, store.get()).run(deleted, name));
+            restore ->
+                new TopicRestore(restore, calls, store.get(), settings)
+                    .run(deleted, name, OptionalLong.empty()));
       }
     };
   }

@@ -81,6 +81,13 @@ final class Restore {
         .toList();
   }
 
+  /** Whether some partition of a topic has records in this backup. */
+  static boolean hasRecords(Catalog catalog, TopicImage topic) {
+    return topic.partitions().stream()
+        .flatMap(each -> uploaded(catalog, topic.partitionId(each.partition())).stream())
+        .anyMatch(TierPointer::hasRecords);
+  }
+
   /** The parts of a list that each fit into a command. */
   static <T> List<List<T>> inParts(List<T> all) {
     return Lists.inParts(all, TierPointer.MAX_PER_COMMAND);
@@ -118,13 +125,7 @@ final class Restore {
    * @throws StreamException NON_EMPTY_GROUP, after all others, if some have members
    */
   void positions(Catalog catalog) {
-    catalog.late().stream()
-        .filter(partition -> names.containsKey(partition.topic()))
-        .forEach(
-            partition ->
-                warn(
-                    "partitions whose uploads were late for this backup, so that records are lost for which groups may have committed their input",
-                    partition));
+    warnOfLateUploads(catalog);
     Map<String, List<Position>> byGroup =
         catalog.positions().stream()
             .filter(position -> names.containsKey(position.partition().topic()))
@@ -178,6 +179,16 @@ final class Restore {
     if (!starts.isEmpty()) {
       calls.resetQueue(group, starts);
     }
+  }
+
+  void warnOfLateUploads(Catalog catalog) {
+    catalog.late().stream()
+        .filter(partition -> names.containsKey(partition.topic()))
+        .forEach(
+            partition ->
+                warn(
+                    "partitions whose uploads were late for this backup, so that records are lost for which groups may have committed their input",
+                    partition));
   }
 
   /** Adds a subject to the warning with this beginning. */

@@ -7,6 +7,8 @@ import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.RemoteSettings;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.image.ClusterImage;
@@ -17,8 +19,10 @@ import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -34,14 +38,20 @@ final class TopicRestore {
   private final Restore restore;
   private final BlockingCalls calls;
   private final ObjectStore store;
+  private final Path scratch;
 
-  TopicRestore(Restore restore, BlockingCalls calls, ObjectStore store) {
+  TopicRestore(Restore restore, BlockingCalls calls, ObjectStore store, SettingValues settings) {
     this.restore = restore;
     this.calls = calls;
     this.store = store;
+    this.scratch = Path.of(settings.get(ServerSettings.DATA_DIR));
   }
 
-  RestoreReport run(TopicName deleted, TopicName name) throws IOException {
+  /**
+   * @param beforeMs chooses an earlier backup, also of a topic that exists
+   * @throws StreamException NOT_FOUND, before anything is changed, if no backup has the topic
+   */
+  RestoreReport run(TopicName deleted, TopicName name, OptionalLong beforeMs) throws IOException {
     ClusterImage image = calls.image();
     Set<String> released = image.tiers().releasedFolders();
     Optional<TopicImage> begun = image.topic(name);
@@ -55,7 +65,10 @@ final class TopicRestore {
     } else if (begun.isPresent() && !isUnfinished(image, begun.get())) {
       throw new StreamException(
           ErrorCode.TOPIC_ALREADY_EXISTS,
-          "topic '%s' exists; restore a deleted one under another name, with --as".formatted(name));
+          "topic '%s' exists; restore under another name, with --as".formatted(name));
+    } else if (beforeMs.isPresent()) {
+      return new EarlierTopicRestore(restore, calls, store, scratch)
+          .run(deleted, name, beforeMs.getAsLong());
     }
     int owner = image.tierOwner().orElse(0);
     Set<String> used =
@@ -83,6 +96,11 @@ final class TopicRestore {
         if (folders.size() < Restore.folders(whole, old).size()) {
           restore.warn("topics with empty partitions, whose records another topic has", name);
         }
+        if (!Restore.hasRecords(catalog, old)) {
+          restore.warn(
+              "topics that are empty, as in their last backup; --before TIME chooses an earlier one",
+              name);
+        }
         restore.positions(catalog);
         Restore.inParts(folders).forEach(part -> calls.change(new TierChange.ForgetFolders(part)));
         return restore.report(catalog, 0);
@@ -90,7 +108,7 @@ final class TopicRestore {
     }
     throw new StreamException(
         ErrorCode.NOT_FOUND,
-        "no backup has records of a deleted topic '%s'; backups have those of topics with %s=true, for %s"
+        "no backup has records of a deleted topic '%s'; backups have those of topics with %s=true, for %s. For records that were deleted from a topic, add --before TIME"
             .formatted(
                 deleted, TopicSettings.REMOTE_STORAGE_ENABLE, RemoteSettings.BACKUP_RETENTION_MS));
   }
@@ -107,12 +125,7 @@ final class TopicRestore {
         tiers = tiers.with(id, TierPointer.request(0));
       }
     }
-    return new Catalog(
-        catalog.id(),
-        catalog.image().withTiers(tiers),
-        catalog.positions(),
-        catalog.schemas(),
-        catalog.late());
+    return catalog.withTiers(tiers);
   }
 
   private static boolean isUnfinished(ClusterImage image, TopicImage topic) {
