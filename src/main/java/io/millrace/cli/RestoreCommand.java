@@ -2,48 +2,39 @@ package io.millrace.cli;
 
 import io.millrace.client.ClusterAdmin;
 import io.millrace.model.RestoreReport;
-import io.millrace.model.TopicName;
 import io.vertx.core.Future;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The commands {@code cluster restore} and {@code topic restore}. */
-abstract class RestoreCommand implements Callable<Integer> {
+/** The command {@code cluster restore}, and the parts that {@code topic restore} shares with it. */
+final class RestoreCommand {
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
-  @Spec private CommandSpec spec;
-  @Mixin private ClientOptions client;
+  private RestoreCommand() {}
 
-  abstract Future<RestoreReport> ask(ClusterAdmin cluster);
-
-  abstract String outcome(RestoreReport report);
-
-  @Override
-  public Integer call() throws InterruptedException {
+  /** Sends a request whose answer may take long. */
+  static <T> T await(ClientOptions client, Function<ClusterAdmin, Future<T>> request)
+      throws InterruptedException {
     // The patient session would wait as long for a broker that accepts and does not answer.
     new AdminSession(client).close();
-    RestoreReport report;
     try (AdminSession session = AdminSession.waitingUpTo(TIMEOUT, client)) {
-      report = AdminSession.await(ask(session.admin().cluster()));
+      return AdminSession.await(request.apply(session.admin().cluster()));
     }
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(
-        "restored from the backup of %s: %s"
-            .formatted(
-                Instant.ofEpochMilli(report.backupMs()).truncatedTo(ChronoUnit.SECONDS),
-                outcome(report)));
-    report.warnings().forEach(warning -> out.println("warning: " + Escapes.show(warning)));
-    return ExitCode.OK;
+  }
+
+  /** The beginning of the line that reports a restore from the object store. */
+  static String fromBackup(long backupMs) {
+    return "restored from the backup of %s: "
+        .formatted(Instant.ofEpochMilli(backupMs).truncatedTo(ChronoUnit.SECONDS));
   }
 
   @Command(
@@ -53,54 +44,31 @@ abstract class RestoreCommand implements Callable<Integer> {
         "It takes the store from the old cluster. If it is interrupted, repeat it."
       },
       sortOptions = false)
-  static final class OfCluster extends RestoreCommand {
+  static final class OfCluster implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private ClientOptions client;
+
     @Option(
         names = "--read-only",
         description = "Rehearse: change nothing in the store, and never upload to it.")
     private boolean readOnly;
 
     @Override
-    Future<RestoreReport> ask(ClusterAdmin cluster) {
-      return cluster.restore(readOnly);
+    public Integer call() throws InterruptedException {
+      RestoreReport report = await(client, cluster -> cluster.restore(readOnly));
+      PrintWriter out = spec.commandLine().getOut();
+      out.println(fromBackup(report.backupMs()) + outcome(report));
+      report.warnings().forEach(warning -> out.println("warning: " + Escapes.show(warning)));
+      return ExitCode.OK;
     }
 
-    @Override
-    String outcome(RestoreReport report) {
+    private String outcome(RestoreReport report) {
       return "topics: %s, groups: %s, users: %s%s"
           .formatted(
               report.topics(),
               report.groups(),
               report.users(),
               readOnly ? "; read-only, so nothing will be uploaded" : "");
-    }
-  }
-
-  @Command(
-      name = "restore",
-      description = {
-        "Bring a deleted topic back from the object store.",
-        "It returns as its last backup has it, with the offsets of its groups."
-      },
-      sortOptions = false)
-  static final class OfTopic extends RestoreCommand {
-    @Parameters(paramLabel = "TOPIC", description = "The name that it had.")
-    private String topic;
-
-    @Option(names = "--as", paramLabel = "NAME", description = "Give it another name.")
-    private @Nullable String name;
-
-    @Override
-    Future<RestoreReport> ask(ClusterAdmin cluster) {
-      return cluster.restoreTopic(new TopicName(topic), new TopicName(nameHere()));
-    }
-
-    private String nameHere() {
-      return name == null ? topic : name;
-    }
-
-    @Override
-    String outcome(RestoreReport report) {
-      return "topic %s, groups: %s".formatted(nameHere(), report.groups());
     }
   }
 }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       TopicDeleteRecordsCommand.class,
       TopicAcceptLossCommand.class,
-      RestoreCommand.OfTopic.class
+      TopicRestoreCommand.class
     },
     sortOptions = false)
 final class TopicCommand implements Runnable {

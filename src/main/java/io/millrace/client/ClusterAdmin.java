@@ -3,16 +3,22 @@ package io.millrace.client;
 import io.millrace.model.LossReport;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.RestoreReport;
+import io.millrace.model.RestoreRequest;
+import io.millrace.model.RestoreSource;
 import io.millrace.model.TopicName;
+import io.millrace.model.TopicRestoreReport;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
+import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
+import io.millrace.protocol.stream.message.RestoredRange;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
 import java.util.List;
@@ -26,10 +32,13 @@ import java.util.List;
 public final class ClusterAdmin {
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature restores;
+  private final AdminRequests.OfFeature recordRestores;
 
   ClusterAdmin(AdminRequests requests) {
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
     this.restores = requests.requiring(Features.RESTORE, "restores");
+    this.recordRestores =
+        requests.requiring(Features.RESTORE_RECORDS, "restores with a time or a source");
   }
 
   /**
@@ -47,7 +56,8 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Brings a deleted topic back as its last backup has it, with the offsets of its groups.
+   * Brings a deleted topic back, like {@link #restoreTopic(RestoreRequest)} without a time and a
+   * source. The time of the backup is -1 if the records came from the trash.
    *
    * @param name the name that it gets
    * @return fails with NOT_FOUND, TOPIC_ALREADY_EXISTS or NON_EMPTY_GROUP
@@ -58,6 +68,51 @@ public final class ClusterAdmin {
         false,
         Restored.class,
         ClusterAdmin::report);
+  }
+
+  /**
+   * Brings a deleted topic back, or the deleted records of a topic into a new one. All records keep
+   * their offsets. The broker goes on after {@code request.timeout.ms}. A restore that has failed
+   * can be repeated.
+   *
+   * @return fails with NOT_FOUND, TOPIC_ALREADY_EXISTS, POLICY_VIOLATION or NON_EMPTY_GROUP
+   */
+  public Future<TopicRestoreReport> restoreTopic(RestoreRequest request) {
+    boolean needsFeature =
+        request.beforeMs().isPresent() || request.source() == RestoreSource.TRASH;
+    return recordRestores
+        .areSupported()
+        .compose(
+            supported ->
+                supported || needsFeature
+                    ? restoreRecords(request)
+                    : restoreTopic(request.topic(), request.name())
+                        .map(TopicRestoreReport::ofStore));
+  }
+
+  private Future<TopicRestoreReport> restoreRecords(RestoreRequest request) {
+    return recordRestores.ask(
+        id ->
+            new RestoreRecords(
+                id,
+                request.topic().value(),
+                request.name().value(),
+                request.beforeMs().orElse(-1),
+                request.source().toString()),
+        false,
+        RecordsRestored.class,
+        reply ->
+            new TopicRestoreReport(
+                RestoreSource.parse(reply.getSource()),
+                reply.getBackupMs(),
+                reply.getGroups(),
+                reply.getPartitions().stream().map(ClusterAdmin::restored).toList(),
+                reply.getWarnings()));
+  }
+
+  private static TopicRestoreReport.Partition restored(RestoredRange range) {
+    return new TopicRestoreReport.Partition(
+        range.getPartition(), range.getNodeId(), range.getStartOffset(), range.getEndOffset());
   }
 
   private static RestoreReport report(Restored reply) {

@@ -1,12 +1,14 @@
 package io.millrace.bus.client;
 
 import io.millrace.model.RestoreReport;
-import io.millrace.model.TopicName;
+import io.millrace.model.RestoreRequest;
+import io.millrace.model.TopicRestoreReport;
 import io.vertx.core.Future;
 
 /**
- * The interface of endpoints to the backup in the object store. It checks no rights. A restore has
- * no time limit, goes on without its client, and continues if it is repeated after a failure.
+ * The interface of endpoints to restores, from the object store or the trash. It checks no rights.
+ * A restore has no time limit, goes on without its client, and continues if it is repeated after a
+ * failure.
  *
  * <p>Threading: one client per event loop; called and completing on that loop.
  */
@@ -18,6 +20,6 @@ public interface RestoreClient {
    */
   Future<RestoreReport> restoreCluster(boolean isReadOnly);
 
-  /** Brings a deleted topic back, under its own name or another. */
-  Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name);
+  /** Brings a deleted topic back, or the deleted records of a topic into a new one. */
+  Future<TopicRestoreReport> restoreTopic(RestoreRequest request);
 }

@@ -8,7 +8,10 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.NodeId;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.RestoreReport;
+import io.millrace.model.RestoreRequest;
+import io.millrace.model.RestoreSource;
 import io.millrace.model.TopicName;
+import io.millrace.model.TopicRestoreReport;
 import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
@@ -16,6 +19,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.vertx.core.Future;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** The operations that describe the cluster, move replicas between its nodes, and restore it. */
 public final class ClusterAdmin {
@@ -101,15 +105,24 @@ public final class ClusterAdmin {
   }
 
   /**
-   * Brings a deleted topic back.
+   * Brings a deleted topic back, or the deleted records of a topic into a new one.
    *
    * @param newName empty for the name that it had
+   * @param beforeMs -1 for no time
+   * @param source the text of a {@link RestoreSource}
    */
-  public Future<RestoreReport> restoreTopic(String topic, String newName) {
+  public Future<TopicRestoreReport> restoreTopic(
+      String topic, String newName, long beforeMs, String source) {
     access.require(Operation.ALTER);
-    TopicName deleted = new TopicName(topic);
-    TopicName name = newName.isEmpty() ? deleted : new TopicName(newName);
-    access.administration().beginRestore("topic " + deleted + " as " + name, false);
-    return services.restores().restoreTopic(deleted, name);
+    RestoreRequest request =
+        new RestoreRequest(
+            new TopicName(topic),
+            new TopicName(newName.isEmpty() ? topic : newName),
+            beforeMs == -1 ? OptionalLong.empty() : OptionalLong.of(beforeMs),
+            RestoreSource.parse(source));
+    access
+        .administration()
+        .beginRestore("topic " + request.topic() + " as " + request.name(), false);
+    return services.restores().restoreTopic(request);
   }
 }

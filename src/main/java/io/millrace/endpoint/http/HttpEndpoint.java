@@ -164,6 +164,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new DiagnosisRoutes(loop.admin()));
     routes.add(new SettingsRoutes(loop.admin(), bodies));
     routes.add(new LinkRoutes(loop.admin(), bodies));
+    routes.add(new RestoreRoutes(loop.admin(), bodies));
     routes.add(
         new RecordRoutes(
             new RecordReads(

@@ -64,6 +64,9 @@ public final class Features {
   /** The server restores a cluster or a topic from its object store. */
   public static final String RESTORE = "restore";
 
+  /** The server restores from the trash too, and to a time. */
+  public static final String RESTORE_RECORDS = "restoreRecords";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

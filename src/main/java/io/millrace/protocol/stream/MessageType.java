@@ -96,11 +96,13 @@ import io.millrace.protocol.stream.message.QuotasDescribed;
 import io.millrace.protocol.stream.message.RebalanceCluster;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.RecordsDeleted;
+import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.Released;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.Resume;
@@ -221,6 +223,8 @@ public enum MessageType {
   RESTORE_CLUSTER(RestoreCluster::new),
   RESTORE_TOPIC(RestoreTopic::new),
   RESTORED(Restored::new),
+  RESTORE_RECORDS(RestoreRecords::new),
+  RECORDS_RESTORED(RecordsRestored::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
   DESCRIBE_SETTINGS(DescribeSettings::new),

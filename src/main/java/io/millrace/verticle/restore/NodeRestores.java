@@ -7,15 +7,16 @@ import io.millrace.bus.client.RestoreClient;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.RestoreReport;
+import io.millrace.model.RestoreRequest;
+import io.millrace.model.RestoreSource;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
-import io.millrace.model.TopicName;
+import io.millrace.model.TopicRestoreReport;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.ObjectStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.io.IOException;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,8 +39,8 @@ public final class NodeRestores {
   private final TimeSource time;
   private final AtomicBoolean isBusy = new AtomicBoolean();
 
-  private interface Work {
-    RestoreReport run(Restore restore) throws IOException;
+  private interface Work<T> {
+    T run(Restore restore) throws IOException;
   }
 
   /**
@@ -68,25 +69,32 @@ public final class NodeRestores {
       }
 
       @Override
-      public Future<RestoreReport> restoreTopic(TopicName deleted, TopicName name) {
+      public Future<TopicRestoreReport> restoreTopic(RestoreRequest request) {
+        if (request.source() == RestoreSource.TRASH) {
+          throw new StreamException(ErrorCode.NOT_FOUND, "this node has no trash");
+        }
         return start(
             context,
             calls,
-            restore ->
-                new TopicRestore(restore, calls, store.get(), settings)
-                    .run(deleted, name, OptionalLong.empty()));
+            restore -> TopicRestoreReport.ofStore(fromStore(restore, calls, request)));
       }
     };
   }
 
-  private Future<RestoreReport> start(Context context, BlockingCalls calls, Work work) {
+  private RestoreReport fromStore(Restore restore, BlockingCalls calls, RestoreRequest request)
+      throws IOException {
+    return new TopicRestore(restore, calls, store.get(), settings)
+        .run(request.topic(), request.name(), request.beforeMs());
+  }
+
+  private <T> Future<T> start(Context context, BlockingCalls calls, Work<T> work) {
     calls.image().require(Feature.TIERED_STORAGE, "restore from an object store");
     if (!isBusy.compareAndSet(false, true)) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
           "a restore is running on this node; its log tells when that has ended");
     }
-    CompletableFuture<RestoreReport> report = new CompletableFuture<>();
+    CompletableFuture<T> report = new CompletableFuture<>();
     threads.execute(
         () -> {
           try {
@@ -102,9 +110,9 @@ public final class NodeRestores {
     return Future.fromCompletionStage(report, context);
   }
 
-  private RestoreReport run(BlockingCalls calls, Work work) {
+  private <T> T run(BlockingCalls calls, Work<T> work) {
     try {
-      RestoreReport report = work.run(new Restore(calls, store.get()));
+      T report = work.run(new Restore(calls, store.get()));
       LOG.info("the restore has ended: {}", report);
       return report;
     } catch (IOException e) {

@@ -40,6 +40,7 @@ class AccessControlTest {
           "'type':'copyLinkAcls','name':'old'",
           "'type':'restoreCluster'",
           "'type':'restoreTopic','topic':'no name'",
+          "'type':'restoreRecords','topic':'no name'",
           "'type':'deleteLink','name':'old'",
           "'type':'describeLinks','name':'old'",
           "'type':'describeMirror','topic':'?'",

@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicRestoreReport;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
@@ -20,10 +21,13 @@ import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
 import io.millrace.protocol.stream.message.RebalanceCluster;
+import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
+import io.millrace.protocol.stream.message.RestoredRange;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;
@@ -83,8 +87,45 @@ final class ClusterHandlers {
         session,
         message,
         frame,
-        () -> admin(session, access).restoreTopic(message.getTopic(), message.getNewName()),
-        report -> restored(message.getRequestId(), report));
+        () ->
+            admin(session, access)
+                .restoreTopic(message.getTopic(), message.getNewName(), -1, "auto"),
+        report ->
+            new Restored(
+                message.getRequestId(),
+                report.backupMs(),
+                1,
+                report.groups(),
+                0,
+                report.warnings()));
+  }
+
+  /** Brings a deleted topic back, or deleted records, with a choice of time and source. */
+  static void restoreRecords(
+      StreamSession session, RestoreRecords message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .restoreTopic(
+                    message.getTopic(),
+                    message.getNewName(),
+                    message.getBeforeMs(),
+                    message.getSource()),
+        report ->
+            new RecordsRestored(
+                message.getRequestId(),
+                report.source().toString(),
+                report.backupMs(),
+                report.groups(),
+                report.partitions().stream().map(ClusterHandlers::range).toList(),
+                report.warnings()));
+  }
+
+  private static RestoredRange range(TopicRestoreReport.Partition back) {
+    return new RestoredRange(back.partition(), back.nodeId(), back.startOffset(), back.endOffset());
   }
 
   private static Restored restored(long requestId, RestoreReport report) {

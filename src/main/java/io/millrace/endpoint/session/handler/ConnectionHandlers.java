@@ -85,6 +85,7 @@ final class ConnectionHandlers {
                 Features.FILTERS,
                 Features.KEYS,
                 Features.RESTORE,
+                Features.RESTORE_RECORDS,
                 Features.AUTH));
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);

@@ -82,6 +82,7 @@ import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RenewTicketKey;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.RestoreCluster;
+import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.Seek;
@@ -195,6 +196,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(AcceptLoss.class, Needs.to(ALTER, CLUSTER), TopicHandlers::acceptLoss);
     add(RestoreCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreCluster);
     add(RestoreTopic.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreTopic);
+    add(RestoreRecords.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreRecords);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
     add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
     add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);

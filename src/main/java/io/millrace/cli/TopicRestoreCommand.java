@@ -1,0 +1,81 @@
+package io.millrace.cli;
+
+import io.millrace.model.RestoreRequest;
+import io.millrace.model.RestoreSource;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicRestoreReport;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The command {@code topic restore}. */
+@Command(
+    name = "restore",
+    description = {
+      "Bring back a deleted topic, or deleted records into a new topic.",
+      "They come from the nodes' trash or the object store, and keep their offsets.",
+      "If it is interrupted, repeat it."
+    },
+    sortOptions = false)
+final class TopicRestoreCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Parameters(paramLabel = "TOPIC", description = "The name that it has or had.")
+  private String topic;
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description = "Give the new topic another name; needed while TOPIC exists.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--before",
+      paramLabel = "TIME",
+      converter = TimeParser.class,
+      description = "A time before the mistake, such as 2026-01-31T12:00:00Z.")
+  private @Nullable Instant before;
+
+  @Option(
+      names = "--from",
+      paramLabel = "SOURCE",
+      description = "trash, store, or auto (default): the store if it has the topic.")
+  private RestoreSource source = RestoreSource.AUTO;
+
+  @Mixin private ClientOptions client;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    RestoreRequest request =
+        new RestoreRequest(
+            new TopicName(topic),
+            new TopicName(name == null ? topic : name),
+            before == null ? OptionalLong.empty() : OptionalLong.of(TimeParser.timestampMs(before)),
+            source);
+    TopicRestoreReport report =
+        RestoreCommand.await(client, cluster -> cluster.restoreTopic(request));
+    PrintWriter out = spec.commandLine().getOut();
+    if (report.source() == RestoreSource.STORE) {
+      out.println(
+          RestoreCommand.fromBackup(report.backupMs())
+              + "topic %s, groups: %s".formatted(request.name(), report.groups()));
+    } else {
+      out.println("restored from the trash: topic " + request.name());
+      Table table = new Table("PARTITION", "NODE", "START", "END");
+      for (TopicRestoreReport.Partition each : report.partitions()) {
+        table.row(each.partition(), each.nodeId(), each.startOffset(), each.endOffset());
+      }
+      table.lines().forEach(out::println);
+    }
+    report.warnings().forEach(warning -> out.println("warning: " + Escapes.show(warning)));
+    return ExitCode.OK;
+  }
+}
