@@ -46,7 +46,12 @@ public enum Feature {
   KEY_INDEX(7),
 
   /** Topics keep their history in an object store, from which a cluster can be restored. */
-  TIERED_STORAGE(7);
+  TIERED_STORAGE(7),
+
+  /**
+   * Restores from the trash, protected topics, and the guards of operations that remove records.
+   */
+  SAFE_REMOVAL(8);
 
   private final int version;
 

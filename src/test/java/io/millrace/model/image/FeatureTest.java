@@ -21,7 +21,12 @@ class FeatureTest {
     "GROUP_SETTINGS, 6",
     "SCHEMA_REGISTRY, 6",
     "SAFE_OPERATIONS, 7",
-    "BROKER_SETTINGS, 7"
+    "BROKER_SETTINGS, 7",
+    "LINKS, 7",
+    "QUEUES, 7",
+    "KEY_INDEX, 7",
+    "TIERED_STORAGE, 7",
+    "SAFE_REMOVAL, 8"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
     // given
