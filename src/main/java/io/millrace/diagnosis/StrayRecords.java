@@ -72,7 +72,8 @@ public final class StrayRecords implements ProblemSource {
           "The metadata neither assigns a partition to the node nor says that it was deleted or"
               + " moved, so it may be an older copy; with the right metadata the partition returns.";
       case CUT ->
-          "An unclean election, a power loss or an accepted loss has cut records off a log.";
+          "An unclean election, a power loss or an accepted loss has cut records off a log, or"
+              + " the leader lacked them after this node had crashed. They may have been acknowledged.";
       case REPLACED ->
           "A replica was copied again from a leader that may lack some of its records.";
     };

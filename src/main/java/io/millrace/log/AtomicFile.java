@@ -91,6 +91,12 @@ public final class AtomicFile {
     move(disk, temporary, path);
   }
 
+  /** Creates a directory durably, in one that exists. */
+  public static void createDirectory(Disk disk, Path directory) throws IOException {
+    disk.createDirectories(directory);
+    disk.syncDirectory(parentOf(directory));
+  }
+
   /** Renames a file or a directory durably, within one file system. */
   public static void move(Disk disk, Path from, Path to) throws IOException {
     disk.rename(from, to);

@@ -40,4 +40,19 @@ public interface Disk {
 
   /** When a file was last written to, ms since 1970. */
   long lastModifiedMs(Path file) throws IOException;
+
+  /** Whether this is a symbolic link. */
+  default boolean isLink(Path path) {
+    return false;
+  }
+
+  /** The space of the volume that has this directory; a quota may allow less. */
+  default Space space(Path directory) {
+    return Space.UNKNOWN;
+  }
+
+  /** The size of a volume and its free space, both without what is reserved for others. */
+  record Space(long totalBytes, long usableBytes) {
+    public static final Space UNKNOWN = new Space(Long.MAX_VALUE, Long.MAX_VALUE);
+  }
 }

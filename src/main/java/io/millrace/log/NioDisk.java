@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -106,6 +107,19 @@ public final class NioDisk implements Disk {
   @Override
   public long lastModifiedMs(Path file) throws IOException {
     return Files.getLastModifiedTime(file).toMillis();
+  }
+
+  @Override
+  public boolean isLink(Path path) {
+    return Files.isSymbolicLink(path);
+  }
+
+  @Override
+  public Space space(Path directory) {
+    File volume = directory.toFile(); // Unlike a FileStore, it needs no table of mounts.
+    long total = volume.getTotalSpace();
+    long usable = volume.getUsableSpace();
+    return total == 0 ? Space.UNKNOWN : new Space(total - volume.getFreeSpace() + usable, usable);
   }
 
   /** Deletes a directory tree; files that disappear in the meantime are ignored. */

@@ -3,6 +3,8 @@ package io.millrace.log;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.LogDescription;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -150,7 +152,7 @@ public interface PartitionLog {
    * checkpoint a recovery point at or below the offset: otherwise, after a power loss, records that
    * are appended there would look damaged.
    */
-  LogTask<?> truncateTo(long offset);
+  LogTask<?> truncateTo(long offset, Cut reason);
 
   /**
    * Removes every record at or past {@link #damagedFrom}, durably; the rest of the log is intact
@@ -164,8 +166,8 @@ public interface PartitionLog {
    * whose records are all older than its leader's log. Before running the task, the caller must
    * checkpoint the new log start offset, which takes effect at once.
    */
-  default LogTask<?> startOverAt(long offset) {
-    return startOverAt(offset, ByteBuffer.allocate(0));
+  default LogTask<?> startOverAt(long offset, Cut reason) {
+    return startOverAt(offset, ByteBuffer.allocate(0), reason);
   }
 
   /**
@@ -173,7 +175,7 @@ public interface PartitionLog {
    *
    * @param producers of an {@link UploadPoint} at this offset; without bytes for none
    */
-  LogTask<?> startOverAt(long offset, ByteBuffer producers);
+  LogTask<?> startOverAt(long offset, ByteBuffer producers, Cut reason);
 
   /** The offset below which compaction has been through this log. */
   long compactedEndOffset();
@@ -192,7 +194,7 @@ public interface PartitionLog {
    * task deletes the files. The caller must checkpoint the new log start offset before it
    * acknowledges it, since the log's own files do not contain it.
    */
-  LogTask<?> deleteRecordsBefore(long offset);
+  LogTask<?> deleteRecordsBefore(long offset, Trim reason);
 
   /**
    * Applies retention.ms and retention.bytes below the last stable offset; the returned task

@@ -1,6 +1,7 @@
 package io.millrace.partition;
 
 import io.millrace.log.LogTask;
+import io.millrace.model.Removal.Cut;
 
 /** The next action of a following partition, after a reply of its leader. */
 public sealed interface FollowerAction {
@@ -17,14 +18,13 @@ public sealed interface FollowerAction {
    *
    * @param highWatermark as it was before the truncation
    */
-  record Truncate(LogTask<?> task, PartitionLogs.Cut cut, long highWatermark)
-      implements FollowerAction {
+  record Truncate(LogTask<?> task, Cut cut, long highWatermark) implements FollowerAction {
     /**
      * Whether the truncated log may lack committed records, which must be {@link
      * PartitionLogs#lacksCommitted stored} first.
      */
     public boolean lacksCommitted() {
-      return cut == PartitionLogs.Cut.DAMAGED;
+      return cut == Cut.DAMAGED;
     }
   }
 

@@ -4,7 +4,8 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
-import io.millrace.partition.PartitionLogs.Cut;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.replication.FollowerReplica;
 import io.millrace.replication.FollowerStep;
 import io.millrace.replication.ReplicaFetch;
@@ -79,10 +80,12 @@ final class FollowerRole {
             : new FollowerAction.Fetch());
   }
 
+  /** An unclean leader may never have had the records that its log starts after. */
   FollowerAction startOverAt(long offset, ByteBuffer producers) {
+    Cut cut = divergence == Cut.UNCLEAN ? Cut.UNCLEAN : Cut.LEFT_BEHIND;
     FollowerAction next =
         new FollowerAction.Truncate(
-            log.startOverAt(offset, producers), Cut.DIVERGED, replica.highWatermark());
+            log.startOverAt(offset, producers, cut), cut, replica.highWatermark());
     replica.onTruncated(offset);
     return next;
   }
@@ -94,7 +97,7 @@ final class FollowerRole {
 
   private Result.Next truncate(long offset, Cut cut) {
     FollowerAction next =
-        new FollowerAction.Truncate(log.truncateTo(offset), cut, replica.highWatermark());
+        new FollowerAction.Truncate(log.truncateTo(offset, cut), cut, replica.highWatermark());
     replica.onTruncated(offset);
     return new Result.Next(next);
   }
@@ -124,7 +127,7 @@ final class FollowerRole {
   Optional<FollowerAction> followStart(long leadersStartOffset) {
     long start = Math.min(leadersStartOffset, log.lastStableOffset(replica.highWatermark()));
     return start > log.startOffset()
-        ? Optional.of(new FollowerAction.Delete(log.deleteRecordsBefore(start)))
+        ? Optional.of(new FollowerAction.Delete(log.deleteRecordsBefore(start, Trim.LEADER_START)))
         : Optional.empty();
   }
 

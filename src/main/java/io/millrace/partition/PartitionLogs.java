@@ -4,9 +4,11 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,7 @@ public interface PartitionLogs {
       PartitionId id, TopicPartition name, SettingValues topicSettings, ClusterImage image);
 
   /**
-   * Gives up partitions whose logs are closed. Their files are deleted if the image proves that
+   * Gives up partitions whose logs are closed. Their files go to the trash if the image proves that
    * they are not needed, and set aside if it only does not assign them to this node.
    */
   LogTask<?> remove(Collection<PartitionId> ids, ClusterImage image);
@@ -60,17 +62,20 @@ public interface PartitionLogs {
 
   /**
    * Called on the log's owner thread when a repaired replica is in sync again, or its leader was
-   * elected uncleanly. The former files are deleted if the log has all that was committed in them,
-   * and else set aside for an operator.
+   * elected uncleanly. The former files go to the trash if the log has all their records, and are
+   * else set aside for an operator.
+   *
+   * @param neededFromOffset the partition's start offset, which is below the log's if only the
+   *     object store is meant to have the records between them
    */
-  default LogTask<?> endRepair(PartitionId id, boolean isLeaderUnclean) {
+  default LogTask<?> endRepair(PartitionId id, boolean isLeaderUnclean, long neededFromOffset) {
     return () -> id;
   }
 
   /**
-   * Wraps the truncation of an open log, so that it keeps the records that it removes if there is a
-   * cause, and is checkpointed: otherwise records appended after it would look damaged after a
-   * power loss. To be called before another checkpoint can see the log's new end.
+   * Wraps the truncation of an open log, so that it is checkpointed: otherwise records appended
+   * after it would look damaged after a power loss. To be called before another checkpoint can see
+   * the log's new end.
    *
    * @param highWatermark as it was before the truncation
    * @param after the progress of the truncated log
@@ -101,16 +106,15 @@ public interface PartitionLogs {
    */
   LogTask<?> lacksCommitted(PartitionId id, boolean isSo);
 
-  /** The cause of a truncation. */
-  enum Cut {
-    /** The records were never committed. */
-    DIVERGED,
-    /** The leader was elected uncleanly, so the records may have been committed. */
-    UNCLEAN,
-    /** The records were committed, and the leader has lost them without knowing. */
-    LOST_BY_LEADER,
-    /** The log is damaged, and the records are fetched again. */
-    DAMAGED
+  /** Notes the present image of an open log's topic, for the trash. Does not block. */
+  default void onTopic(PartitionId id, TopicImage topic) {}
+
+  /** Notes the present size of an open log, for the limits of the trash. Does not block. */
+  default void onSize(PartitionId id, long sizeBytes) {}
+
+  /** The task that applies the limits of the node's trash, if needed; one shard runs it. */
+  default Optional<LogTask<Boolean>> maintainTrash() {
+    return Optional.empty();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription.ActiveProducer;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.TimeSource;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
@@ -91,7 +92,7 @@ public final class PartitionMirror {
       partition.tier().wantStart(offset);
       return () -> offset;
     }
-    LogTask<?> task = partition.log().deleteRecordsBefore(offset);
+    LogTask<?> task = partition.log().deleteRecordsBefore(offset, Trim.SOURCE_START);
     partition.changed();
     partition.consumerFetches().fireAll();
     return task;

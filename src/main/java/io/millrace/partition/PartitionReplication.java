@@ -5,6 +5,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.IsrProposal;
@@ -179,11 +180,11 @@ public final class PartitionReplication {
     PartitionLog log = partition.log();
     long highWatermark = partition.highWatermark();
     boolean isCut = offset <= log.endOffset();
-    LogTask<?> task = isCut ? log.truncateTo(offset) : log.startOverAt(offset, producers);
+    Cut cut = isCut ? Cut.UNCLEAN : Cut.LEFT_BEHIND;
+    LogTask<?> task = isCut ? log.truncateTo(offset, cut) : log.startOverAt(offset, producers, cut);
     truncating = true;
     partition.role().onTruncated();
-    return new FollowerAction.Truncate(
-        task, isCut ? PartitionLogs.Cut.UNCLEAN : PartitionLogs.Cut.DIVERGED, highWatermark);
+    return new FollowerAction.Truncate(task, cut, highWatermark);
   }
 
   /** Called when the task of a {@link FollowerAction.Truncate} has run. */

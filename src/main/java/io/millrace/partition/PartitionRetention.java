@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
+import io.millrace.model.Removal.Trim;
 import io.millrace.record.ReadResult;
 import java.util.Optional;
 
@@ -38,7 +39,7 @@ record PartitionRetention(Partition partition) {
     }
     PartitionLog log = partition.log();
     long start = Math.max(target, Math.min(stable, partition.tier().startOffset()));
-    LogTask<?> task = log.deleteRecordsBefore(start);
+    LogTask<?> task = log.deleteRecordsBefore(start, Trim.DELETE_RECORDS);
     partition.changed();
     partition.consumerFetches().fireAll();
     return new RecordDeletion.Raised(start, task);

@@ -2,6 +2,7 @@ package io.millrace.partition;
 
 import io.millrace.log.PartitionLog;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.StoreStall;
 import io.millrace.model.TopicId;
 import io.millrace.model.config.SettingValues;
@@ -159,7 +160,7 @@ final class PartitionUploads {
   private void moveStart() {
     long start = Math.min(pointer().startOffset(), partition.lastStableOffset());
     if (start > log.startOffset()) {
-      host.delete(log.deleteRecordsBefore(start));
+      host.delete(log.deleteRecordsBefore(start, Trim.STORE_START));
       partition.changed();
     }
     if (wantedStart() > pointer().startOffset() && !isRaisingStart) {

@@ -5,6 +5,7 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TierPointer;
@@ -125,7 +126,7 @@ final class StoreCopy {
 
   private void lead(long startOffset) {
     if (startOffset > log.startOffset()) {
-      host.delete(log.deleteRecordsBefore(startOffset));
+      host.delete(log.deleteRecordsBefore(startOffset, Trim.STORE_START));
     }
     partition.role().onTruncated();
     partition.followAgain();

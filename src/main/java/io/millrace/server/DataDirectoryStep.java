@@ -3,6 +3,10 @@ package io.millrace.server;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
+import io.millrace.log.directory.Trash;
+import io.millrace.log.directory.TrashLimits;
+import io.millrace.metadata.file.NioMetadataDirectory;
+import io.millrace.model.TimeSource;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
@@ -25,6 +29,7 @@ final class DataDirectoryStep implements StartStep {
 
   private final NodeDisk place;
   private final long reserveBytes;
+  private final TrashLimits trashLimits;
   private @Nullable NodeFiles files;
   private @Nullable DataDirectory directory;
   private @Nullable StoredPartitions partitions;
@@ -32,6 +37,7 @@ final class DataDirectoryStep implements StartStep {
 
   DataDirectoryStep(SettingValues settings) {
     this.reserveBytes = settings.get(LogSettings.LOG_RESERVE_BYTES);
+    this.trashLimits = TrashLimits.of(settings);
     this.place = NodeDisk.local(Path.of(settings.get(ServerSettings.DATA_DIR)));
   }
 
@@ -43,8 +49,12 @@ final class DataDirectoryStep implements StartStep {
   @Override
   public void start() throws IOException {
     directory = DataDirectory.open(place.disk(), place.path(), new LocalMachine());
+    Trash trash = directory.trash();
+    trash.configure(trashLimits, TimeSource.SYSTEM);
+    NodeDisk reclaiming =
+        new NodeDisk(disk(), place.path(), metadata -> NioMetadataDirectory.open(metadata, trash));
     try {
-      files = NodeFiles.open(place, directory);
+      files = NodeFiles.open(reclaiming, directory);
     } catch (RuntimeException e) {
       directory.close();
       throw e;
@@ -59,7 +69,7 @@ final class DataDirectoryStep implements StartStep {
   }
 
   Disk disk() {
-    return place.disk();
+    return directory().disk();
   }
 
   /** The manifest and what depends on it; available once this step is started. */

@@ -7,6 +7,7 @@ import io.millrace.log.AppendOutcome.Duplicate;
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.EpochEnd;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
@@ -167,7 +168,7 @@ public abstract class PartitionLogContract {
     log.append(Batches.idempotent(now(), 9, (short) 0, 1, "b", "c"), 4);
 
     // when
-    Batches.run(log.truncateTo(2));
+    Batches.run(log.truncateTo(2, Cut.DIVERGED));
 
     // then
     assertThat(log.endOffset()).isEqualTo(1);
@@ -282,7 +283,7 @@ public abstract class PartitionLogContract {
     append(AppendOrigin.VERIFIED_CLIENT, 9, 0, 0);
 
     // when
-    Batches.run(log.truncateTo(1));
+    Batches.run(log.truncateTo(1, Cut.DIVERGED));
 
     // then
     assertThat(log.lastStableOffset(1)).isZero();

@@ -8,6 +8,8 @@ import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.log.PartitionLog.TimestampOffset;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
@@ -219,7 +221,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     // when // then
     assertThat(Batches.run(log.offsetForNewestTimestamp()))
         .contains(new TimestampOffset(now() + 30, 2, 1));
-    Batches.run(log.deleteRecordsBefore(3));
+    Batches.run(log.deleteRecordsBefore(3, Trim.DELETE_RECORDS));
     assertThat(Batches.run(log.offsetForNewestTimestamp()))
         .contains(new TimestampOffset(now() + 5, 3, 1));
   }
@@ -234,7 +236,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     log.append(builder.build(), 1);
 
     // when
-    Batches.run(log.deleteRecordsBefore(1));
+    Batches.run(log.deleteRecordsBefore(1, Trim.DELETE_RECORDS));
 
     // then
     assertThat(Batches.run(log.offsetForNewestTimestamp()))
@@ -254,7 +256,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     Batches.flush(log);
 
     // when
-    Batches.run(log.truncateTo(1));
+    Batches.run(log.truncateTo(1, Cut.DIVERGED));
 
     // then
     assertThat(log.endOffset()).isEqualTo(1);
@@ -272,7 +274,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     append("a");
     append("b");
     LogTask<Long> flush = log.beginFlush();
-    Batches.run(log.truncateTo(1));
+    Batches.run(log.truncateTo(1, Cut.DIVERGED));
     append("B");
 
     // when
@@ -369,7 +371,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     log.append(Batches.idempotent(now(), 9, (short) 0, 0, "a", "b", "c"), 4);
 
     // when
-    Batches.run(log.deleteRecordsBefore(2));
+    Batches.run(log.deleteRecordsBefore(2, Trim.DELETE_RECORDS));
 
     // then
     assertThat(log.firstOffset()).isZero();
@@ -388,7 +390,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     log.append(Batches.idempotent(now(), 9, (short) 0, 1, "b"), 4);
 
     // when
-    Batches.run(log.startOverAt(500));
+    Batches.run(log.startOverAt(500, Cut.LEFT_BEHIND));
 
     // then
     assertThat(log.startOffset()).isEqualTo(500);
@@ -421,7 +423,7 @@ public abstract class StoredLogContract extends PartitionLogContract {
     append("d");
 
     // when
-    Batches.run(log.deleteRecordsBefore(2));
+    Batches.run(log.deleteRecordsBefore(2, Trim.DELETE_RECORDS));
 
     // then
     assertThat(log.startOffset()).isEqualTo(2);

@@ -9,6 +9,8 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.BatchHeader;
@@ -336,7 +338,7 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> truncateTo(long offset) {
+  public LogTask<?> truncateTo(long offset, Cut reason) {
     if (offset < startOffset) {
       throw new IllegalArgumentException(offset + " is before the log's start " + startOffset);
     }
@@ -377,7 +379,7 @@ public final class InMemoryLog implements PartitionLog {
     return () -> {
       damage = Optional.empty();
       damagedFrom = OptionalLong.empty();
-      return truncateTo(from).run();
+      return truncateTo(from, Cut.DAMAGED).run();
     };
   }
 
@@ -400,7 +402,7 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> startOverAt(long offset, ByteBuffer producers) {
+  public LogTask<?> startOverAt(long offset, ByteBuffer producers, Cut reason) {
     return () -> {
       batches.clear();
       for (int at = 0; at < producers.limit(); at += BatchHeader.sizeBytes(producers, at)) {
@@ -467,7 +469,7 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> deleteRecordsBefore(long offset) {
+  public LogTask<?> deleteRecordsBefore(long offset, Trim reason) {
     startOffset = Math.max(startOffset, offset);
     return () -> startOffset;
   }
@@ -477,7 +479,9 @@ public final class InMemoryLog implements PartitionLog {
     if (keepsNothing) {
       dropBefore(Math.min(highWatermark, durableEndOffset));
     }
-    return expiredBefore > startOffset ? deleteRecordsBefore(expiredBefore) : () -> startOffset;
+    return expiredBefore > startOffset
+        ? deleteRecordsBefore(expiredBefore, Trim.RETENTION)
+        : () -> startOffset;
   }
 
   private void dropBefore(long offset) {

@@ -12,6 +12,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
 import io.millrace.model.KeyResult;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.StateMemory;
 import io.millrace.record.BatchHeader;
 import io.millrace.replication.ReplicaFetch;
@@ -132,7 +133,7 @@ class KeyIndexTest {
     }
 
     // when
-    SimulatedPartition.run(replica.log.truncateTo(1));
+    SimulatedPartition.run(replica.log.truncateTo(1, Cut.DIVERGED));
     replica.partition.replication().onTruncated();
     if (isStillReading) {
       read.run();

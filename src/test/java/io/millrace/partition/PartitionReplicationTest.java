@@ -13,6 +13,7 @@ import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -414,7 +415,7 @@ class PartitionReplicationTest {
     Partition other = partition(OTHER, new InMemoryLog());
     other.follow(image(SELF, 1, List.of(SELF)), TopicSettings.of(Map.of()));
     other.replication().onReplicaAnswer(answer(1, 0, 2), batchOf(2, 1));
-    log.startOverAt(2).run();
+    log.startOverAt(2, Cut.LEFT_BEHIND).run();
     follow(SELF, 3, List.of(SELF));
     partition.append(
         TestBatches.of(4), Acks.LEADER, AppendOrigin.CLIENT, Optional.empty(), answers::add);
@@ -465,7 +466,7 @@ class PartitionReplicationTest {
     FollowerAction next = partition.replication().onReplicaAnswer(diverging, NOTHING);
 
     // then
-    assertThat(((FollowerAction.Truncate) next).cut()).isEqualTo(PartitionLogs.Cut.LOST_BY_LEADER);
+    assertThat(((FollowerAction.Truncate) next).cut()).isEqualTo(Cut.LOST_BY_LEADER);
     assertThat(partition.offline()).isEmpty();
   }
 

@@ -12,6 +12,7 @@ import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -373,7 +374,7 @@ class PartitionTest {
   @Test
   void shouldLetAReaderStayWhoseEpochIsDeleted() throws IOException {
     // given
-    log.startOverAt(5).run();
+    log.startOverAt(5, Cut.LEFT_BEHIND).run();
     lead(3, Map.of(), SELF);
     append(Acks.LEADER, 2);
 

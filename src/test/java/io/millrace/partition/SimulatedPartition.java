@@ -9,6 +9,7 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
@@ -282,7 +283,7 @@ public final class SimulatedPartition {
     FollowerAction next = partition.replication().onReplicaAnswer(answer, ByteBuffer.wrap(batches));
     if (next instanceof FollowerAction.Truncate truncate) {
       ReplicationHistory.check(
-          truncate.cut() != PartitionLogs.Cut.LOST_BY_LEADER, "CommittedNeverCut: %s", truncate);
+          truncate.cut() != Cut.LOST_BY_LEADER, "CommittedNeverCut: %s", truncate);
       truncate(truncate.task());
     } else if (next instanceof FollowerAction.Delete delete) {
       run(delete.task());

@@ -3,6 +3,7 @@ package io.millrace.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.AppendOrigin;
+import io.millrace.model.Removal.Cut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -172,6 +173,6 @@ class TieredCompactionTest {
 
     // then
     assertThat(world.replicas).allMatch(each -> each.values(false).equals(List.of("1", "2", "3")));
-    assertThat(world.node(0).cuts).containsExactly(PartitionLogs.Cut.UNCLEAN);
+    assertThat(world.node(0).cuts).containsExactly(Cut.UNCLEAN);
   }
 }

@@ -9,6 +9,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.image.TierPointer;
@@ -436,7 +437,8 @@ class TieredLeaderTest {
     assertThat(point.lastEpoch()).isEqualTo(world.image.leaderEpoch());
     PartitionLog other = world.node(2).log;
     SimulatedPartition.run(
-        other.startOverAt(point.offset(), SimulatedPartition.run(point.producers())));
+        other.startOverAt(
+            point.offset(), SimulatedPartition.run(point.producers()), Cut.LEFT_BEHIND));
     assertThat(other.describe().producers()).map(ActiveProducer::producerId).containsExactly(7L);
   }
 }

@@ -15,6 +15,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
@@ -67,7 +68,7 @@ final class TieredReplica {
   boolean isCutOff;
 
   long fetchedBytes;
-  final List<PartitionLogs.Cut> cuts = new ArrayList<>();
+  final List<Cut> cuts = new ArrayList<>();
 
   TieredReplica(TieredReplicas world, NodeId self) {
     this.world = world;

@@ -187,9 +187,9 @@ class OperatorMutationSimulationTest {
             ROT,
             745,
             piece(
-                "partition/storage/DirectoryLogs",
-                "cut == Cut.DIVERGED ? null",
-                "cut != null ? null")),
+                "partition/storage/Disposal",
+                "size == 0 && fate != Fate.REPAIR",
+                "size == 0 || reason instanceof Cut")),
         mistake(
             "a replica that is added again keeps its old files",
             MOVE_WHILE_DOWN,

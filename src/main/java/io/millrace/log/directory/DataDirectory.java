@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFullException;
+import io.millrace.log.LogTask;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -47,13 +48,15 @@ public final class DataDirectory implements Closeable {
   private final ReserveFile reserve;
   private final Checkpoints checkpoints;
   private final KeptDirectories kept;
+  private final Trash trash;
   private final Set<PartitionId> lacking = new HashSet<>();
   private Optional<DirectoryIdentity> identity;
   private boolean running;
 
-  private DataDirectory(Disk disk, Path path, HostMachine machine, Closeable lock)
+  private DataDirectory(Disk volume, Path path, HostMachine machine, Closeable lock)
       throws IOException {
-    this.disk = disk;
+    this.trash = new Trash(volume, path);
+    this.disk = new ReclaimingDisk(volume, trash);
     this.path = path;
     this.machine = machine;
     this.lock = lock;
@@ -270,6 +273,15 @@ public final class DataDirectory implements Closeable {
   }
 
   /**
+   * Lets a task move a partition's directory away; {@link #deletePartition} must follow.
+   *
+   * @param taking returns whether it has done so, which this returns too
+   */
+  public boolean handOverPartition(PartitionId id, LogTask<Boolean> taking) throws IOException {
+    return partitions.handOver(id, taking);
+  }
+
+  /**
    * Deletes a partition: when it returns, the directory is durably removed from {@link
    * #partitions}; {@link #removeDeleted} frees the space. Readers that have its files open can
    * still read them.
@@ -301,6 +313,15 @@ public final class DataDirectory implements Closeable {
   /** The records in {@code stray/} and {@code repair/}. */
   public KeptDirectories kept() {
     return kept;
+  }
+
+  public Trash trash() {
+    return trash;
+  }
+
+  /** The disk for all writes to this directory: if it is full, the trash gives up its space. */
+  public Disk disk() {
+    return disk;
   }
 
   public ReserveFile reserve() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -44,6 +45,10 @@ final class KeyValueText {
     StringBuilder text = new StringBuilder();
     values.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
     return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  Set<String> keys() {
+    return values.keySet();
   }
 
   /** The value of a required key. */

@@ -2,6 +2,8 @@ package io.millrace.log.directory;
 
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
+import io.millrace.log.DiskFullException;
+import io.millrace.log.LogTask;
 import io.millrace.log.segment.CompactionCheckpoint;
 import io.millrace.log.segment.PartitionMeta;
 import io.millrace.log.segment.StateFiles;
@@ -195,8 +197,23 @@ final class PartitionDirectories {
     }
   }
 
+  /** See {@link DataDirectory#handOverPartition}. */
+  synchronized boolean handOver(PartitionId id, LogTask<Boolean> taking) throws IOException {
+    try {
+      // The mark comes first, or after a crash the checkpoint without a directory tells of a loss.
+      AtomicFile.createDirectory(disk, root.resolve(id + DELETED));
+    } catch (DiskFullException e) {
+      return false;
+    }
+    boolean isTaken = taking.run();
+    if (isTaken) {
+      present.remove(id);
+    }
+    return isTaken;
+  }
+
   /** The partitions whose directory is marked as deleted. */
-  List<PartitionId> deleted() throws IOException {
+  synchronized List<PartitionId> deleted() throws IOException {
     return disk.list(root).stream()
         .filter(entry -> entry.endsWith(DELETED))
         .map(entry -> entry.substring(0, entry.length() - DELETED.length()))

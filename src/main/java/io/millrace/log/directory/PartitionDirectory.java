@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record PartitionDirectory(PartitionId id, TopicPartition name, Path path) {
   /** The partition that this directory name stands for; empty if it is not a partition's. */
-  static Optional<TopicPartition> parseName(String name) {
+  public static Optional<TopicPartition> parseName(String name) {
     int dash = name.lastIndexOf('-');
     String digits = name.substring(dash + 1);
     if (dash <= 0 || !digits.matches("0|[1-9][0-9]{0,8}")) {

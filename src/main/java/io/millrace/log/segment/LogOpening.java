@@ -4,6 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.segment.BatchScanner.Step;
+import io.millrace.model.Removal.Cut;
 import io.millrace.record.BatchHeader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,6 +68,10 @@ final class LogOpening {
     opened.producers().forgetTransactions(); // Their markers were among the lost records.
     // Deletes from the oldest segment on, each durably, so that after a crash the rest still has
     // the same end.
+    request
+        .exit()
+        .dispose(
+            Departure.ofAll(disk, Cut.LEFT_BEHIND, opened.segments(), opened.epochs().latest()));
     new SegmentDeletion(disk, directory, opened.segments().all()).run();
     long start = request.logStartOffset();
     Segment first = new Segment(disk, directory, start, 0, 0, start);

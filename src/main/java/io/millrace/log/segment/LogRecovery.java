@@ -3,11 +3,14 @@ package io.millrace.log.segment;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.segment.BatchScanner.Step;
+import io.millrace.log.segment.Departure.Piece;
 import io.millrace.log.segment.LogOpening.Opened;
+import io.millrace.model.Removal.Cut;
 import io.millrace.record.BatchHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -249,6 +252,9 @@ final class LogRecovery {
         cutSegments,
         last.nextOffset(),
         what);
+    if (request.lastStop() == LastStop.MACHINE_DIED) {
+      disposeAfter(index);
+    }
     last.cutTail();
     List<Segment> behind = segments.subList(index + 1, segments.size());
     // Deletes from the newest segment on, so that a crash leaves no gap.
@@ -256,6 +262,23 @@ final class LogRecovery {
       SegmentDeletion.delete(disk, directory, behind.get(i));
     }
     behind.clear();
+  }
+
+  /** Whole batches may lie behind a torn one. A process that dies leaves only a part of one. */
+  private void disposeAfter(int index) throws IOException {
+    Segment last = segments.get(index);
+    long from = last.nextOffset();
+    long end = Math.max(from + 1, LogSurvey.of(disk, directory).endOffset());
+    List<Piece> pieces =
+        new ArrayList<>(Piece.ofWhole(disk, segments.subList(index + 1, segments.size())));
+    Collections.reverse(pieces);
+    if (pieces.stream().noneMatch(piece -> piece.baseOffset() == from)) {
+      pieces.add(Piece.ofTail(disk, last, new BatchPosition(from, last.sizeBytes())));
+    }
+    long remainingBytes = segments.stream().limit(index + 1L).mapToLong(Segment::sizeBytes).sum();
+    request
+        .exit()
+        .dispose(new Departure(Cut.TORN, from, end, EpochTable.NO_EPOCH, remainingBytes, pieces));
   }
 
   private void makeDurable(Optional<EpochTable> found, long end) throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import io.millrace.model.Removal.Cut;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -26,13 +27,13 @@ final class LogReset {
     this.offset = offset;
   }
 
-  void run() throws IOException {
+  void run(Cut reason) throws IOException {
     synchronized (state.pending()) {
-      reset();
+      reset(reason);
     }
   }
 
-  private void reset() throws IOException {
+  private void reset(Cut reason) throws IOException {
     SegmentList segments = state.segments();
     Segment last = segments.active();
     long windowBase = last.windowBase() + last.sizeBytes();
@@ -49,6 +50,10 @@ final class LogReset {
     state.aborted().truncateTo(0); // The files are deleted with their segments.
     // Deletes from the oldest segment on, each durably, so that after a crash the rest still has
     // the same end.
+    Departure all = Departure.ofAll(state.disk(), reason, segments, state.epochs().latest());
+    if (all.sizeBytes() > 0) {
+      state.request().exit().dispose(all);
+    }
     new SegmentDeletion(state.disk(), state.directory(), segments.all()).run();
     Segment first = new Segment(state.disk(), state.directory(), offset, windowBase, 0, offset);
     first.writer();

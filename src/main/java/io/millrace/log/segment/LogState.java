@@ -6,8 +6,6 @@ import io.millrace.log.segment.LogOpening.Opened;
 import io.millrace.model.TimeSource;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one open log, shared by its appends, flushes, truncations and retention.
@@ -30,7 +28,6 @@ final class LogState {
   private long startOffset;
   private long lastMarkerOffset = -1;
   private CompactionCheckpoint compacted;
-  private final AtomicReference<@Nullable CutRecords> nextCut = new AtomicReference<>();
 
   LogState(OpenRequest request, Opened opened, CompactionCheckpoint compacted) {
     this.compacted = compacted;
@@ -161,11 +158,6 @@ final class LogState {
 
   void setCompacted(CompactionCheckpoint next) {
     compacted = next;
-  }
-
-  /** The place for the records that the next truncation removes, if they are kept; any thread. */
-  AtomicReference<@Nullable CutRecords> nextCut() {
-    return nextCut;
   }
 
   long endOffset() {

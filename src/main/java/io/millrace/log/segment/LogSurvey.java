@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * The offsets that the files of a closed log cover, and the gaps among them. A survey changes
@@ -55,6 +57,13 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
       throws IOException {
     return new Walk(disk, directory, lastStop, recoveryPoint, Math.max(0, logStartOffset))
         .run(isStartExact);
+  }
+
+  /** The sizes of the segments that are not empty, by their base offsets. Blocking. */
+  public static Map<Long, Long> segmentSizes(Disk disk, Path directory) throws IOException {
+    return PartitionFiles.list(disk, directory).segments(disk, directory).stream()
+        .filter(segment -> segment.sizeBytes() > 0)
+        .collect(Collectors.toMap(Segment::baseOffset, segment -> (long) segment.sizeBytes()));
   }
 
   /** The log's first offset as its leader epochs have it, if they can be read. Blocking. */

@@ -102,7 +102,10 @@ public final class LossAcceptance {
   private void cutAt(Segment segment, BatchPosition from) throws IOException {
     deleteDerivedFiles();
     Path path = segment.log().path();
-    Path kept = SegmentFiles.log(cut.createDirectory(from.offset()), from.offset());
+    long cutEnd = Math.max(from.offset() + 1, segment.nextOffset());
+    Path place =
+        cut.createDirectory(from.offset(), cutEnd, (long) segment.sizeBytes() - from.position());
+    Path kept = SegmentFiles.log(place, from.offset());
     deleteIndexes(segment.baseOffset());
     if (from.position() == 0) {
       AtomicFile.moveOrCopy(disk, path, kept);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
  *     #UNKNOWN_OFFSET} if there is none
  * @param logStartOffset the log start offset of the checkpoint; {@link #UNKNOWN_OFFSET} for the
  *     first offset in the log
+ * @param exit takes the records that the log gives up
  */
 public record OpenRequest(
     Disk disk,
@@ -31,6 +32,33 @@ public record OpenRequest(
     TimeSource time,
     LastStop lastStop,
     long recoveryPoint,
-    long logStartOffset) {
+    long logStartOffset,
+    SegmentExit exit) {
   public static final long UNKNOWN_OFFSET = -1;
+
+  /** The request for a log that deletes the records which it gives up. */
+  public OpenRequest(
+      Disk disk,
+      Path directory,
+      TopicPartition partition,
+      TopicId topicId,
+      SettingValues topicSettings,
+      LogLimits limits,
+      TimeSource time,
+      LastStop lastStop,
+      long recoveryPoint,
+      long logStartOffset) {
+    this(
+        disk,
+        directory,
+        partition,
+        topicId,
+        topicSettings,
+        limits,
+        time,
+        lastStop,
+        recoveryPoint,
+        logStartOffset,
+        SegmentExit.NONE);
+  }
 }

@@ -1,6 +1,7 @@
 package io.millrace.log.segment;
 
 import io.millrace.log.LogTask;
+import io.millrace.model.Removal.Cut;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -47,7 +48,7 @@ final class PendingTruncation {
     return next != null ? next.sizeBytes : state.segments().sizeBytes();
   }
 
-  LogTask<?> truncateTo(long offset) {
+  LogTask<?> truncateTo(long offset, Cut reason) {
     if (offset < state.startOffset()) {
       throw new IllegalArgumentException(
           "truncation to offset " + offset + ", the log starts at " + state.startOffset());
@@ -56,7 +57,10 @@ final class PendingTruncation {
         ? state::endOffset
         : begin(
             truncated(offset),
-            () -> new Truncation(state, offset).run().ifPresent(state.health()::reportUnrecovered));
+            () ->
+                new Truncation(state, offset, reason)
+                    .run()
+                    .ifPresent(state.health()::reportUnrecovered));
   }
 
   private Result truncated(long offset) {
@@ -67,33 +71,33 @@ final class PendingTruncation {
   /** Removes whole segments, from the first damaged one on. */
   LogTask<?> cutDamage(long damagedFrom) {
     if (damagedFrom < state.segments().first().baseOffset()) {
-      return reset(damagedFrom, ByteBuffer.allocate(0), state.health()::onDamageCut);
+      return reset(damagedFrom, ByteBuffer.allocate(0), Cut.DAMAGED, state.health()::onDamageCut);
     }
     long end = Math.min(damagedFrom, state.endOffset());
     state.setStartOffset(Math.min(state.startOffset(), end));
     return begin(
         truncated(end),
         () -> {
-          Optional<LogDamage> earlier = new Truncation(state, end).run();
+          Optional<LogDamage> earlier = new Truncation(state, end, Cut.DAMAGED).run();
           state.health().onDamageCut();
           earlier.ifPresent(state.health()::reportUnrecovered);
         });
   }
 
-  LogTask<?> startOverAt(long offset, ByteBuffer producers) {
+  LogTask<?> startOverAt(long offset, ByteBuffer producers, Cut reason) {
     if (offset <= state.endOffset()) {
       throw new IllegalArgumentException(
           "reset to offset " + offset + ", the log ends at " + state.endOffset());
     }
-    return reset(offset, producers, () -> {});
+    return reset(offset, producers, reason, () -> {});
   }
 
-  private LogTask<?> reset(long offset, ByteBuffer producers, Runnable whenDone) {
+  private LogTask<?> reset(long offset, ByteBuffer producers, Cut reason, Runnable whenDone) {
     state.setStartOffset(offset);
     return begin(
         new Result(offset, EpochTable.NO_EPOCH, 0),
         () -> {
-          new LogReset(state, offset, producers).run();
+          new LogReset(state, offset, producers).run(reason);
           whenDone.run();
         });
   }

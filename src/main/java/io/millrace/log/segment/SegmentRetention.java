@@ -6,6 +6,8 @@ import io.millrace.log.TransientDiskException;
 import io.millrace.log.retention.Retention;
 import io.millrace.log.retention.RetentionLimits;
 import io.millrace.log.retention.SegmentSummary;
+import io.millrace.log.segment.Departure.Piece;
+import io.millrace.model.Removal.Trim;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,9 @@ final class SegmentRetention {
   private final LogAppender appender;
   private boolean awaitsFlush;
 
+  /** The reason of the log start, which also is that of the segments that follow it later. */
+  private Trim startReason = Trim.BELOW_START;
+
   SegmentRetention(LogState state, LogAppender appender) {
     this.state = state;
     this.appender = appender;
@@ -39,7 +44,8 @@ final class SegmentRetention {
   }
 
   /** Raises the log start offset and removes the segments below it. */
-  LogTask<?> deleteBefore(long offset) {
+  LogTask<?> deleteBefore(long offset, Trim reason) {
+    long formerStart = state.startOffset();
     state.setStartOffset(Math.max(state.startOffset(), offset));
     int count = 0;
     SegmentList segments = state.segments();
@@ -47,7 +53,7 @@ final class SegmentRetention {
     while (count < segments.size() - 1 && segments.get(count).nextOffset() <= deletable) {
       count++;
     }
-    return removeOldest(count);
+    return removeOldest(count, formerStart, reason);
   }
 
   /** Applies retention.ms and retention.bytes. */
@@ -56,7 +62,7 @@ final class SegmentRetention {
       int segments = state.segments().size();
       int count = unwanted(lastStableOffset);
       awaitsFlush |= state.segments().size() > segments;
-      return removeOldest(count);
+      return removeOldest(count, state.startOffset(), Trim.RETENTION);
     } catch (IOException e) {
       return () -> {
         throw e;
@@ -89,7 +95,8 @@ final class SegmentRetention {
     return timeMs > Long.MAX_VALUE - delayMs ? Long.MAX_VALUE : timeMs + delayMs;
   }
 
-  private LogTask<?> removeOldest(int count) {
+  private LogTask<?> removeOldest(int count, long formerStart, Trim reason) {
+    int lastEpoch = state.epochs().latest();
     List<Segment> removed = state.segments().removeOldest(count);
     long first = state.segments().first().baseOffset();
     state.setStartOffset(Math.max(state.startOffset(), first));
@@ -97,7 +104,24 @@ final class SegmentRetention {
       state.aborted().startAt(first);
       state.setEpochs(state.epochs().startingAt(first));
     }
-    return new SegmentDeletion(state.disk(), state.directory(), removed);
+    SegmentDeletion deletion = new SegmentDeletion(state.disk(), state.directory(), removed);
+    if (state.startOffset() > formerStart) {
+      startReason = reason;
+    } else if (count == 0) {
+      return deletion;
+    }
+    Departure departure =
+        new Departure(
+            startReason,
+            formerStart,
+            state.startOffset(),
+            lastEpoch,
+            state.segments().sizeBytes(),
+            removed.stream().map(segment -> Piece.of(segment, segment.sizeBytes())).toList());
+    return () -> {
+      state.request().exit().dispose(departure);
+      return deletion.run();
+    };
   }
 
   /**

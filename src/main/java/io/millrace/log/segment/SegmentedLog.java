@@ -9,6 +9,8 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -303,8 +305,8 @@ public final class SegmentedLog implements PartitionLog {
 
   /** Removes whole batches, including the one that contains the offset. */
   @Override
-  public LogTask<?> truncateTo(long offset) {
-    return truncation.truncateTo(offset);
+  public LogTask<?> truncateTo(long offset, Cut reason) {
+    return truncation.truncateTo(offset, reason);
   }
 
   @Override
@@ -314,8 +316,8 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> startOverAt(long offset, ByteBuffer producers) {
-    return truncation.startOverAt(offset, producers);
+  public LogTask<?> startOverAt(long offset, ByteBuffer producers, Cut reason) {
+    return truncation.startOverAt(offset, producers, reason);
   }
 
   @Override
@@ -334,12 +336,12 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> deleteRecordsBefore(long offset) {
+  public LogTask<?> deleteRecordsBefore(long offset, Trim reason) {
     if (offset > state.endOffset()) {
       throw new IllegalArgumentException(
           "deletion before offset " + offset + ", the log ends at " + state.endOffset());
     }
-    return retention.deleteBefore(offset);
+    return retention.deleteBefore(offset, reason);
   }
 
   @Override
@@ -353,14 +355,6 @@ public final class SegmentedLog implements PartitionLog {
   @Override
   public long retentionDueMs() {
     return closed || truncation.isRunning() ? 0 : retention.dueMs();
-  }
-
-  /**
-   * Makes the next truncation keep the records that it removes, or with null delete them; any
-   * thread.
-   */
-  public void keepNextCut(@Nullable CutRecords place) {
-    state.nextCut().set(place);
   }
 
   /** The log as compaction uses it. */

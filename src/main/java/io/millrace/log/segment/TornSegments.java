@@ -23,7 +23,11 @@ public final class TornSegments {
     if (behind.isEmpty()) {
       return;
     }
-    Path kept = cut.createDirectory(behind.get(0).baseOffset());
+    Path kept =
+        cut.createDirectory(
+            behind.get(0).baseOffset(),
+            LogSurvey.of(disk, directory).endOffset(),
+            behind.stream().mapToLong(Segment::sizeBytes).sum());
     for (Segment segment : behind) {
       AtomicFile.moveOrCopy(
           disk, segment.log().path(), SegmentFiles.log(kept, segment.baseOffset()));

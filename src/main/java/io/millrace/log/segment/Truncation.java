@@ -1,7 +1,8 @@
 package io.millrace.log.segment;
 
-import io.millrace.log.AtomicFile;
 import io.millrace.log.DiskFile;
+import io.millrace.log.segment.Departure.Piece;
+import io.millrace.model.Removal.Cut;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,10 +19,12 @@ import java.util.Optional;
 final class Truncation {
   private final LogState state;
   private final long offset;
+  private final Cut reason;
 
-  Truncation(LogState state, long offset) {
+  Truncation(LogState state, long offset, Cut reason) {
     this.state = state;
     this.offset = offset;
+    this.reason = reason;
   }
 
   /**
@@ -48,21 +51,18 @@ final class Truncation {
     BatchPosition end = placeIn(segments.get(index));
     // Before the log: an entry without its marker would hide the records that are appended next.
     state.aborted().truncateTo(offset);
+    long formerEnd = state.endOffset();
     List<Segment> behind = new ArrayList<>(segments.removeAfter(index));
     Collections.reverse(behind); // Newest first, so that a crash leaves no gap.
-    CutRecords place = state.nextCut().getAndSet(null);
-    Path kept = place == null ? null : place.createDirectory(offset);
-    for (Segment segment : behind) {
-      if (kept != null) {
-        segment.log().markDeleted();
-        AtomicFile.moveOrCopy(
-            state.disk(), segment.log().path(), SegmentFiles.log(kept, segment.baseOffset()));
-      }
-      SegmentDeletion.delete(state.disk(), state.directory(), segment);
-    }
     Segment active = segments.active();
-    if (kept != null) {
-      keepTail(active, end, kept);
+    List<Piece> pieces = new ArrayList<>(Piece.ofWhole(state.disk(), behind));
+    pieces.add(Piece.ofTail(state.disk(), active, end));
+    long remainingBytes = segments.sizeBytes() - active.sizeBytes() + end.position();
+    int lastEpoch = state.epochs().latest();
+    SegmentExit exit = state.request().exit();
+    exit.dispose(new Departure(reason, end.offset(), formerEnd, lastEpoch, remainingBytes, pieces));
+    for (Segment segment : behind) {
+      SegmentDeletion.delete(state.disk(), state.directory(), segment);
     }
     active.rewindTo(end.position(), end.offset());
     active.cutTail();
@@ -99,16 +99,6 @@ final class Truncation {
                 segments,
                 state.epochs()));
     ProducerReplay.readTimestamps(state.producers(), segments, state.epochs());
-  }
-
-  /** Copies up to the end of the file, which lies beyond that of a damaged segment. */
-  private void keepTail(Segment segment, BatchPosition from, Path kept) throws IOException {
-    Path path = segment.log().path();
-    long size = AtomicFile.sizeBytes(state.disk(), path);
-    if (from.position() < size) {
-      AtomicFile.copy(
-          state.disk(), path, from.position(), size, SegmentFiles.log(kept, from.offset()));
-    }
   }
 
   private BatchPosition placeIn(Segment segment) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.metadata.file;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.ResourceShortage;
+import io.millrace.model.SpareSpace;
 import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,13 +14,17 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A {@link MetadataDirectory} on the local file system. */
 public final class NioMetadataDirectory implements MetadataDirectory {
   private final Path directory;
+  private final SpareSpace spare;
 
-  private NioMetadataDirectory(Path directory) {
+  private NioMetadataDirectory(Path directory, SpareSpace spare) {
+    this.spare = spare;
     this.directory = directory;
   }
 
@@ -28,11 +33,16 @@ public final class NioMetadataDirectory implements MetadataDirectory {
    * has the users' verifiers and the cluster's keys.
    */
   public static NioMetadataDirectory open(Path directory) throws IOException {
+    return open(directory, SpareSpace.NONE);
+  }
+
+  /** Opens a directory whose writes take this space before they fail on a full disk. */
+  public static NioMetadataDirectory open(Path directory, SpareSpace spare) throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
       Path parent = directory.toAbsolutePath().normalize().getParent();
       if (parent != null) {
-        new NioMetadataDirectory(parent).sync();
+        new NioMetadataDirectory(parent, spare).sync();
       }
     }
     PosixFileAttributeView permissions =
@@ -40,7 +50,7 @@ public final class NioMetadataDirectory implements MetadataDirectory {
     if (permissions != null) {
       permissions.setPermissions(PosixFilePermissions.fromString("rwx------"));
     }
-    return new NioMetadataDirectory(directory);
+    return new NioMetadataDirectory(directory, spare);
   }
 
   /**
@@ -79,10 +89,25 @@ public final class NioMetadataDirectory implements MetadataDirectory {
   public AppendFile append(String name) throws IOException {
     try {
       Path file = directory.resolve(name);
-      return new NioAppendFile(
-          directory, FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+      write(
+          () -> FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE).close(),
+          () -> 0);
+      return new NioAppendFile(FileChannel.open(file, StandardOpenOption.WRITE));
     } catch (IOException e) {
       throw explained(e);
+    }
+  }
+
+  private void write(SpareSpace.Write write, LongSupplier missingBytes) throws IOException {
+    Predicate<IOException> isFull =
+        e -> ResourceShortage.isFull(e, directory, missingBytes.getAsLong());
+    try {
+      write.run();
+    } catch (IOException e) {
+      if (!isFull.test(e)) {
+        throw e;
+      }
+      spare.retry(write, isFull);
     }
   }
 
@@ -105,11 +130,14 @@ public final class NioMetadataDirectory implements MetadataDirectory {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    Files.move(
-        directory.resolve(from),
-        directory.resolve(to),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    write(
+        () ->
+            Files.move(
+                directory.resolve(from),
+                directory.resolve(to),
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING),
+        () -> 0);
   }
 
   @Override
@@ -149,12 +177,10 @@ public final class NioMetadataDirectory implements MetadataDirectory {
     return directory.toString();
   }
 
-  private static final class NioAppendFile implements AppendFile {
-    private final Path directory;
+  private final class NioAppendFile implements AppendFile {
     private final FileChannel channel;
 
-    NioAppendFile(Path directory, FileChannel channel) throws IOException {
-      this.directory = directory;
+    NioAppendFile(FileChannel channel) throws IOException {
       this.channel = channel;
       channel.position(channel.size());
     }
@@ -163,7 +189,7 @@ public final class NioMetadataDirectory implements MetadataDirectory {
     public void append(ByteBuffer bytes) throws IOException {
       try {
         while (bytes.hasRemaining()) {
-          channel.write(bytes);
+          write(() -> channel.write(bytes), bytes::remaining);
         }
       } catch (IOException e) {
         throw ResourceShortage.isFull(e, directory, bytes.remaining()) ? full(e) : e;

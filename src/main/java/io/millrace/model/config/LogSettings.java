@@ -58,6 +58,20 @@ public final class LogSettings {
           .doc(
               "Size of the file 'reserve', whose space lets checkpoints and a start succeed on a"
                   + " full disk; 100 bytes per partition or more.");
+  public static final Setting<Long> LOG_TRASH_MS =
+      Setting.longInteger("log.trash.ms", 86_400_000, 0, Long.MAX_VALUE)
+          .doc("Maximum time for which removed records stay in the node's trash; 0 turns it off.");
+  public static final Setting<Long> LOG_TRASH_EXTRA_BYTES =
+      Setting.longInteger("log.trash.extra.bytes", 268_435_456, 0, 1L << 60)
+          .doc(
+              "Logs and trash may exceed the logs' peak of the last day by this, or by a tenth if"
+                  + " that is more.");
+  public static final Setting<Integer> LOG_TRASH_MIN_FREE_PERCENT =
+      Setting.integer("log.trash.min.free.percent", 20, 0, 100)
+          .doc("The trash gives up records while less than this share of the volume is free.");
+  public static final Setting<Integer> LOG_TRASH_ENTRIES_MAX =
+      Setting.integer("log.trash.entries.max", 10_000, 1, 1_000_000)
+          .doc("Maximum number of entries in the trash; each removal from a partition makes one.");
 
   public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS =
       Setting.longInteger("producer.id.expiration.ms", 86_400_000, 1, Long.MAX_VALUE)

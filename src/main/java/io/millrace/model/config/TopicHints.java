@@ -1,15 +1,17 @@
 package io.millrace.model.config;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * The Kafka topic settings that are checked and kept for tools that declare them, but have no
- * effect: they tune how Kafka stores records, and change nothing that a client can read.
+ * effect: they tune how Kafka stores records, and change nothing that a client can read. The
+ * exception is {@code file.delete.delay.ms}, which counts only where a topic sets it.
  */
-final class TopicHints {
-  private static final Setting<?> FILE_DELETE_DELAY_MS =
+public final class TopicHints {
+  private static final Setting<Long> FILE_DELETE_DELAY_MS =
       Setting.longInteger("file.delete.delay.ms", 60_000, 0, Long.MAX_VALUE)
-          .doc("Delay before Kafka deletes the files of a deleted segment.");
+          .doc("If set, the maximum time for which removed records stay in the trash.");
   private static final Setting<?> PREALLOCATE =
       Setting.bool("preallocate", false)
           .doc("Whether a new segment's file is created with its full size.");
@@ -36,4 +38,12 @@ final class TopicHints {
                       + " tiered storage."));
 
   private TopicHints() {}
+
+  /**
+   * The {@code file.delete.delay.ms} among a topic's own settings; the largest long without one.
+   */
+  public static long ownDeleteDelayMs(Map<String, String> given) {
+    String text = given.get(FILE_DELETE_DELAY_MS.name());
+    return text == null ? Long.MAX_VALUE : FILE_DELETE_DELAY_MS.parse(text);
+  }
 }

@@ -5,7 +5,6 @@ import io.millrace.log.LogTask;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.Checkpoints;
 import io.millrace.log.directory.DataDirectory;
-import io.millrace.log.directory.KeptDirectories;
 import io.millrace.log.directory.KeptDirectories.Kept;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
@@ -18,10 +17,12 @@ import io.millrace.model.EpochEnd;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.workload.Progress;
 import java.io.IOException;
@@ -48,6 +49,7 @@ public final class DirectoryLogs implements PartitionLogs {
   private final TimeSource time;
   private final RecoverySummary recoveries = new RecoverySummary();
   private final Map<PartitionId, SegmentedLog> open = new ConcurrentHashMap<>();
+  private final Map<PartitionId, ReplicaExit> exits = new ConcurrentHashMap<>();
 
   /**
    * The logs with damage that is not cut off yet; their checkpoints tell what they had, and stay.
@@ -83,12 +85,17 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public LogTask<OpenedLog> open(
       PartitionId id, TopicPartition name, SettingValues topicSettings, ClusterImage image) {
-    return watch.around(name, () -> open(stored.prepare(id, name, image, self), topicSettings));
+    return watch.around(
+        name, () -> open(stored.prepare(id, name, image, self), topicSettings, image));
   }
 
-  private OpenedLog open(PartitionDirectory place, SettingValues topicSettings) throws IOException {
+  private OpenedLog open(PartitionDirectory place, SettingValues topicSettings, ClusterImage image)
+      throws IOException {
     PartitionId id = place.id();
     Optional<PartitionCheckpoint> known = directory.checkpoints().of(id);
+    boolean isLeaderUnclean = image.partition(id).orElseThrow().leaderUnclean();
+    ReplicaExit exit =
+        new ReplicaExit(stored.disposal(), place, directory.checkpointOf(id), isLeaderUnclean);
     long began = time.monotonicNanos();
     SegmentedLog log =
         SegmentedLog.open(
@@ -102,7 +109,8 @@ public final class DirectoryLogs implements PartitionLogs {
                 time,
                 stored.lastStop(id),
                 known.map(PartitionCheckpoint::recoveryPoint).orElse(0L),
-                known.map(PartitionCheckpoint::logStartOffset).orElse(0L)));
+                known.map(PartitionCheckpoint::logStartOffset).orElse(0L),
+                exit));
     long tookNanos = time.monotonicNanos() - began;
     log.recovered()
         .ifPresent(
@@ -114,6 +122,9 @@ public final class DirectoryLogs implements PartitionLogs {
       damaged.remove(id);
     }
     open.put(id, log);
+    exit.onOpened(stored.lastStop(id), log.endOffset());
+    exits.put(id, exit);
+    onSize(id, log.sizeBytes());
     stored.onOpened(id);
     long highWatermark = known.map(PartitionCheckpoint::highWatermark).orElse(0L);
     return new OpenedLog(log, Math.min(highWatermark, log.endOffset()));
@@ -138,11 +149,37 @@ public final class DirectoryLogs implements PartitionLogs {
   @Override
   public LogTask<?> remove(Collection<PartitionId> ids, ClusterImage image) {
     return () -> {
-      ids.forEach(open::remove);
+      for (PartitionId id : ids) {
+        SegmentedLog closed = open.remove(id);
+        if (closed != null) {
+          directory.checkpoints().noteStart(id, closed.startOffset()); // It goes along.
+        }
+      }
+      ids.forEach(exits::remove);
       ids.forEach(damaged::remove);
       stored.remove(ids, image, self);
       return ids;
     };
+  }
+
+  @Override
+  public void onTopic(PartitionId id, TopicImage topic) {
+    stored.disposal().onTopic(id, topic);
+  }
+
+  @Override
+  public void onSize(PartitionId id, long sizeBytes) {
+    directory.trash().onLogSize(id, sizeBytes);
+  }
+
+  @Override
+  public Optional<LogTask<Boolean>> maintainTrash() {
+    LogTask<Boolean> task =
+        () -> {
+          stored.disposal().maintainTrash();
+          return true;
+        };
+    return directory.trash().needsMaintenance() ? Optional.of(task) : Optional.empty();
   }
 
   @Override
@@ -164,16 +201,17 @@ public final class DirectoryLogs implements PartitionLogs {
   }
 
   @Override
-  public LogTask<?> endRepair(PartitionId id, boolean isLeaderUnclean) {
+  public LogTask<?> endRepair(PartitionId id, boolean isLeaderUnclean, long neededFromOffset) {
     SegmentedLog log = Objects.requireNonNull(open.get(id), "the log is not open");
     IntFunction<EpochEnd> endOfEpoch = log.epochEnds();
+    long startOffset = log.startOffset();
     return () -> {
       boolean hasAll = !isLeaderUnclean;
       for (Kept former : directory.kept().repairsOf(id)) {
-        hasAll = hasAll && hasCommitted(endOfEpoch, former);
+        hasAll = hasAll && hasRecordsOf(former, neededFromOffset, startOffset, endOfEpoch);
       }
       if (hasAll) {
-        directory.kept().deleteRepairs(id);
+        stored.disposal().removeRepairs(id);
       } else {
         directory.kept().strayRepairs(id);
       }
@@ -181,17 +219,22 @@ public final class DirectoryLogs implements PartitionLogs {
     };
   }
 
-  /** A log has the same records as a former one as far as their leader epochs agree (KIP-101). */
-  private boolean hasCommitted(IntFunction<EpochEnd> endOfEpoch, Kept former) throws IOException {
+  /**
+   * A log has the same records as a former one from its own start on, as far as their leader epochs
+   * agree (KIP-101). The former high watermark excuses nothing, since its checkpoint lags.
+   */
+  private boolean hasRecordsOf(
+      Kept former, long neededFromOffset, long startOffset, IntFunction<EpochEnd> endOfEpoch)
+      throws IOException {
     if (former.path().isEmpty()) {
       return true;
     }
     LogSurvey survey = LogSurvey.of(stored.disk(), former.path().get());
-    long committed =
-        former.checkpoint().map(PartitionCheckpoint::highWatermark).orElse(Long.MAX_VALUE);
+    long from = Math.max(neededFromOffset, survey.firstOffset());
     return survey.lastEpoch() < 0
-        || endOfEpoch.apply(survey.lastEpoch()).endOffset()
-            >= Math.min(committed, survey.endOffset());
+        || from >= survey.endOffset()
+        || (startOffset <= from
+            && endOfEpoch.apply(survey.lastEpoch()).endOffset() >= survey.endOffset());
   }
 
   /**
@@ -206,7 +249,11 @@ public final class DirectoryLogs implements PartitionLogs {
       damaged.add(id);
     }
     return () -> {
-      keepNextCut(id, cut, highWatermark);
+      ReplicaExit exit = exits.get(id);
+      if (exit == null) {
+        throw new IOException("the log of partition " + id + " is not open");
+      }
+      exit.beforeCut(directory.checkpointOf(id), highWatermark);
       if (isDamaged) {
         truncation.run();
       }
@@ -214,23 +261,6 @@ public final class DirectoryLogs implements PartitionLogs {
       checkpoint(Map.of(id, after)).run();
       return isDamaged ? id : truncation.run();
     };
-  }
-
-  private void keepNextCut(PartitionId id, Cut cut, long highWatermark) throws IOException {
-    SegmentedLog log = open.get(id);
-    PartitionDirectory place = directory.partition(id).orElse(null);
-    if (log == null || place == null) {
-      throw new IOException("the log of partition " + id + " is not open");
-    }
-    PartitionCheckpoint last = directory.checkpointOf(id);
-    PartitionCheckpoint known =
-        new PartitionCheckpoint(
-            last.recoveryPoint(),
-            Math.max(last.highWatermark(), highWatermark),
-            last.logStartOffset());
-    String shelf = cut == Cut.DAMAGED ? KeptDirectories.REPAIR : KeptDirectories.STRAY;
-    log.keepNextCut(
-        cut == Cut.DIVERGED ? null : from -> stored.createForCut(shelf, place, known, from));
   }
 
   @Override

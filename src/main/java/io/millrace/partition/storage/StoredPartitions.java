@@ -10,7 +10,6 @@ import io.millrace.log.directory.KeptDirectories.Kept;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.directory.PreviousStop;
-import io.millrace.log.segment.CutRecords;
 import io.millrace.log.segment.LastStop;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.LossAcceptance;
@@ -19,10 +18,13 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordLoss;
 import io.millrace.model.RecoveryEpochs;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Folder;
 import io.millrace.model.StrayDirectory.Reason;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.partition.NameInUseException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,6 +56,7 @@ public final class StoredPartitions {
   private final Checkpoints checkpoints;
   private final KeptDirectories kept;
   private final Losses losses;
+  private final Disposal disposal;
 
   /** The way in which each log that is not opened yet was left. */
   private final Map<PartitionId, LastStop> lastStops = new ConcurrentHashMap<>();
@@ -67,7 +70,8 @@ public final class StoredPartitions {
 
   private StoredPartitions(DataDirectory directory, Disk disk, long reserveBytes) {
     this.directory = directory;
-    this.disk = disk;
+    this.disk = directory.disk();
+    this.disposal = new Disposal(directory);
     this.reserveBytes = reserveBytes;
     this.checkpoints = directory.checkpoints();
     this.kept = directory.kept();
@@ -214,8 +218,10 @@ public final class StoredPartitions {
       return;
     }
     if (decision == RemovalRule.Decision.DELETE) {
-      directory.deletePartition(id);
-      kept.deleteRepairs(id);
+      Optional<TopicImage> topic = image.topic(id.topicId());
+      topic.ifPresent(living -> disposal.onTopic(id, living));
+      Folder reason = topic.isPresent() ? Folder.REPLICA_MOVED : Folder.TOPIC_DELETED;
+      disposal.remove(id, reason, lastStop(id) == LastStop.MACHINE_DIED);
     } else {
       if (partition != null) {
         Reason reason = decision == RemovalRule.Decision.STRAY ? Reason.UNKNOWN : Reason.REPLACED;
@@ -225,6 +231,7 @@ public final class StoredPartitions {
       }
       kept.strayRepairs(id);
     }
+    disposal.forget(id);
     checkpoints.forget(id);
     settle(id);
   }
@@ -232,7 +239,7 @@ public final class StoredPartitions {
   private Path setAside(String shelf, PartitionId id, TopicPartition name, Reason reason)
       throws IOException {
     boolean isTorn = lastStop(id) == LastStop.MACHINE_DIED;
-    return kept.setAside(shelf, id, name, reason, isTorn).resolve(name.toString());
+    return disposal.setAside(shelf, id, name, reason, isTorn);
   }
 
   private void settle(PartitionId id) throws IOException {
@@ -250,6 +257,7 @@ public final class StoredPartitions {
   synchronized PartitionDirectory prepare(
       PartitionId id, TopicPartition name, ClusterImage image, NodeId self) throws IOException {
     assigned.put(id, image.version());
+    disposal.onTopic(id, image.topic(id.topicId()).orElseThrow());
     PartitionImage partition = image.partition(id).orElseThrow();
     boolean isOut = !partition.mayLead(self) && !partition.isLedBy(self);
     boolean isAdded =
@@ -275,7 +283,7 @@ public final class StoredPartitions {
       copyAnew(id, name, partition, loss.get());
     } else if (isAdded && hasRecords(id)) {
       if (partition.leader().isPresent() && !partition.leaderUnclean()) {
-        kept.deleteRepairs(id); // Or each restart during a long copy would keep one more.
+        disposal.removeRepairs(id); // Or each restart during a long copy would keep one more.
       }
       // Compaction may have removed tombstones for these records while the replica did not count.
       copyAnew(
@@ -287,14 +295,9 @@ public final class StoredPartitions {
     PartitionDirectory place = directory.createPartition(id, name);
     Optional<Long> end = losses.endAfterPowerLoss(id);
     if (end.isPresent()) {
-      TornSegments.keep(disk, place.path(), end.get(), toStray(place));
+      TornSegments.keep(disk, place.path(), end.get(), disposal.toStray(place, Cut.TORN));
     }
     return place;
-  }
-
-  private CutRecords toStray(PartitionDirectory partition) {
-    PartitionCheckpoint known = directory.checkpointOf(partition.id());
-    return from -> createForCut(KeptDirectories.STRAY, partition, known, from);
   }
 
   /** Frees the partition's name of another topic, and brings its directory back from stray/. */
@@ -401,7 +404,7 @@ public final class StoredPartitions {
     long end = Math.max(known.recoveryPoint(), loss(id).map(RecordLoss::logEndOffset).orElse(0L));
     kept.strayRepairs(id);
     PartitionDirectory partition = directory.claimPartition(id, name);
-    new LossAcceptance(disk, partition.path(), toStray(partition))
+    new LossAcceptance(disk, partition.path(), disposal.toStray(partition, Cut.ACCEPTED_LOSS))
         .run(known.logStartOffset(), end, leaderEpoch);
     settle(id);
     LOG.warn(
@@ -411,19 +414,8 @@ public final class StoredPartitions {
         leaderEpoch);
   }
 
-  /** Creates the directory for the records that are cut off a log from this offset on. */
-  Path createForCut(
-      String shelf, PartitionDirectory partition, PartitionCheckpoint known, long fromOffset)
-      throws IOException {
-    Path path =
-        kept.createForCut(
-            shelf,
-            partition.id(),
-            partition.name(),
-            new PartitionCheckpoint(known.recoveryPoint(), known.highWatermark(), fromOffset));
-    LOG.warn(
-        "keeping the records of {} from offset {} on in {}", partition.name(), fromOffset, path);
-    return path;
+  Disposal disposal() {
+    return disposal;
   }
 
   DataDirectory directory() {

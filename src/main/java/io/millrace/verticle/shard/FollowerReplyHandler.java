@@ -5,6 +5,7 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.log.LogTask;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal.Cut;
 import io.millrace.partition.FollowerAction;
 import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
@@ -147,7 +148,7 @@ final class FollowerReplyHandler {
   void truncate(HostedPartition hosted, FollowerAction.Truncate truncate, Runnable whenDone) {
     Partition partition = hosted.partition();
     LogTask<?> truncation = truncation(partition, truncate);
-    if (truncate.cut() == PartitionLogs.Cut.LOST_BY_LEADER) {
+    if (truncate.cut() == Cut.LOST_BY_LEADER) {
       LOGGER.error(
           "the leader lacks committed records, keeping them in stray/: topic={} partition={} fromOffset={} highWatermark={}",
           partition.name().topic(),

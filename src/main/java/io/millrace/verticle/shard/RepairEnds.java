@@ -48,7 +48,10 @@ final class RepairEnds {
             .maintain(
                 () ->
                     HostedPartition.ignoringResult(
-                        logs.endRepair(id, replica.image().leaderUnclean())),
+                        logs.endRepair(
+                            id,
+                            replica.image().leaderUnclean(),
+                            replica.hosted().partition().tier().startOffset())),
                 done -> {},
                 failure -> onFailed(replica, failure));
       }

@@ -45,6 +45,7 @@ final class ShardMaintenance implements ShardListener {
   private final KeyIndexScheduler keyIndexes;
   private final RepairEnds repairs;
   private final long checkpointNanos;
+  private final boolean ownsTrash;
   private SettingValues broker;
   private final Map<PartitionId, HostedPartition> hosted = new HashMap<>();
   private final Map<PartitionId, PartitionLogs.Progress> checkpointed = new HashMap<>();
@@ -57,6 +58,8 @@ final class ShardMaintenance implements ShardListener {
   private boolean checkpointWaits;
   private long lastCheckpointNanos;
   private long lastRetentionNanos;
+  private boolean maintainingTrash;
+  private boolean trashFails;
   private boolean scrubbing;
   private long nextScrubNanos;
 
@@ -66,6 +69,7 @@ final class ShardMaintenance implements ShardListener {
     this.logs = environment.logs();
     this.time = environment.time();
     this.flushes = flushes;
+    this.ownsTrash = environment.shard() == 0;
     this.repairs = new RepairEnds(environment.self(), logs);
     this.checkpointNanos = nanos(settings.get(LogSettings.LOG_CHECKPOINT_INTERVAL_MS));
     this.broker = settings;
@@ -165,6 +169,9 @@ final class ShardMaintenance implements ShardListener {
     long now = time.monotonicNanos();
     upkeepRound.tick(this::keepUp);
     repairs.run();
+    if (ownsTrash && !maintainingTrash) {
+      logs.maintainTrash().ifPresent(this::maintainTrash);
+    }
     if (now - lastCheckpointNanos >= checkpointNanos) {
       lastCheckpointNanos = now;
       checkpoint();
@@ -178,7 +185,26 @@ final class ShardMaintenance implements ShardListener {
     }
   }
 
+  private void maintainTrash(LogTask<Boolean> task) {
+    maintainingTrash = true;
+    tasks.run(
+        Tasks.Pool.MAINTENANCE,
+        task,
+        done -> {
+          maintainingTrash = false;
+          trashFails = false;
+        },
+        failure -> {
+          if (!trashFails) {
+            LOGGER.warn("cannot write to the trash, will retry: cause={}", failure.toString());
+          }
+          maintainingTrash = false;
+          trashFails = true;
+        });
+  }
+
   private boolean keepUp(HostedPartition partition) {
+    logs.onSize(partition.partition().id(), partition.partition().log().sizeBytes());
     partition.reportSize();
     partition.partition().log().expireProducers();
     updateScrubber(partition.partition());

@@ -278,6 +278,7 @@ final class ShardPartitions {
       } else if (hosted != null && wasAddedAgain(id, partition)) {
         afterClosing(id, following, () -> open(id, name, partition, settings, following));
       } else if (hosted != null) {
+        environment.logs().onTopic(id, topic);
         hosted.partition().mirror().follow(topic.mirror());
         hosted.partition().follow(partition, settings);
         listener.onFollowed(hosted, partition);

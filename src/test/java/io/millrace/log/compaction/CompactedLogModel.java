@@ -16,6 +16,7 @@ import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -243,7 +244,7 @@ final class CompactedLogModel {
   private void deleteRecords() {
     if (random.nextInt(4) == 0) {
       startOffset += random.nextInt((int) (endOffset - startOffset) + 1);
-      Batches.run(log.deleteRecordsBefore(startOffset));
+      Batches.run(log.deleteRecordsBefore(startOffset, Trim.DELETE_RECORDS));
     }
   }
 

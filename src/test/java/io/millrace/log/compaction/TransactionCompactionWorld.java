@@ -16,6 +16,7 @@ import io.millrace.log.simulation.PowerLossError;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -303,7 +304,7 @@ final class TransactionCompactionWorld {
       producer.mustEnd = true;
     }
     if (replica.endOffset() > log.endOffset()) {
-      Batches.run(replica.truncateTo(log.endOffset()));
+      Batches.run(replica.truncateTo(log.endOffset(), Cut.DIVERGED));
     }
   }
 

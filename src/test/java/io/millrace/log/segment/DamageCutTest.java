@@ -7,6 +7,7 @@ import io.millrace.log.Batches;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.Removal.Cut;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -138,7 +139,7 @@ class DamageCutTest {
     disk.flipByte(segmentWith(log, MIDDLE), position);
 
     // when
-    Batches.run(log.truncateTo(base + 2));
+    Batches.run(log.truncateTo(base + 2, Cut.DIVERGED));
     long damagedFrom = log.damagedFrom().orElseThrow();
     Batches.run(log.cutDamage());
     refill(log, whole);

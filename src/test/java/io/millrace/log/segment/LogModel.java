@@ -11,6 +11,8 @@ import io.millrace.log.ReadOutcome;
 import io.millrace.log.simulation.Loss;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.LogRecord;
 import io.millrace.record.RecordSlice;
@@ -146,7 +148,7 @@ final class LogModel {
 
   private void startOver() {
     startOffset = endOffset + 1 + random.nextInt(50);
-    Batches.run(log.startOverAt(startOffset));
+    Batches.run(log.startOverAt(startOffset, Cut.LEFT_BEHIND));
     batches.clear();
     endOffset = startOffset;
     durable = startOffset;
@@ -189,7 +191,7 @@ final class LogModel {
     if (offset == endOffset || batchStart < startOffset) {
       return;
     }
-    Batches.run(log.truncateTo(offset));
+    Batches.run(log.truncateTo(offset, Cut.DIVERGED));
     forgetFrom(batchStart);
     durable = endOffset; // Truncation syncs what it leaves.
   }
@@ -206,7 +208,7 @@ final class LogModel {
 
   private void deleteRecords() {
     startOffset += random.nextInt((int) (endOffset - startOffset) + 1);
-    Batches.run(log.deleteRecordsBefore(startOffset));
+    Batches.run(log.deleteRecordsBefore(startOffset, Trim.DELETE_RECORDS));
   }
 
   private void stopCleanly() {

@@ -6,6 +6,7 @@ import io.millrace.log.Batches;
 import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.simulation.SimulatedDisk;
+import io.millrace.model.Removal.Cut;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +37,7 @@ final class LogTailTest {
     // given
     isServedFromMemory(100);
     log.append(Batches.of(time.wallClockMs(), "old"), 0);
-    Batches.run(log.truncateTo(1));
+    Batches.run(log.truncateTo(1, Cut.DIVERGED));
 
     // when
     log.append(Batches.of(time.wallClockMs(), "new"), 1);

@@ -12,6 +12,7 @@ import io.millrace.log.ManualTime;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
@@ -208,7 +209,7 @@ class SegmentedLogTest {
     long second = log.segments().get(1).baseOffset();
 
     // when
-    Batches.run(log.deleteRecordsBefore(second + 1));
+    Batches.run(log.deleteRecordsBefore(second + 1, Trim.DELETE_RECORDS));
 
     // then
     assertThat(names(".log")).doesNotContain("00000000000000000000.log");
@@ -229,7 +230,7 @@ class SegmentedLogTest {
     long second = log.segments().get(1).baseOffset();
 
     // when
-    Batches.run(log.deleteRecordsBefore(second));
+    Batches.run(log.deleteRecordsBefore(second, Trim.DELETE_RECORDS));
 
     // then
     assertThat(Batches.run(cold.task())).isEqualTo(new ReadOutcome.OutOfRange(second, 80));

@@ -16,6 +16,8 @@ import io.millrace.model.AbortedTransaction;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LogDescription;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
@@ -306,7 +308,7 @@ class TransactionLogTest {
     write(99, 0, 0, "open");
 
     // when
-    Batches.run(log.truncateTo(41));
+    Batches.run(log.truncateTo(41, Cut.DIVERGED));
     write(20, 0, 1, "goes on");
     end(AppendOrigin.MARKER, 20, 1, true, 1);
 
@@ -326,7 +328,7 @@ class TransactionLogTest {
     Batches.flush(log);
 
     // when
-    Batches.run(log.deleteRecordsBefore(50));
+    Batches.run(log.deleteRecordsBefore(50, Trim.DELETE_RECORDS));
 
     // then
     assertThat(log.firstOffset()).isPositive();
@@ -505,7 +507,7 @@ class TransactionLogTest {
         log = logs.after(LastStop.CLEAN, log.endOffset()).open();
       }
     }
-    Batches.run(log.truncateTo(101));
+    Batches.run(log.truncateTo(101, Cut.DIVERGED));
     assertThat(aborted(98, 1)).containsExactly(new AbortedTransaction(1, 98));
     assertThat(log.lastStableOffset(log.endOffset())).isEqualTo(100);
   }

@@ -119,6 +119,22 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfTheTrash() throws IOException {
+    // given
+    TrashCrashes trash = new TrashCrashes(operation -> false);
+    trash.run();
+    Set<String> own = new TreeSet<>(trash.syncSites);
+    complete.syncSites().forEach(site -> own.remove(site.name()));
+
+    // then
+    assertThat(own).hasSize(3);
+    for (String site : own) {
+      TrashCrashes without = new TrashCrashes(one -> one.site().equals(site));
+      assertThatThrownBy(without::run).as(site).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -145,6 +161,9 @@ final class CrashPointSimulationTest {
     ResetWithProducers reset = new ResetWithProducers(operation -> false);
     reset.run();
     reset.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    TrashCrashes trash = new TrashCrashes(operation -> false);
+    trash.run();
+    trash.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }

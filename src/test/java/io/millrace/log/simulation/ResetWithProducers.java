@@ -6,6 +6,7 @@ import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.AppendOrigin;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -47,7 +48,7 @@ final class ResetWithProducers {
     SegmentedLog log = open(disk, LastStop.CLEAN, 0);
     disk.ignoreSyncs(ignoredSyncs);
     long before = disk.operations().size();
-    log.startOverAt(source.endOffset(), producers).run();
+    log.startOverAt(source.endOffset(), producers, Cut.LEFT_BEHIND).run();
     disk.operations().stream()
         .skip(before)
         .filter(done -> done.kind().isSync())

@@ -316,7 +316,8 @@ public final class SimulatedDisk implements Disk {
   /** Looks at no more frames than it needs: this is asked at every sync of every crash. */
   private static String siteOf(Iterator<StackWalker.StackFrame> frames) {
     StackWalker.StackFrame frame = frames.next();
-    while (frame.getClassName().startsWith(HERE)) {
+    while (frame.getClassName().startsWith(HERE)
+        || frame.getClassName().contains(".ReclaimingDisk")) {
       frame = frames.next();
     }
     StringBuilder site = new StringBuilder();

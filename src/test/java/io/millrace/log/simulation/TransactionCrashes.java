@@ -12,6 +12,8 @@ import io.millrace.log.segment.OpenRequest;
 import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.AbortedTransaction;
 import io.millrace.model.AppendOrigin;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -62,7 +64,7 @@ final class TransactionCrashes extends LogCrashes {
     transact(log, 12, leaderEpoch);
     flush();
     startOffset = log.startOffset() + 9;
-    log.deleteRecordsBefore(startOffset).run();
+    log.deleteRecordsBefore(startOffset, Trim.DELETE_RECORDS).run();
     Set<Long> deleted = LongStream.range(0, startOffset).boxed().collect(Collectors.toSet());
     log.compactable().removeAborted(deleted).run().run();
     transact(log, 3, leaderEpoch);
@@ -74,7 +76,7 @@ final class TransactionCrashes extends LogCrashes {
     log = SegmentedLog.open(request(disk, LastStop.CLEAN));
     transact(log, 4, leaderEpoch);
     startOffset = log.endOffset() + 5;
-    LogTask<?> reset = log.startOverAt(startOffset);
+    LogTask<?> reset = log.startOverAt(startOffset, Cut.LEFT_BEHIND);
     reset.run();
     transact(log, 6, leaderEpoch);
     flush();
@@ -118,7 +120,7 @@ final class TransactionCrashes extends LogCrashes {
   private void truncate(int records) throws IOException {
     long offset = log.endOffset() - records;
     recoveryPoint = Math.min(recoveryPoint, offset);
-    log.truncateTo(offset).run();
+    log.truncateTo(offset, Cut.DIVERGED).run();
     leaderEpoch++;
   }
 

@@ -14,6 +14,8 @@ import io.millrace.log.segment.SegmentedLog;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -239,7 +241,7 @@ final class World {
             promise.id,
             new PartitionCheckpoint(
                 Math.min(now.recoveryPoint(), offset), offset, now.logStartOffset())));
-    run(log, log.truncateTo(offset));
+    run(log, log.truncateTo(offset, Cut.DIVERGED));
     promise.onlyBelow(offset);
     leaderEpoch++;
   }
@@ -264,7 +266,7 @@ final class World {
     PartitionLog log = logs.get(promise.id);
     promise.maxStart = Math.max(promise.maxStart, offset);
     promise.truncatingTo = 0;
-    LogTask<?> startingOver = log.startOverAt(offset);
+    LogTask<?> startingOver = log.startOverAt(offset, Cut.LEFT_BEHIND);
     checkpoint();
     promise.minStart = Math.max(promise.minStart, offset);
     run(log, startingOver);
@@ -276,7 +278,7 @@ final class World {
   void deleteRecords(PartitionPromise promise, long offset) throws IOException {
     PartitionLog log = logs.get(promise.id);
     promise.maxStart = Math.max(promise.maxStart, offset);
-    LogTask<?> deletion = log.deleteRecordsBefore(offset);
+    LogTask<?> deletion = log.deleteRecordsBefore(offset, Trim.DELETE_RECORDS);
     checkpoint();
     promise.minStart = Math.max(promise.minStart, offset);
     run(log, deletion);

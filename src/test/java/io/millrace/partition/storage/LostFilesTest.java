@@ -29,9 +29,10 @@ import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
+import io.millrace.model.Removal.Cut;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.image.ClusterImage;
-import io.millrace.partition.PartitionLogs.Cut;
 import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.record.TransactionMarker;
 import java.io.IOException;
@@ -351,7 +352,7 @@ final class LostFilesTest {
     assertThat(node.logs.loss(ID).map(RecordLoss::highWatermark)).contains(35L);
 
     // when
-    node.logs.endRepair(ID, isLeaderUnclean).run();
+    node.logs.endRepair(ID, isLeaderUnclean, 0).run();
 
     // then
     assertThat(node.files(REPAIR)).isEmpty();
@@ -364,7 +365,7 @@ final class LostFilesTest {
   void shouldKeepWhatATruncationCutsUnlessItWasNeverCommitted(
       Cut cut, long strayFrom, long repairFrom) throws IOException {
     // given
-    LogTask<?> truncation = node.log(ID).truncateTo(14);
+    LogTask<?> truncation = node.log(ID).truncateTo(14, cut);
 
     // when
     node.logs.truncating(ID, cut, 35, new Progress(14, 14, 0), truncation).run();
@@ -605,7 +606,7 @@ final class LostFilesTest {
 
   private LogTask<?> deleteBefore(long offset) {
     PartitionLog log = node.log(ID);
-    LogTask<?> deletion = log.deleteRecordsBefore(offset);
+    LogTask<?> deletion = log.deleteRecordsBefore(offset, Trim.DELETE_RECORDS);
     return node.logs.deletingBefore(ID, log.firstOffset(), deletion);
   }
 
@@ -629,7 +630,7 @@ final class LostFilesTest {
   void shouldAdoptTheStartThatAnEarlierReleaseLeftWhenItWasKilled(boolean hadCheckpointed)
       throws IOException {
     // given: the release deletes first, and writes its marker and checkpoints without additions
-    node.log(ID).deleteRecordsBefore(10).run();
+    node.log(ID).deleteRecordsBefore(10, Trim.DELETE_RECORDS).run();
     node.kill();
     node.write(RUNNING, "boot-0\n".getBytes(StandardCharsets.UTF_8));
     if (hadCheckpointed) {
@@ -671,7 +672,7 @@ final class LostFilesTest {
     fillTheDisk();
 
     // when
-    node.log(ID).deleteRecordsBefore(3).run();
+    node.log(ID).deleteRecordsBefore(3, Trim.DELETE_RECORDS).run();
     node.stop();
     fillTheDisk();
     node.check();

@@ -25,6 +25,7 @@ import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecoveryEpochs;
+import io.millrace.model.Removal.Trim;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.ClusterImage;
@@ -66,7 +67,7 @@ final class RemovalTest {
   @Test
   void shouldSetAsideWhatTheMetadataLacksAndBringItBackWithItsCheckpoint() throws IOException {
     // given
-    node.log(ID).deleteRecordsBefore(3).run();
+    node.log(ID).deleteRecordsBefore(3, Trim.DELETE_RECORDS).run();
     node.stop();
     node.start(NO_TOPICS);
     List<StrayDirectory> strays = node.strays();

@@ -9,6 +9,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
+import io.millrace.log.directory.TrashLimits;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.simulation.Loss;
@@ -63,6 +64,11 @@ final class StorageNode {
   StoredPartitions stored;
   DirectoryLogs logs;
   long reserveBytes;
+
+  /** Null for a node without a trash. */
+  TrashLimits trashLimits;
+
+  TimeSource time = TimeSource.SYSTEM;
   private final Map<PartitionId, PartitionLog> open = new HashMap<>();
   private int boots;
 
@@ -139,6 +145,9 @@ final class StorageNode {
                 return () -> {};
               }
             });
+    if (trashLimits != null) {
+      directory.trash().configure(trashLimits, time);
+    }
     stored = StoredPartitions.check(directory, disk, reserveBytes);
     logs = new DirectoryLogs(stored, SELF, LogLimits.DEFAULTS, TimeSource.SYSTEM);
     if (directory.identity().isEmpty()) {

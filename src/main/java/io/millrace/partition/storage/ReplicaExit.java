@@ -1,0 +1,64 @@
+package io.millrace.partition.storage;
+
+import io.millrace.log.directory.PartitionCheckpoint;
+import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.segment.Departure;
+import io.millrace.log.segment.LastStop;
+import io.millrace.log.segment.SegmentExit;
+import io.millrace.model.Removal;
+import io.millrace.model.Removal.Cut;
+import java.io.IOException;
+
+/**
+ * The way from one open log to the {@link Disposal}. It adds what the log and its follower do not
+ * know: after a crash the high watermark is that of the last checkpoint, so any record that the log
+ * had then may have been acknowledged.
+ *
+ * <p>Threading: the log's tasks, one at a time.
+ */
+final class ReplicaExit implements SegmentExit {
+  private final Disposal disposal;
+  private final PartitionDirectory place;
+  private PartitionCheckpoint known;
+  private boolean opensUnderUncleanLeader;
+  private long unconfirmedEnd;
+
+  ReplicaExit(
+      Disposal disposal,
+      PartitionDirectory place,
+      PartitionCheckpoint known,
+      boolean isLeaderUnclean) {
+    this.disposal = disposal;
+    this.place = place;
+    this.known = known;
+    this.opensUnderUncleanLeader = isLeaderUnclean;
+  }
+
+  void onOpened(LastStop lastStop, long endOffset) {
+    opensUnderUncleanLeader = false;
+    unconfirmedEnd = lastStop == LastStop.CLEAN ? 0 : endOffset;
+  }
+
+  /** Notes the checkpoint that the next cut overwrites. */
+  void beforeCut(PartitionCheckpoint last, long highWatermark) {
+    known =
+        new PartitionCheckpoint(
+            last.recoveryPoint(),
+            Math.max(last.highWatermark(), highWatermark),
+            last.logStartOffset());
+  }
+
+  @Override
+  public void dispose(Departure departure) throws IOException {
+    Removal reason = departure.reason();
+    if (reason == Cut.DIVERGED && departure.fromOffset() < unconfirmedEnd) {
+      reason = Cut.UNCONFIRMED;
+    } else if (reason == Cut.LEFT_BEHIND && opensUnderUncleanLeader) {
+      reason = Cut.UNCLEAN; // The opening completes a reset that a crash has interrupted.
+    }
+    disposal.dispose(place, reason, departure, known);
+    if (reason instanceof Cut) {
+      unconfirmedEnd = Math.min(unconfirmedEnd, departure.fromOffset());
+    }
+  }
+}
