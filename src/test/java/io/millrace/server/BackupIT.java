@@ -16,6 +16,7 @@ import io.millrace.tier.directory.DirectoryStore;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -70,6 +71,12 @@ final class BackupIT {
                 .orElseThrow());
   }
 
+  private static List<Catalog.SchemaEntry> newestSchemas() throws IOException {
+    List<Catalog.SchemaEntry> all = new ArrayList<>();
+    Catalogs.readSchemas(store, Catalogs.list(store).get(0), all::add);
+    return all;
+  }
+
   private static Optional<TierPointer> pointer(Catalog catalog, String topic) {
     return catalog
         .image()
@@ -96,7 +103,7 @@ final class BackupIT {
     assertThat(catalog.positions())
         .extracting(each -> each.group() + " " + each.isQueue() + " " + each.offset())
         .containsExactlyInAnyOrder("billing false 2", "workers true 0");
-    assertThat(catalog.schemas())
+    assertThat(Await.until(BackupIT::newestSchemas))
         .anyMatch(each -> UTF_8.decode(each.key().duplicate()).toString().contains("orders-value"));
     assertThat(catalog.image().access().user("admin")).isPresent();
     assertThat(Manifests.reachable(store, pointer(catalog, "orders").orElseThrow())).isNotEmpty();

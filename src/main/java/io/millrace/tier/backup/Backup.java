@@ -7,6 +7,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.TierChange;
@@ -18,6 +19,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog.Position;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,6 +43,7 @@ public final class Backup {
   private final NodeId self;
   private final SettingValues settings;
   private final NodeSettings inForce;
+  private final long stateBudgetBytes;
   private final TimeSource time;
 
   /**
@@ -51,12 +54,14 @@ public final class Backup {
       ClusterPort cluster,
       NodeId self,
       SettingValues settings,
+      long stateBudgetBytes,
       TimeSource time) {
     this.store = store;
     this.cluster = cluster;
     this.self = self;
     this.settings = settings;
     this.inForce = new NodeSettings(settings, cluster::image);
+    this.stateBudgetBytes = stateBudgetBytes;
     this.time = time;
   }
 
@@ -85,7 +90,6 @@ public final class Backup {
             image.withRetention(
                 self, new NodeRetention(RetentionSettings.of(settings.given()), false)),
             positions.stream().flatMap(each -> bounded(each, before, image).stream()).toList(),
-            cluster.schemas(),
             late.stream()
                 .flatMap(
                     id ->
@@ -94,7 +98,11 @@ public final class Backup {
                             .map(topic -> new TopicPartition(topic.name(), id.partition()))
                             .stream())
                 .toList());
-    Catalogs.write(store, catalog);
+    Path scratch = Path.of(settings.get(ServerSettings.DATA_DIR));
+    try (LastRecords schemas = new LastRecords(scratch, stateBudgetBytes)) {
+      cluster.schemas(schemas::add);
+      Catalogs.write(store, catalog, schemas, scratch);
+    }
     return catalog;
   }
 

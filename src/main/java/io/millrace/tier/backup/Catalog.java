@@ -3,6 +3,7 @@ package io.millrace.tier.backup;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierImage;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -13,24 +14,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup of everything but the records, to which its pointers lead.
+ * A backup of everything but the records, to which its pointers lead. Its schemas may fill half of
+ * the heap, and so are only streamed: see {@link Catalogs}.
  *
  * @param image topics, pointers, settings, users, ACLs and quotas; it is stored without the
  *     cluster's keys, links and mirrors
  * @param positions read before the pointers, and none beyond the end of its pointer
- * @param schemas the last record of each key of {@code _schemas}, in the order of the log
  * @param late the partitions whose pointers may lack records from before the positions were read
  */
 public record Catalog(
-    Id id,
-    ClusterImage image,
-    List<Position> positions,
-    List<SchemaEntry> schemas,
-    List<TopicPartition> late) {
+    Id id, ClusterImage image, List<Position> positions, List<TopicPartition> late) {
 
   /** A copy with other pointers. */
   public Catalog withTiers(TierImage tiers) {
-    return new Catalog(id, image.withTiers(tiers), positions, schemas, late);
+    return new Catalog(id, image.withTiers(tiers), positions, late);
   }
 
   /**
@@ -89,4 +86,10 @@ public record Catalog(
    * @param value null for a tombstone
    */
   public record SchemaEntry(ByteBuffer key, @Nullable ByteBuffer value) {}
+
+  /** The receiver of records of {@code _schemas}, in the order of the log. */
+  @FunctionalInterface
+  public interface SchemaVisitor {
+    void visit(SchemaEntry entry) throws IOException;
+  }
 }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The format of a catalog before compression, big-endian. Bytes and UTF-8 texts follow their length
@@ -44,7 +45,8 @@ final class CatalogCodec {
 
   private CatalogCodec() {}
 
-  static void encode(Catalog catalog, DataOutputStream out) throws IOException {
+  static void encode(Catalog catalog, LastRecords schemas, DataOutputStream out)
+      throws IOException {
     out.writeInt(MAGIC);
     out.writeShort(VERSION);
     writeBytes(ByteBuffer.wrap(bytesOf(catalog.image())), out);
@@ -57,17 +59,19 @@ final class CatalogCodec {
       out.writeInt(position.leaderEpoch());
       writeBytes(UTF_8.encode(position.metadata()), out);
     }
-    out.writeInt(catalog.schemas().size());
-    for (SchemaEntry entry : catalog.schemas()) {
-      writeBytes(entry.key(), out);
-      out.writeBoolean(entry.value() != null);
-      if (entry.value() != null) {
-        writeBytes(entry.value(), out);
-      }
-    }
+    out.writeInt(schemas.count());
+    schemas.forEach(entry -> writeSchema(entry, out));
     out.writeInt(catalog.late().size());
     for (TopicPartition partition : catalog.late()) {
       writePartition(partition, out);
+    }
+  }
+
+  static void writeSchema(SchemaEntry entry, DataOutputStream out) throws IOException {
+    writeBytes(entry.key(), out);
+    out.writeBoolean(entry.value() != null);
+    if (entry.value() != null) {
+      writeBytes(entry.value(), out);
     }
   }
 
@@ -95,25 +99,39 @@ final class CatalogCodec {
     out.write(bytes);
   }
 
-  /** Reads a stream to its end. */
-  static Catalog decode(Catalog.Id id, DataInputStream in) throws IOException {
+  /**
+   * Reads a stream to its end.
+   *
+   * @param keepsPositions false to leave them out of the result
+   * @param schemas gets them before the end is checked; what it throws is passed on
+   */
+  static Catalog decode(
+      Catalog.Id id, DataInputStream in, boolean keepsPositions, Consumer<SchemaEntry> schemas)
+      throws IOException {
     if (in.readInt() != MAGIC || in.readShort() != VERSION) {
       throw new IOException("it has another magic or version");
     }
+    ClusterImage image =
+        read(
+            in,
+            from ->
+                ImageApplier.restore(id.index(), RECORDS.decodeRecords(readBytes(from))).cluster());
+    List<Position> positions = new ArrayList<>();
+    List<TopicPartition> late = new ArrayList<>();
+    readList(in, CatalogCodec::readPosition, keepsPositions ? positions::add : unwanted -> {});
+    readList(in, CatalogCodec::readSchema, schemas);
+    readList(in, CatalogCodec::readPartition, late::add);
+    if (in.read() >= 0) {
+      throw new IOException("bytes follow its end");
+    } else if (!image.supports(Feature.TIERED_STORAGE)) {
+      throw new IOException("its metadata is not that of a cluster with tiered storage");
+    }
+    return new Catalog(id, image, positions, late);
+  }
+
+  private static <T> T read(DataInputStream in, Reader<T> reader) throws IOException {
     try {
-      Catalog catalog =
-          new Catalog(
-              id,
-              ImageApplier.restore(id.index(), RECORDS.decodeRecords(readBytes(in))).cluster(),
-              readList(in, CatalogCodec::readPosition),
-              readList(in, CatalogCodec::readSchema),
-              readList(in, CatalogCodec::readPartition));
-      if (in.read() >= 0) {
-        throw new IOException("bytes follow its end");
-      } else if (!catalog.image().supports(Feature.TIERED_STORAGE)) {
-        throw new IOException("its metadata is not that of a cluster with tiered storage");
-      }
-      return catalog;
+      return reader.read(in);
     } catch (UnreadableRecordException | RuntimeException e) {
       // Records and names that break their rules throw as they would in the metadata log.
       throw new IOException(e.getMessage(), e);
@@ -130,7 +148,7 @@ final class CatalogCodec {
         readText(in));
   }
 
-  private static SchemaEntry readSchema(DataInputStream in) throws IOException {
+  static SchemaEntry readSchema(DataInputStream in) throws IOException {
     return new SchemaEntry(readBytes(in), in.readBoolean() ? readBytes(in) : null);
   }
 
@@ -138,12 +156,11 @@ final class CatalogCodec {
     return TopicPartition.of(readText(in), in.readInt());
   }
 
-  private static <T> List<T> readList(DataInputStream in, Reader<T> reader) throws IOException {
-    List<T> all = new ArrayList<>();
+  private static <T> void readList(DataInputStream in, Reader<T> reader, Consumer<T> receiver)
+      throws IOException {
     for (long left = Integer.toUnsignedLong(in.readInt()); left > 0; left--) {
-      all.add(reader.read(in));
+      receiver.accept(read(in, reader));
     }
-    return all;
   }
 
   private static String readText(DataInputStream in) throws IOException {

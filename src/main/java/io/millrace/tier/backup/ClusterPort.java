@@ -6,7 +6,6 @@ import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.tier.backup.Catalog.Position;
-import io.millrace.tier.backup.Catalog.SchemaEntry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +33,8 @@ public interface ClusterPort {
   /** The ends that a reader would see, without the partitions that do not answer. */
   Map<PartitionId, Long> ends(List<PartitionId> partitions, Isolation isolation) throws IOException;
 
-  /** See {@link Catalog#schemas}. */
-  List<SchemaEntry> schemas() throws IOException;
+  /** Reads all records of {@code _schemas}; their buffers are valid only during a visit. */
+  void schemas(Catalog.SchemaVisitor visitor) throws IOException;
 
   void pause(long ms) throws IOException;
 }

@@ -113,7 +113,7 @@ public final class Sweep {
   private void readCatalogs(List<Catalog.Id> oldestFirst, Catalog.Id settled) throws IOException {
     try {
       for (Catalog.Id id : oldestFirst) {
-        addRoots(Catalogs.read(store, id).image(), id.owner(), id.compareTo(settled) <= 0);
+        addRoots(Catalogs.imageOf(store, id), id.owner(), id.compareTo(settled) <= 0);
       }
     } finally {
       store.delete(

@@ -13,7 +13,7 @@ import io.millrace.tier.ObjectStore;
  * nodes.
  *
  * @param settings the broker's
- * @param maxSchemaBytes the most that is read from {@code _schemas}
+ * @param maxSchemaBytes the budget for state, which limits the keys and batches of {@code _schemas}
  */
 public record BackupEnvironment(
     NodeId self,

@@ -53,7 +53,14 @@ final class BackupTerm {
   BackupTerm(Context context, BackupEnvironment node) {
     this.node = node;
     this.cluster = new BusClusterPort(context, node);
-    this.backup = new Backup(node.store(), cluster, node.self(), node.settings(), node.time());
+    this.backup =
+        new Backup(
+            node.store(),
+            cluster,
+            node.self(),
+            node.settings(),
+            node.maxSchemaBytes(),
+            node.time());
     this.intervalMs = node.settings().get(RemoteSettings.UPLOAD_INTERVAL_MS);
     this.sinceMs = node.time().wallClockMs();
   }

@@ -24,16 +24,20 @@ import io.millrace.model.group.ShareOffset;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.record.BatchHeader;
 import io.millrace.record.ReadResult;
+import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
 import io.millrace.tier.backup.Catalog.Position;
 import io.millrace.tier.backup.Catalog.SchemaEntry;
+import io.millrace.tier.backup.Catalog.SchemaVisitor;
 import io.millrace.tier.backup.ClusterPort;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -212,9 +216,8 @@ final class BusClusterPort implements ClusterPort {
   }
 
   @Override
-  public List<SchemaEntry> schemas() throws IOException {
+  public void schemas(SchemaVisitor visitor) throws IOException {
     TopicImage topic = image().topic(InternalTopics.SCHEMAS).orElse(null);
-    LastRecords records = new LastRecords(node.maxSchemaBytes());
     for (long offset = 0, end = topic == null ? 0 : Long.MAX_VALUE;
         topic != null && offset < end; ) {
       ReadResult read = fetch(topic.partitionId(0), offset);
@@ -226,10 +229,30 @@ final class BusClusterPort implements ClusterPort {
       } else {
         end = Math.min(end, read.highWatermark());
         // Without a slice, compaction has removed all records before the end.
-        offset = read.slice().isEmpty() ? end : records.take(read.slice().get(), offset);
+        offset = read.slice().isEmpty() ? end : visit(read.slice().get(), offset, visitor);
       }
     }
-    return records.entries();
+  }
+
+  /** Visits the records from an offset on, releases the slice, and returns the next offset. */
+  private long visit(RecordSlice slice, long fromOffset, SchemaVisitor visitor) throws IOException {
+    try {
+      ByteBuffer bytes = slice.readAll();
+      for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeBytes(bytes, at)) {
+        BatchHeader.requireValid(bytes, at);
+        try (RecordReader reader = RecordReader.of(bytes, at, node.maxSchemaBytes())) {
+          while (!BatchHeader.isControl(bytes, at) && reader.advance()) {
+            ByteBuffer key = reader.key();
+            if (key != null && reader.offset() >= fromOffset) {
+              visitor.visit(new SchemaEntry(key, reader.value()));
+            }
+          }
+        }
+      }
+      return slice.nextOffset();
+    } finally {
+      slice.release();
+    }
   }
 
   private ReadResult fetch(PartitionId partition, long offset) throws IOException {

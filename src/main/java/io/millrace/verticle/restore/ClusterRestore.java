@@ -2,6 +2,7 @@ package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
+import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.AccessChange;
@@ -201,31 +202,47 @@ final class ClusterRestore {
   /**
    * The registry adopts its topic once all records are there. Those written twice change nothing.
    */
-  private void schemas(Catalog catalog, TopicImage old) {
+  private void schemas(Catalog catalog, TopicImage old) throws IOException {
     Setting<Boolean> adopted = TopicSettings.SCHEMA_REGISTRY;
     restore.topic(catalog, old, old.name(), old.settings().with(Map.of(adopted.name(), "")));
     TopicImage topic = calls.topic(old.name());
     if (topic.settings().get(adopted)) {
       return;
     }
-    List<Catalog.SchemaEntry> batch = new ArrayList<>();
-    long batchBytes = 0;
-    for (Catalog.SchemaEntry entry : catalog.schemas()) {
-      long bytes =
-          RecordBatchBuilder.recordSizeUpperBoundBytes(entry.key(), entry.value(), List.of());
-      if (!batch.isEmpty() && batchBytes + bytes > SCHEMA_BATCH_BYTES) {
-        calls.append(topic.partitionId(0), batch);
-        batch.clear();
-        batchBytes = 0;
-      }
-      batch.add(entry);
-      batchBytes += bytes;
-    }
-    if (!batch.isEmpty()) {
-      calls.append(topic.partitionId(0), batch);
-    }
+    SchemaBatch batch = new SchemaBatch(topic.partitionId(0));
+    Catalogs.readSchemas(store, catalog.id(), batch::add);
+    batch.append();
     if (old.settings().get(adopted)) {
       calls.execute(new ControllerCommand.AlterTopic(old.name(), Map.of(adopted.name(), "true")));
+    }
+  }
+
+  /** The schemas that are read and not yet appended. */
+  private final class SchemaBatch {
+    private final PartitionId partition;
+    private final List<Catalog.SchemaEntry> entries = new ArrayList<>();
+    private long sizeBytes;
+
+    SchemaBatch(PartitionId partition) {
+      this.partition = partition;
+    }
+
+    void add(Catalog.SchemaEntry entry) {
+      long bytes =
+          RecordBatchBuilder.recordSizeUpperBoundBytes(entry.key(), entry.value(), List.of());
+      if (sizeBytes + bytes > SCHEMA_BATCH_BYTES) {
+        append();
+      }
+      entries.add(entry);
+      sizeBytes += bytes;
+    }
+
+    void append() {
+      if (!entries.isEmpty()) {
+        calls.append(partition, entries);
+        entries.clear();
+        sizeBytes = 0;
+      }
     }
   }
 

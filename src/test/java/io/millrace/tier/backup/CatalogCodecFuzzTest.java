@@ -37,11 +37,12 @@ class CatalogCodecFuzzTest {
 
   private static byte[] encode(Catalog catalog) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    CatalogCodec.encode(catalog, new DataOutputStream(bytes));
+    CatalogCodec.encode(catalog, SampleCatalog.schemas(), new DataOutputStream(bytes));
     return bytes.toByteArray();
   }
 
   private static Catalog decode(byte[] bytes) throws IOException {
-    return CatalogCodec.decode(ID, new DataInputStream(new ByteArrayInputStream(bytes)));
+    return CatalogCodec.decode(
+        ID, new DataInputStream(new ByteArrayInputStream(bytes)), true, schema -> {});
   }
 }

@@ -18,6 +18,8 @@ import io.millrace.testing.TestImage;
 import io.millrace.testing.TestLinks;
 import io.millrace.tier.backup.Catalog.Position;
 import io.millrace.tier.backup.Catalog.SchemaEntry;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -34,7 +36,22 @@ final class SampleCatalog {
           .withAcls(List.of(TestAccess.mayRead("ada", "orders")))
           .withKey(KeyPurpose.TICKETS, new ClusterKey(OpaqueBytes.of(new byte[32]), 0));
 
+  static final List<SchemaEntry> SCHEMAS =
+      List.of(
+          new SchemaEntry(UTF_8.encode("key"), UTF_8.encode("value")),
+          new SchemaEntry(UTF_8.encode("gone"), null));
+
   private SampleCatalog() {}
+
+  /** The schemas, which are too few to need a file. */
+  static LastRecords schemas() throws IOException {
+    LastRecords records = new LastRecords(Path.of("unused"), Long.MAX_VALUE);
+    records.add(new SchemaEntry(UTF_8.encode("gone"), UTF_8.encode("replaced")));
+    for (SchemaEntry entry : SCHEMAS) {
+      records.add(entry);
+    }
+    return records;
+  }
 
   static Catalog of(Catalog.Id id) {
     return new Catalog(
@@ -50,9 +67,6 @@ final class SampleCatalog {
         List.of(
             new Position("grüne", false, PARTITION, 1L << 40, 3, "note"),
             new Position("workers", true, PARTITION, 5, -1, "")),
-        List.of(
-            new SchemaEntry(UTF_8.encode("key"), UTF_8.encode("value")),
-            new SchemaEntry(UTF_8.encode("gone"), null)),
         List.of(PARTITION));
   }
 }

@@ -21,7 +21,6 @@ import io.millrace.testing.TestImage;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog.Position;
-import io.millrace.tier.backup.Catalog.SchemaEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -65,7 +64,7 @@ class TestCluster implements ClusterPort, TimeSource {
   }
 
   Catalog backUp() throws IOException {
-    return new Backup(store, this, new NodeId(1), SETTINGS, this).write();
+    return new Backup(store, this, new NodeId(1), SETTINGS, Long.MAX_VALUE, this).write();
   }
 
   Sweep.Result sweep() throws IOException {
@@ -205,9 +204,8 @@ class TestCluster implements ClusterPort, TimeSource {
   }
 
   @Override
-  public List<SchemaEntry> schemas() {
+  public void schemas(Catalog.SchemaVisitor visitor) {
     meanwhile.run();
-    return List.of();
   }
 
   @Override
