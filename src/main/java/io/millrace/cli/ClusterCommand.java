@@ -251,6 +251,11 @@ final class ClusterCommand implements Runnable {
                 cluster.partitions(),
                 cluster.offlinePartitions(),
                 cluster.underReplicatedPartitions()));
+    if (ClusterHealth.isPair(cluster)) {
+      lines.add(
+          "note: two nodes have one voter, so the cluster stops whenever node %s does; three nodes survive the failure of any one"
+              .formatted(cluster.voters().get(0)));
+    }
     return lines;
   }
 

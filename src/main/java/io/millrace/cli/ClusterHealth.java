@@ -60,7 +60,7 @@ record ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
         faults.add("Node " + node.nodeId() + " is not heard of.");
       }
     }
-    if (!cluster.learners().isEmpty()) {
+    if (!cluster.learners().isEmpty() && !isPair(cluster)) {
       faults.add("These nodes do not vote yet: " + cluster.learners() + ".");
     }
     if (cluster.offlinePartitions() > 0) {
@@ -75,5 +75,14 @@ record ClusterHealth(ClusterDetails cluster, List<ProblemDetails> problems) {
         .filter(problem -> !problem.id().startsWith("open-transaction:"))
         .forEach(problem -> faults.add(problem.text()));
     return faults;
+  }
+
+  /** Whether two nodes stay and one of them is the only voter; the other is a learner for good. */
+  static boolean isPair(ClusterDetails cluster) {
+    List<Integer> staying =
+        cluster.nodes().stream().filter(node -> !node.draining()).map(NodeDetails::nodeId).toList();
+    return staying.size() == 2
+        && cluster.voters().size() == 1
+        && staying.containsAll(cluster.voters());
   }
 }

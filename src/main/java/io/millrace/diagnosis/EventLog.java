@@ -84,6 +84,7 @@ public final class EventLog {
       newest.brokers().forEach(broker -> onSettings(before, now, Optional.of(broker.id())));
     }
     ImageChanges changes = newest.changesSince(older);
+    StateChangeLog.write(older, newest, changes);
     changes.created().forEach(topic -> add(topic, "was created"));
     changes.deleted().forEach(topic -> add(topic, "was deleted"));
     changes.changed().forEach(change -> onChange(change.before(), change.now()));
@@ -111,7 +112,7 @@ public final class EventLog {
   }
 
   /** The names of the settings that differ, sorted. */
-  private static Set<String> changed(Map<String, String> before, Map<String, String> now) {
+  static Set<String> changed(Map<String, String> before, Map<String, String> now) {
     Set<String> names = new TreeSet<>(now.keySet());
     names.addAll(before.keySet());
     names.removeIf(name -> Objects.equals(before.get(name), now.get(name)));

@@ -96,8 +96,7 @@ public final class ReplicationRules {
 
   private void examine(
       TopicImage topic, PartitionImage partition, String subject, List<Problem> problems) {
-    List<NodeId> missing = new ArrayList<>(partition.replicas());
-    missing.removeAll(partition.inSyncReplicas());
+    List<NodeId> missing = ReplicationSummary.lagging(topic, partition);
     boolean isUnserved = unserved.contains(topic.partitionId(partition.partition()));
     if (missing.isEmpty() && partition.leader().isPresent() && !isUnserved) {
       return;

@@ -17,10 +17,10 @@ import java.util.Optional;
 
 /**
  * The planner of replica moves, some partitions at a time: it moves replicas off brokers that are
- * leaving, adds replicas to partitions that have fewer than their topic's factor, and evens out the
- * number of replicas per broker, also within each topic. For balance it moves only partitions whose
- * replicas are all in sync, so that a move never reduces redundancy, and none that were placed by
- * hand.
+ * leaving, adds replicas to partitions that have fewer than their topic's factor, spreads each
+ * partition over the racks, and evens out the number of replicas per broker, also within each
+ * topic. For balance it moves only partitions whose replicas are all in sync, so that a move never
+ * reduces redundancy, and none that were placed by hand.
  */
 final class Balancer {
   static final int DEFAULT_REPLICAS = 3;
@@ -73,6 +73,7 @@ final class Balancer {
     Balancer balancer = new Balancer(image, limit);
     balancer.drainAndGrow();
     if (evenly && balancer.moves.isEmpty()) {
+      balancer.spreadOverRacks();
       balancer.spreadReplicas();
       balancer.spreadLeaders();
     }
@@ -138,6 +139,32 @@ final class Balancer {
         .filter(node -> candidates.contains(node) && !target.contains(node))
         .findFirst()
         .or(() -> ReplicaPlacement.another(image, load, target));
+  }
+
+  /** Moves a replica that shares its rack to a rack in which the partition has none. */
+  private void spreadOverRacks() {
+    int available = racks(candidates);
+    for (TopicImage topic : image.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        List<NodeId> replicas = partition.replicas();
+        if (moves.size() < limit
+            && racks(replicas) < Math.min(replicas.size(), available)
+            && isWhole(topic, partition)) {
+          inMoreRacks(replicas).ifPresent(target -> move(topic, partition, target));
+        }
+      }
+    }
+  }
+
+  private Optional<List<NodeId>> inMoreRacks(List<NodeId> replicas) {
+    return ReplicaPlacement.another(image, load, replicas)
+        .flatMap(
+            to ->
+                replicas.stream()
+                    .sorted(Comparator.comparingInt(load::replicas).reversed())
+                    .map(from -> replaced(replicas, from, to))
+                    .filter(target -> racks(target) > racks(replicas))
+                    .findFirst());
   }
 
   /**

@@ -20,6 +20,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The part of the {@link Controller} that decides on brokers, replica placement and partition
@@ -28,6 +30,8 @@ import java.util.Optional;
  * <p>Threading: the controller's.
  */
 public final class BrokerDecisions {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerDecisions.class);
+
   private final Controller controller;
   private final RecoveryRules recovery;
   private final RetentionRules retention = new RetentionRules();
@@ -188,6 +192,9 @@ public final class BrokerDecisions {
   /** Takes what a registered broker says about itself in a heartbeat. */
   void onHeartbeat(BrokerImage broker, HeartbeatRequest request) {
     if (request.wantsToStop()) {
+      if (!isEnding(broker)) {
+        LOG.info("fencing a node, as it is stopping: nodeId={}", broker.id());
+      }
       recovery.onGone(broker.id());
     } else {
       recovery.onRunning(broker.id());

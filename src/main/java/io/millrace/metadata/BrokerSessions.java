@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The sessions of the brokers, as the controller sees them: a broker keeps its session by
@@ -22,6 +24,7 @@ import java.util.OptionalLong;
  * <p>Threading: one thread; times are monotonic and given.
  */
 final class BrokerSessions {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerSessions.class);
   private static final int REFUSALS = 2;
 
   private final long sessionNanos;
@@ -38,6 +41,7 @@ final class BrokerSessions {
     long probeAfterNanos;
     boolean suspected;
     boolean probing;
+    boolean hasEnded;
     int refusals;
 
     Session(BrokerImage broker) {
@@ -136,6 +140,7 @@ final class BrokerSessions {
     session.endsAtNanos = nowNanos + sessionNanos;
     session.probeAfterNanos = nowNanos + overdueNanos;
     session.suspected = false;
+    session.hasEnded = false;
     session.refusals = 0;
   }
 
@@ -166,6 +171,7 @@ final class BrokerSessions {
     for (Session session : sessions.values()) {
       if (session.refusals >= REFUSALS || session.endsAtNanos - nowNanos <= 0) {
         expired.add(session.broker);
+        onEnded(session);
       } else if (!session.probing
           && (session.suspected || session.probeAfterNanos - nowNanos <= 0)) {
         session.probing = true;
@@ -173,5 +179,17 @@ final class BrokerSessions {
       }
     }
     return new Due(expired, probe);
+  }
+
+  private void onEnded(Session session) {
+    if (!session.hasEnded) {
+      LOG.info(
+          "fencing a node, as {}: nodeId={}",
+          session.refusals >= REFUSALS
+              ? "its port refuses connections"
+              : "it sent no heartbeat for " + sessionNanos / 1_000_000 + " ms",
+          session.broker.id());
+    }
+    session.hasEnded = true;
   }
 }

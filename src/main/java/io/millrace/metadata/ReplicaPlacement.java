@@ -91,7 +91,13 @@ final class ReplicaPlacement {
    * replicas.
    */
   static Optional<NodeId> another(ClusterImage image, BrokerLoad load, List<NodeId> present) {
-    Set<String> racks = racks(image, present);
+    // The rack of a replica that is leaving is free for its successor.
+    Set<String> racks =
+        racks(
+            image,
+            present.stream()
+                .filter(node -> image.broker(node).filter(BrokerImage::draining).isEmpty())
+                .toList());
     return candidates(image).stream()
         .filter(node -> !present.contains(node))
         .min(

@@ -7,6 +7,7 @@ import io.millrace.client.ClusterDetails.NodeDetails;
 import io.millrace.client.ClusterProblems.ProblemDetails;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClusterCommandTest {
@@ -110,5 +111,25 @@ class ClusterCommandTest {
     assertThat(new ClusterHealth(cluster, List.of()).faults())
         .containsExactly("No controller is known.");
     assertThat(ClusterCommand.lines(cluster)).contains("nodes: 1, state unknown");
+  }
+
+  @Test
+  void shouldWaitForALearnerUnlessItIsTheSecondOfTwoNodes() {
+    assertThat(withLearner(false, false).faults()).isEmpty();
+    assertThat(withLearner(false, false, true).faults()).isEmpty();
+    assertThat(ClusterCommand.lines(withLearner(false, false).cluster()))
+        .anyMatch(line -> line.contains("two nodes have one voter"));
+    assertThat(withLearner(false, false, false).faults()).hasSize(1);
+    assertThat(withLearner(true, false, false).faults()).hasSize(1);
+  }
+
+  /** Nodes from 1 on, of which the first votes and the second learns. */
+  private static ClusterHealth withLearner(boolean... draining) {
+    List<NodeDetails> nodes =
+        IntStream.range(0, draining.length)
+            .mapToObj(i -> new NodeDetails(i + 1, false, draining[i], "", Map.of(), 0, 0, 0))
+            .toList();
+    return new ClusterHealth(
+        new ClusterDetails("abc", 1, 1, List.of(1), List.of(2), 0, 0, 0, 0, nodes), List.of());
   }
 }

@@ -11,10 +11,12 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.StoredSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.testing.LogLines;
 import io.millrace.testing.TestImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EventLogTest {
@@ -98,5 +100,79 @@ class EventLogTest {
     // then
     assertThat(log.newest(2_000)).hasSize(1_000);
     assertThat(log.newest(1).get(0).text()).isEqualTo("g: member m1199 joined");
+  }
+
+  @Test
+  void shouldLogAFailoverOfManyPartitionsInFewLines() {
+    try (LogLines lines = new LogLines(StateChangeLog.class)) {
+      // given
+      log.onImage(withInSync(1, TWO, ONE));
+
+      // when
+      log.onImage(withInSync(2, ONE).withBroker(TestImage.broker(TWO, 1, true)));
+      log.onImage(withInSync(3, ONE, TWO));
+      log.onImage(withInSync(4, ONE));
+
+      // then
+      assertThat(lines.all())
+          .map(line -> line.replaceFirst(" count=500 partitions=t-0,.*,t-19,[.]{3}$", " ..."))
+          .containsExactly(
+              "node is fenced: nodeId=2",
+              "leader changed, as the former one is fenced: from=2 to=1 ...",
+              "replica left the in-sync replicas, as it is fenced: nodeId=2 inSync=1 ...",
+              "node is unfenced: nodeId=2",
+              "replica joined the in-sync replicas: nodeId=2 inSync=2 ...",
+              "replica left the in-sync replicas, as it lags or cannot use its log: nodeId=2 inSync=1 ...");
+    }
+  }
+
+  @Test
+  void shouldLogSettingsAndDeletions() {
+    try (LogLines lines = new LogLines(StateChangeLog.class)) {
+      // given
+      TopicId id = new TopicId(1, 1);
+      ClusterImage last = withInSync(3, ONE).withoutTopic(id);
+      image(1, false, Map.of());
+
+      // when
+      image(2, false, Map.of("retention.ms", "7"));
+      log.onImage(
+          last.withStoredSettings(
+              last.storedSettings().with(Optional.empty(), Map.of("later", "a\nb"))));
+
+      // then
+      assertThat(lines.all())
+          .containsExactly(
+              "setting changed: topic=t name=retention.ms from=default to=7",
+              "setting changed: scope=cluster name=later from=default to=a?b",
+              "topic is deleted: topic=t topicId=" + id + " partitions=1");
+    }
+  }
+
+  /** An image with 500 partitions, led by the first of these nodes. */
+  private static ClusterImage withInSync(int version, NodeId... inSync) {
+    List<PartitionImage> partitions =
+        IntStream.range(0, 500)
+            .mapToObj(
+                i ->
+                    new PartitionImage(
+                        i,
+                        Optional.of(inSync[0]),
+                        version,
+                        version,
+                        List.of(TWO, ONE),
+                        List.of(inSync)))
+            .toList();
+    return TestImage.of(
+        version,
+        "c",
+        List.of(TestImage.broker(ONE, 1, false), TestImage.broker(TWO, 1, false)),
+        List.of(
+            new TopicImage(
+                new TopicId(1, 1),
+                new TopicName("t"),
+                partitions,
+                TopicSettings.of(Map.of()),
+                false)));
   }
 }

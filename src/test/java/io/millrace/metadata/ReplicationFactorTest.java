@@ -129,6 +129,17 @@ class ReplicationFactorTest {
     assertThat(cluster.replicas()).containsExactly(2, 1, 3);
   }
 
+  @Test
+  void shouldMissAReplicaThatIsBeingAddedOnlyWhileTooFewAreInSync() {
+    cluster.start(1, 2, 3, 4).topic(1, 2, 3).drain(3, true).maintain();
+    assertThat(rules.partition().addingReplicas()).hasSize(1);
+    assertThat(cluster.underReplicated()).isZero();
+
+    cluster.inSync(1, 2);
+
+    assertThat(cluster.underReplicated()).isOne();
+  }
+
   private void create(TopicName name, int partitions, int factor) {
     rules.take(rules.controller.createTopic(name, partitions, factor, Map.of(), false));
   }

@@ -2,6 +2,8 @@ package io.millrace.model.image;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -64,8 +66,20 @@ public record ReplicationSummary(int offline, int underReplicated, Map<NodeId, N
 
   /** Whether a replica is missing or not in sync. */
   public static boolean isUnderReplicated(TopicImage topic, PartitionImage partition) {
-    return topic.missingReplicas(partition) > 0
-        || !partition.inSyncReplicas().containsAll(partition.replicas());
+    return topic.missingReplicas(partition) > 0 || !lagging(topic, partition).isEmpty();
+  }
+
+  /**
+   * The replicas that should be in sync and are not. One that is being added counts only while
+   * fewer than the topic's factor are in sync.
+   */
+  public static List<NodeId> lagging(TopicImage topic, PartitionImage partition) {
+    List<NodeId> lagging = new ArrayList<>(partition.replicas());
+    lagging.removeAll(partition.inSyncReplicas());
+    if (partition.inSyncReplicas().size() >= topic.replicationFactor()) {
+      lagging.removeAll(partition.addingReplicas());
+    }
+    return lagging;
   }
 
   /**
