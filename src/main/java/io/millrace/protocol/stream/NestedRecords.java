@@ -26,6 +26,7 @@ import io.millrace.protocol.stream.message.QueuePartitionEntry;
 import io.millrace.protocol.stream.message.QueueRunEntry;
 import io.millrace.protocol.stream.message.QuotaEntry;
 import io.millrace.protocol.stream.message.RefusedRange;
+import io.millrace.protocol.stream.message.RestoredRange;
 import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -50,6 +51,7 @@ final class NestedRecords {
   private static final Map<String, Supplier<SpecificRecordBase>> CONSTRUCTORS =
       List.<Supplier<SpecificRecordBase>>of(
               AcknowledgeItem::new,
+              RestoredRange::new,
               AclEntry::new,
               AcquiredRange::new,
               BlockedPartition::new,
