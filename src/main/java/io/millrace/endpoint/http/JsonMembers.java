@@ -63,7 +63,7 @@ final class JsonMembers {
 
   /** An array of strings; empty if it is missing. */
   List<String> optionalList(String name) {
-    return left.containsKey(name) ? list(name) : List.of();
+    return has(name) ? list(name) : List.of();
   }
 
   /** An array of strings. */

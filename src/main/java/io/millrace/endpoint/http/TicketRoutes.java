@@ -79,7 +79,7 @@ final class TicketRoutes implements HttpRoutes {
             body.list("operations").stream()
                 .map(TicketRoutes::operation)
                 .collect(Collectors.toSet()),
-            Set.copyOf(body.optionalList("keyPrefixes")),
+            body.has("keyPrefixes") ? keyPrefixes(body.list("keyPrefixes")) : Set.of(),
             body.has("where") ? condition(body.text("where", "")) : "");
     int seconds = body.integer("seconds", MAX_SECONDS);
     String label = body.text("label", "");
@@ -109,6 +109,16 @@ final class TicketRoutes implements HttpRoutes {
           ErrorCode.INVALID_REQUEST, "where is empty; leave it out to allow all records");
     }
     return where;
+  }
+
+  /** An empty list or prefix is refused for the same reason as a blank condition. */
+  private static Set<String> keyPrefixes(List<String> prefixes) {
+    if (prefixes.isEmpty() || prefixes.contains("")) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "keyPrefixes is empty or has an empty prefix; leave it out to allow all records");
+    }
+    return Set.copyOf(prefixes);
   }
 
   private static String topic(String pattern) {

@@ -95,6 +95,22 @@ class HttpAuthenticationIT {
     assertThat(read.getString("nextOffset")).isEqualTo("3");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"[]", "['']", "['ann/','']", "null"})
+  void shouldRefuseKeyPrefixesThatLimitNothing(String prefixes) {
+    // given
+    server.users.set("ann", "secret");
+    String wish = "{'topics':['t'],'operations':['read'],'keyPrefixes':" + prefixes + "}";
+
+    // when
+    HttpResponse<String> answer =
+        server.send("POST", "/v1/tickets", wish.replace('\'', '"'), "Authorization", basic("ann:secret"), "Content-Type", "application/json");
+
+    // then
+    assertThat(answer.statusCode()).isEqualTo(400);
+    assertThat(answer.body()).contains("keyPrefixes");
+  }
+
   @Test
   void shouldRefuseTicketsForTopicsThatCannotBe() {
     // given
