@@ -43,6 +43,24 @@ const at = (nextOffset, more) => ({ positions: [{ ...place, nextOffset, ...more 
 const record = (offset) => ({ ...place, records: [{ offset, timestampMs: '0' }], nextOffset: offset + 1, creditRecords: '1', creditBytes: '1' });
 const offsetOf = async (next) => (await next).value.offset;
 
+{ // Content is sent in each of its forms, and only null deletes.
+  const { client, sent } = await scripted();
+  const headers = [{ name: 'h', valueBase64: '/w==' }];
+  const closed = assert.rejects(client.send('t', [{ keyJson: 7, valueJson: { cents: 14 } }, { keyBase64: 'AA==', valueBase64: 'AQ==', headers }, { key: 'k', value: null }]));
+  await turn();
+  assert.deepEqual(sent('produceRecords')[0].records, [
+    { key: '7', value: '{"cents":14}', headers: [] },
+    { keyBase64: 'AA==', valueBase64: 'AQ==', headers },
+    { key: 'k', value: null, headers: [] },
+  ]);
+  for (const bad of [{}, { value: undefined }, { Value: 'v' }, { valueJson: () => 1 }, { valueBase64: null }, { valueBase64: '%' }, { value: null, valueJson: 1 }]) {
+    await assert.rejects(client.send('t', [{ key: 'k', ...bad }]), TypeError);
+    await assert.rejects(client.sendTransaction({ t: [{ key: 'k', ...bad }] }), TypeError);
+  }
+  client.close();
+  await closed;
+}
+
 { // Progress waits behind records, uses no credit, and is where the stream resumes.
   const { client, sent, tell, cut } = await scripted();
   const reader = client.subscribe({ topics: ['t'], where: 'value > 1', select: ['a', 'b.c'] });

@@ -33,6 +33,9 @@ export interface NewRecord {
   timestampMs?: bigint | number;
 }
 
+/** A record whose key or value may be given as JSON or in base64, as over HTTP. Only value: null deletes a key. */
+export type RecordToSend = Omit<NewRecord, 'value'> & { keyJson?: unknown; keyBase64?: string } & ({ value: Bytes } | { valueJson: unknown } | { valueBase64: string });
+
 /** Records that will not come, such as those that retention has deleted. */
 export interface Gap {
   topic: string;
@@ -193,10 +196,10 @@ export class Millrace {
    * UNKNOWN_OUTCOME: the records may have been written. With a condition all are written or none, and a conflict is the error
    * APPEND_CONDITION_FAILED.
    */
-  send(topic: string, records: NewRecord[], condition?: Condition): Promise<{ partition: number; offset: bigint }[]>;
+  send(topic: string, records: RecordToSend[], condition?: Condition): Promise<{ partition: number; offset: bigint }[]>;
 
   /** Writes records so that readers see all or none of them, and exactly once: a lost connection only delays it. */
-  sendTransaction(recordsByTopic: Record<string, NewRecord[]>): Promise<void>;
+  sendTransaction(recordsByTopic: Record<string, RecordToSend[]>): Promise<void>;
 
   close(): void;
 }

@@ -72,10 +72,38 @@ function write(name, value) {
   return { [name]: value ?? null };
 }
 
-function toPlainRecord({ key, value, headers = [], partition, timestampMs }) {
+/** @type {(fields: Record<string, any>, name: string) => string[]} */
+const formsOf = (fields, name) => [name, `${name}Json`, `${name}Base64`].filter((form) => fields[form] !== undefined);
+
+/**
+ * A key or value as the server takes it, from whichever of its three forms is given.
+ * @type {(fields: Record<string, any>, name: string) => object}
+ */
+function content(fields, name) {
+  const [form = name, other] = formsOf(fields, name);
+  if (other) throw new TypeError(`a record has both ${form} and ${other}, expected one of them`);
+  if (form === name) return write(name, fields[name]);
+  if (form === `${name}Json`) {
+    const json = toJson(fields[form]);
+    if (json === undefined) throw new TypeError(`a record's ${form} cannot be written as JSON`);
+    return write(name, json);
+  }
+  if (!TEXT.fits(fields[form])) throw new TypeError(`a record's ${form} must be a string`);
+  try {
+    return { [form]: btoa(atob(fields[form])) };
+  } catch (cause) {
+    throw new TypeError(`a record's ${form} is not base64`, { cause });
+  }
+}
+
+function toPlainRecord(record) {
+  const { headers = [], partition, timestampMs } = record;
   check({ partition, timestampMs }, OF_RECORDS);
-  const named = headers.map((header) => ({ name: header.name, ...write('value', header.value) }));
-  return { ...write('key', key), ...write('value', value), headers: named, partition, timestampMs };
+  if (!formsOf(record, 'value').length) {
+    throw new TypeError(`the record {${Object.keys(record).join(', ')}} has no value, valueJson or valueBase64; value: null deletes its key`);
+  }
+  const named = headers.map((header) => ({ name: header.name, ...content(header, 'value') }));
+  return { ...content(record, 'key'), ...content(record, 'value'), headers: named, partition, timestampMs };
 }
 
 function toRecord(position, fields) {
