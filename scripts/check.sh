@@ -88,6 +88,11 @@ analyse() {
   maven --quiet compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
 }
 
+# client_artifacts: builds the jars of the Java client and the test broker, with their Javadoc, from the compiled classes.
+client_artifacts() {
+  maven --quiet -Pquick,client,test-broker antrun:run@client antrun:run@test-broker && echo 'ok      the Java client and the test broker'
+}
+
 # fuzz: runs the fuzzers, without sharing a file with the tests that run meanwhile.
 fuzz() {
   local search=()
@@ -131,6 +136,7 @@ if [[ -f target/millrace.jar ]]; then
   # From here on the steps mostly wait.
   start fuzz 19 fuzz
   start programs 19 scripts/check/compile-programs.sh
+  start artifacts 19 client_artifacts
   start releases 19 newer_releases
 
   step 'The jar as a process'
@@ -151,6 +157,9 @@ if [[ -f target/millrace.jar ]]; then
 
   step 'Java programs in scripts/'
   show programs
+
+  step 'Artifacts for applications'
+  show artifacts
 
   step 'Fuzzers'
   show_fuzzers || result=1

@@ -41,7 +41,7 @@ public final class QueueWorkerSettings {
   /**
    * Parses and checks the settings of a {@link QueueWorker}.
    *
-   * @throws StreamException INVALID_CONFIG for an unknown name, a value out of range, or settings
+   * @throws io.millrace.model.StreamException INVALID_CONFIG for an unknown name, a value out of range, or settings
    *     that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {

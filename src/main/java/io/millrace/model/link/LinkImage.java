@@ -52,7 +52,7 @@ public record LinkImage(
   /**
    * The name here of one of the source's topics.
    *
-   * @throws StreamException INVALID_TOPIC if the prefix makes it too long
+   * @throws io.millrace.model.StreamException INVALID_TOPIC if the prefix makes it too long
    */
   public TopicName mirrorName(TopicName source) {
     return source.equals(InternalTopics.SCHEMAS)
