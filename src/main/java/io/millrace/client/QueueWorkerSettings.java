@@ -41,8 +41,8 @@ public final class QueueWorkerSettings {
   /**
    * Parses and checks the settings of a {@link QueueWorker}.
    *
-   * @throws io.millrace.model.StreamException INVALID_CONFIG for an unknown name, a value out of range, or settings
-   *     that contradict each other
+   * @throws io.millrace.model.StreamException INVALID_CONFIG for an unknown name, a value out of
+   *     range, or settings that contradict each other
    */
   public static SettingValues of(Map<String, String> given) {
     SettingValues values = ClientSettings.checked(SettingValues.of(ALL, given));

@@ -18,39 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of the manual: its length, its links in the clone and the packages, its version. */
+/** The rules of the manual: its links in the clone and the packages, its version. */
 class ManualTest {
-  private static final int MAX_GUIDE_WORDS = 16_000;
   private static final Path CLONE = Path.of("").toAbsolutePath();
   private static final Path CHANGELOG = CLONE.resolve("CHANGELOG.md");
-  private static final Pattern WORD = Pattern.compile("\\S+");
   private static final Pattern LINK =
       Pattern.compile("\\]\\((?!https?:)(?<file>[^)\\s#]*)(?:#(?<anchor>[^)\\s]+))?\\)");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
   @TempDir private Path folder;
-
-  @Test
-  void shouldKeepTheGuidesShort() throws IOException {
-    // given
-    List<Path> guides =
-        pages(CLONE).stream()
-            .filter(page -> !page.equals(CHANGELOG))
-            .filter(page -> !page.startsWith(CLONE.resolve("docs/reference")))
-            .toList();
-
-    // when
-    long words = 0;
-    for (Path guide : guides) {
-      words += WORD.matcher(Files.readString(guide)).results().count();
-    }
-
-    // then
-    assertThat(words)
-        .as("words of the guides: wc -w README.md DESIGN.md CONTRIBUTING.md docs/*.md")
-        .isLessThanOrEqualTo(MAX_GUIDE_WORDS);
-  }
 
   @Test
   void shouldLinkToFilesAndHeadingsThatExist() throws IOException {

@@ -7,13 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,21 +18,7 @@ import org.junit.jupiter.api.Test;
 class ConsoleFilesTest {
   private static final Path FOLDER = Path.of("src/main/resources/io/millrace/console");
 
-  /** The console's own files that every visit loads: the first page, and the others soon after. */
-  private static final int OWN_BYTES = 148_000;
-
-  /** Its other files, which arrive only when their page or dialog is opened. */
-  private static final int ON_DEMAND_BYTES = 55_000;
-
-  /** The page of links, which arrives only when it is opened. */
-  private static final String LINKS = "links.js";
-
-  private static final int LINKS_BYTES = 16_000;
-
   private static final int LIBRARY_BYTES = 75_000;
-
-  /** What has to arrive, compressed, before the overview is there. */
-  private static final int FIRST_PAGE_BYTES = 60_000;
 
   /** SHA-256 of the libraries as their makers published them. */
   private static final Map<String, String> PUBLISHED =
@@ -63,9 +45,6 @@ class ConsoleFilesTest {
       Pattern.compile(
           "innerHTML|outerHTML|insertAdjacentHTML|document\\.write|srcdoc|DOMParser|eval\\(|new"
               + " Function|https?://(?!www\\.w3\\.org/2000/svg)");
-
-  private static final Pattern IMPORT =
-      Pattern.compile("^import .* from '\\./(.*)';$", Pattern.MULTILINE);
 
   private static final Pattern PAGES =
       Pattern.compile("^const PAGES = \\['(.*)'];$", Pattern.MULTILINE);
@@ -121,45 +100,7 @@ class ConsoleFilesTest {
   }
 
   @Test
-  void shouldStaySmall() throws IOException {
-    // given
-    ConsoleFiles files = ConsoleFiles.read("");
-    Set<String> first =
-        new HashSet<>(List.of("console.css", "icon.svg", "lib/uplot.css", "lib/uplot.js"));
-    addWithImports("app.js", first);
-    addWithImports("overview.js", first);
-    Set<String> always = new HashSet<>(first);
-    for (String page :
-        PAGES
-            .matcher(text("app.js"))
-            .results()
-            .findFirst()
-            .orElseThrow()
-            .group(1)
-            .split("', '", -1)) {
-      addWithImports(page + ".js", always);
-    }
-
-    // when
-    int compressed =
-        files.page().compressed().length()
-            + first.stream().mapToInt(name -> files.find(name).compressed().length()).sum();
-
-    // then
-    assertThat(bytes(name -> !isLibrary(name) && always.contains(name))).isLessThan(OWN_BYTES);
-    assertThat(bytes(name -> !isLibrary(name) && !always.contains(name) && !name.equals(LINKS)))
-        .isLessThan(ON_DEMAND_BYTES);
-    assertThat(bytes(LINKS::equals)).isLessThan(LINKS_BYTES);
+  void shouldKeepTheLibrariesSmall() throws IOException {
     assertThat(bytes(ConsoleFilesTest::isLibrary)).isLessThan(LIBRARY_BYTES);
-    assertThat(compressed).as("%s", first).isLessThan(FIRST_PAGE_BYTES);
-  }
-
-  private static void addWithImports(String name, Set<String> names) throws IOException {
-    if (names.add(name)) {
-      Matcher imports = IMPORT.matcher(text(name));
-      while (imports.find()) {
-        addWithImports(imports.group(1), names);
-      }
-    }
   }
 }

@@ -104,7 +104,14 @@ class HttpAuthenticationIT {
 
     // when
     HttpResponse<String> answer =
-        server.send("POST", "/v1/tickets", wish.replace('\'', '"'), "Authorization", basic("ann:secret"), "Content-Type", "application/json");
+        server.send(
+            "POST",
+            "/v1/tickets",
+            wish.replace('\'', '"'),
+            "Authorization",
+            basic("ann:secret"),
+            "Content-Type",
+            "application/json");
 
     // then
     assertThat(answer.statusCode()).isEqualTo(400);
