@@ -102,6 +102,11 @@ public interface PartitionLog {
    */
   ReadOutcome readForReplica(long offset, int maxBytes);
 
+  /** Reads as for a replica, and checks the stored bytes even of batches that were just written. */
+  default ReadOutcome verify(long offset, int maxBytes) {
+    return readForReplica(offset, maxBytes);
+  }
+
   /**
    * Starts an fsync of everything written so far; pass its result to {@link #flushed}, an exception
    * to {@link #failed}.

@@ -49,7 +49,7 @@ final class LogReader {
     }
   }
 
-  private ReadOutcome cold(long offset, int maxBytes, long limit, boolean skipEmpty) {
+  ReadOutcome cold(long offset, int maxBytes, long limit, boolean skipEmpty) {
     int first = state.segments().indexOf(offset);
     AbortedLookup aborted = skipEmpty ? state.aborted().transactions() : AbortedLookup.NONE;
     List<SegmentView> views = new ArrayList<>();

@@ -185,6 +185,16 @@ public final class SegmentedLog implements PartitionLog {
     return read(offset, maxBytes, firstOffset(), Long.MAX_VALUE, false);
   }
 
+  @Override
+  public ReadOutcome verify(long offset, int maxBytes) {
+    ReadOutcome outcome = readForReplica(offset, maxBytes);
+    if (outcome instanceof ReadOutcome.Batches hot) {
+      hot.slice().release();
+      return reader.cold(offset, maxBytes, state.endOffset(), false);
+    }
+    return outcome;
+  }
+
   private ReadOutcome read(
       long offset, int maxBytes, long lowestOffset, long limitOffsetExclusive, boolean skipEmpty) {
     Optional<String> failure = state.health().failure();
