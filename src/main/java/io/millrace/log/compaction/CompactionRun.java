@@ -1,5 +1,7 @@
 package io.millrace.log.compaction;
 
+import java.util.ArrayList;
+import io.millrace.log.segment.CompactedSegment;
 import io.millrace.log.LogTask;
 import io.millrace.log.segment.ClosedSegment;
 import io.millrace.log.segment.CompactableLog;
@@ -36,6 +38,7 @@ final class CompactionRun {
   private final long nowMs;
   private final long[] rememberedBatches;
   private final long decompressionBytes;
+private final List<CompactedSegment> written = new ArrayList<>();
   private @Nullable ArrayDeque<List<ClosedSegment>> groups;
   private @Nullable BatchCleaner cleaner;
   private @Nullable SegmentGroupCleaner cleaning;
@@ -121,7 +124,8 @@ final class CompactionRun {
       return counted(() -> current.advance(stepBytes));
     }
     cleaning = null;
-    if (!current.isChanged()) {
+    written.add(current.writer().describe());
+if (!current.isChanged()) {
       return () -> {
         current.discard();
         return () -> {};
@@ -169,7 +173,7 @@ final class CompactionRun {
     }
     saved = true;
     long horizon = cleaner == null ? CompactionCheckpoint.NEVER : cleaner.nextHorizonMs();
-    LogTask<?> save = log.saveProgress(new CompactionCheckpoint(keys.endOffset(), horizon));
+    LogTask<?> save = log.saveProgress(log.progress().after(keys.endOffset(), horizon, written));
     return () -> {
       save.run();
       return () -> {};

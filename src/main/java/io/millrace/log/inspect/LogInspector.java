@@ -1,5 +1,7 @@
 package io.millrace.log.inspect;
 
+import io.millrace.log.segment.CompactedSegment;
+import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.CheckpointFile;
@@ -130,6 +132,9 @@ public final class LogInspector {
       } else {
         stateFile(file, name, sink);
       }
+    }
+    for (LogSurvey.Gap older : CompactedSegment.findOlderCopies(disk, path, false)) {
+      sink.accept(new Entry.Damage(SegmentFiles.log(path, older.fromOffset()), -1, older.what()));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import java.util.Comparator;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.TransientDiskException;
@@ -123,7 +124,8 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
         }
       }
       addGap(end, Math.max(recoveryPoint, endBySnapshots(files)), cause);
-      return new LogSurvey(first, end, lastEpoch, List.copyOf(gaps));
+      CompactedSegment.findOlderCopies(disk, directory, files, true).forEach(this::addOlderCopy);
+return new LogSurvey(first, end, lastEpoch, List.copyOf(gaps));
     }
 
     /** The epochs follow retention, so they excuse a checkpoint that is an older copy. */
@@ -157,6 +159,13 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
         addGap(end, base, cause);
       }
       return true;
+    }
+
+    /** An older copy is lost as a whole, so it replaces the gaps within it. */
+    private void addOlderCopy(Gap older) {
+      gaps.removeIf(gap -> gap.fromOffset() >= older.fromOffset() && gap.toOffsetExclusive() <= older.toOffsetExclusive());
+      addGap(older.fromOffset(), older.toOffsetExclusive(), older.what());
+      gaps.sort(Comparator.comparingLong(Gap::fromOffset));
     }
 
     private void addGap(long from, long to, String what) {

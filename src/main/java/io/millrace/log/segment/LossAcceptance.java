@@ -18,7 +18,7 @@ import java.util.Map;
 
 /**
  * The mending of a closed log whose loss an operator has accepted. Every batch is checked. From the
- * first damaged one on, the rest of a segment is cut off and kept. Each gap is filled with an empty
+ * first damaged one on, the rest of a segment is cut off and kept. So is all of a segment that is older than its compaction. Each gap is filled with an empty
  * batch, as compaction leaves them, so that all records keep their offsets and none is given twice.
  * Transactions that are open where a gap begins are aborted in it, since their outcome may be gone.
  *
@@ -56,8 +56,10 @@ public final class LossAcceptance {
     List<Segment> segments = files.segments(disk, directory);
     stored = LogOpening.readEpochs(disk, directory, files, segments).orElse(EpochTable.EMPTY);
     end = Math.min(startOffset, segments.isEmpty() ? startOffset : segments.get(0).baseOffset());
+    List<LogSurvey.Gap> older = CompactedSegment.findOlderCopies(disk, directory, files, true);
     for (Segment segment : segments) {
-      if (segment.baseOffset() < end) {
+      long base = segment.baseOffset();
+      if (base < end || older.stream().anyMatch(gap -> base >= gap.fromOffset() && base < gap.toOffsetExclusive())) {
         cutAt(segment, new BatchPosition(segment.baseOffset(), 0));
       } else {
         fillTo(segment.baseOffset(), stored.at(end));

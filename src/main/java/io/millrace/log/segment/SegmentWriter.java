@@ -33,6 +33,7 @@ public final class SegmentWriter implements Closeable {
   private int writtenBytes;
   private int bytesSinceEntry;
   private long nextOffset;
+private long records;
   private long newestTimestampMs = Segment.NO_TIMESTAMP;
   private boolean closed;
 
@@ -64,6 +65,11 @@ public final class SegmentWriter implements Closeable {
     return writtenBytes + buffer.position();
   }
 
+  /** The segment as far as it is written. */
+  public CompactedSegment describe() {
+    return new CompactedSegment(baseOffset, nextOffset, sizeBytes(), records);
+  }
+
   /** Appends a batch with a final header. */
   public void append(ByteBuffer source, int at, int sizeBytes) throws IOException {
     long base = BatchHeader.baseOffset(source, at);
@@ -84,6 +90,7 @@ public final class SegmentWriter implements Closeable {
       buffer.put(batch);
     }
     nextOffset = BatchHeader.nextOffset(source, at);
+records += CompactedSegment.recordsIn(source, at);
     newestTimestampMs = Math.max(newestTimestampMs, BatchHeader.maxTimestampMs(source, at));
     if (position > 0 && bytesSinceEntry > indexIntervalBytes) {
       offsets.append(base, position);
