@@ -1,10 +1,10 @@
 package io.millrace.client;
 
-import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.Position;
+import io.millrace.record.BatchFault;
 import io.vertx.core.Handler;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -27,6 +27,7 @@ final class ConsumerDelivery {
   private final ConsumerHandlers handlers;
   private final CreditWindow credit;
   private final Runnable topUp;
+  private final Handler<StreamException> whenUnreadable;
   private final ArrayDeque<ConsumerEvent> queue = new ArrayDeque<>();
   private final ConsumerPositions delivered = new ConsumerPositions();
   private RecordChunk.@Nullable Records records; // Of the chunk at the head of the queue.
@@ -36,8 +37,15 @@ final class ConsumerDelivery {
 
   /**
    * @param topUp grants the broker {@link #moreCredit}
+   * @param whenUnreadable ends the subscription and drops its chunks, so that no position passes
+   *     records that only this client cannot read
    */
-  ConsumerDelivery(SettingValues settings, EventLoop loop, Runnable topUp) {
+  ConsumerDelivery(
+      SettingValues settings,
+      EventLoop loop,
+      Runnable topUp,
+      Handler<StreamException> whenUnreadable) {
+    this.whenUnreadable = whenUnreadable;
     this.loop = loop;
     this.handlers = new ConsumerHandlers(loop);
     this.topUp = topUp;
@@ -130,6 +138,12 @@ final class ConsumerDelivery {
       if (demand <= 0) {
         return false;
       }
+      try {
+        chunk.requireCodecs(); // The position moves before the handler reads the records.
+      } catch (StreamException e) {
+        whenUnreadable.handle(e);
+        return true;
+      }
       take(chunk.recordCountBound());
       finish(chunk);
       handlers.deliver(chunk);
@@ -156,9 +170,7 @@ final class ConsumerDelivery {
         handlers.deliver(record);
       }
     } catch (StreamException e) {
-      onFailure(e);
-      finish(chunk);
-      onEvent(new StreamEnd("a chunk cannot be read: " + chunk));
+      whenUnreadable.handle(e);
       return true;
     }
     // If the handler sought elsewhere, another chunk may be at the head already.
@@ -174,7 +186,7 @@ final class ConsumerDelivery {
       try {
         return iterator.hasNext();
       } catch (StreamException e) {
-        if (e.code() != ErrorCode.CORRUPT_MESSAGE) {
+        if (BatchFault.of(e) != BatchFault.DAMAGED) {
           throw e;
         }
         ConsumerPositions.Place reached = delivered.place(chunk.topicPartition());

@@ -61,7 +61,7 @@ final class ConsumerStream implements Connection.Listener {
     this.loop = loop;
     this.reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
     this.backoff = Backoff.ofRetries(settings, random);
-    this.delivery = new ConsumerDelivery(settings, loop, this::topUp);
+    this.delivery = new ConsumerDelivery(settings, loop, this::topUp, this::onUnreadable);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.reconnectTimeout =
         new ReconnectTimeout(
@@ -345,6 +345,21 @@ final class ConsumerStream implements Connection.Listener {
     } else {
       giveUp(failure);
     }
+  }
+
+  private void onUnreadable(StreamException failure) {
+    receiver.rewind();
+    if (wanted == null) {
+      delivery.onFailure(failure); // The end is already queued.
+      return;
+    }
+    if (group != null) {
+      group.leave();
+    }
+    if (phase != Phase.NONE) {
+      connection.send(new Unsubscribe(streamId));
+    }
+    giveUp(failure);
   }
 
   private void giveUp(StreamException failure) {

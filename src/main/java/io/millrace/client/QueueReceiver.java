@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.protocol.stream.message.AcquiredRange;
 import io.millrace.protocol.stream.message.QueueRecords;
+import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
@@ -41,7 +42,8 @@ final class QueueReceiver {
    *
    * @param whenUnreadable is told why records were released
    * @return its records; none while parts are still to come
-   * @throws StreamException MESSAGE_TOO_LARGE if the parts are together too large
+   * @throws StreamException MESSAGE_TOO_LARGE if the parts are together too large;
+   *     CODEC_UNAVAILABLE, since this worker would use up the attempts of all such records
    */
   List<QueueRecord> add(QueueRecords message, Consumer<StreamException> whenUnreadable) {
     ByteBuffer bytes = message.getBatches();
@@ -94,6 +96,7 @@ final class QueueReceiver {
         try {
           pick(batches, at);
         } catch (StreamException e) {
+          BatchFault.requireSkippable(e);
           dropBelow(BatchHeader.nextOffset(batches, at), e);
         }
       }

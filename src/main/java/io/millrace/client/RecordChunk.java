@@ -5,6 +5,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.protocol.stream.message.Position;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
@@ -121,6 +122,17 @@ public final class RecordChunk implements Iterable<ConsumerRecord>, ConsumerEven
     while (at < batches.limit()) {
       BatchHeader.requireValid(batches, at);
       at += BatchHeader.sizeBytes(batches, at);
+    }
+  }
+
+  /**
+   * Loads the codecs of its batches.
+   *
+   * @throws StreamException CODEC_UNAVAILABLE
+   */
+  void requireCodecs() {
+    for (int at = 0; at < batches.limit(); at += BatchHeader.sizeBytes(batches, at)) {
+      CompressionType.ofId(BatchHeader.compressionId(batches, at)).requireCodec();
     }
   }
 

@@ -4,6 +4,7 @@ import static io.millrace.diagnosis.Quantities.bytes;
 
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.model.KeyIndexStatus;
+import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The rule that finds this node's key indexes that are out of memory, or are being built. */
+/**
+ * The rule that finds this node's key indexes that are out of memory, incomplete or being built.
+ */
 public final class KeyIndexProblems implements ProblemSource {
   private final NodeId self;
   private final Supplier<Map<PartitionId, KeyIndexStatus>> statuses;
@@ -41,6 +44,8 @@ public final class KeyIndexProblems implements ProblemSource {
               boolean leads = image.partition(id).filter(each -> each.isLedBy(self)).isPresent();
               if (topic != null && status.state() == KeyIndexStatus.State.FULL) {
                 problems.add(full(topic.name(), id.partition(), status, leads));
+              } else if (topic != null && status.unreadBatch().isPresent()) {
+                problems.add(incomplete(topic.name(), id.partition(), status.unreadBatch().get()));
               } else if (topic != null
                   && leads
                   && status.state() == KeyIndexStatus.State.BUILDING) {
@@ -63,6 +68,21 @@ public final class KeyIndexProblems implements ProblemSource {
             new Evidence("key.index.memory.bytes", bytes(limitBytes))),
         "Raise the heap, of which indexes get a quarter by default, or turn off other topics'"
             + " indexes. After deleting keys, turn key.index.enable off and on again.",
+        "millrace topic describe " + topic,
+        List.of(Resource.topic(topic.value())));
+  }
+
+  private Problem incomplete(TopicName topic, int partition, UnreadBatch batch) {
+    return new Problem(
+        Problem.Kind.KEY_INDEX_INCOMPLETE,
+        subjects(topic, partition),
+        Problem.SINCE_SEEN,
+        "The key index of partition %s %s on node %s answers only for keys written from offset %s on."
+            .formatted(topic, partition, self, batch.nextOffset()),
+        "It cannot read a batch: " + batch.cause() + ".",
+        List.of(new Evidence("first offset of the batch", String.valueOf(batch.baseOffset()))),
+        "Let the codec load or raise decompression.max.bytes, and restart the node. If the batch is"
+            + " damaged, write the keys again and delete the records up to its end.",
         "millrace topic describe " + topic,
         List.of(Resource.topic(topic.value())));
   }

@@ -11,6 +11,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
+import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * a truncation below its end offset. If it cannot grow, it releases its memory until there is
  * clearly more, or until the records that filled it are deleted.
  *
- * <p>Invariant: it has all committed records below its end offset, and no others.
+ * <p>Invariant: it has all committed records below its end offset, and no others. If it could not
+ * read a batch, that holds only behind the batch, and it answers only for keys with a record there.
  *
  * <p>Threading: the partition's owner thread; the tasks that it returns run on a pool.
  */
@@ -53,6 +55,7 @@ public final class KeyIndex {
   private final PendingKeys pending;
   private final List<Lookup> waiting = new ArrayList<>();
   private State state = State.BUILDING;
+  private Optional<UnreadBatch> lastUnread = Optional.empty();
   private long endOffset;
   private long builtAtOffset;
   private long beganNanos;
@@ -100,6 +103,7 @@ public final class KeyIndex {
   /** Releases all memory; waiting lookups are told to retry. */
   private void drop(String cause) {
     table.clear();
+    lastUnread = Optional.empty();
     pending.restartAt(-1);
     isReadOutdated = isReading;
     refuseWaiting(cause);
@@ -147,7 +151,9 @@ public final class KeyIndex {
     endOffset = indexedEnd();
     long keysBefore = table.keys();
     boolean isSwept = table.removeBelow(log.startOffset());
-    if (table.keys() != keysBefore || state == State.BUILDING) {
+    boolean isUnreadDeleted = !lastUnread.equals(unreadBatch());
+    lastUnread = unreadBatch();
+    if (table.keys() != keysBefore || isUnreadDeleted || state == State.BUILDING) {
       onProgress();
     }
     return !isSwept || hasFailed;
@@ -198,6 +204,7 @@ public final class KeyIndex {
       }
     }
     endOffset = Math.max(endOffset, block.endOffset());
+    lastUnread = block.unreadBatch().or(this::unreadBatch);
     pending.onIndexed(endOffset);
     onProgress();
     answerWaiting();
@@ -252,7 +259,9 @@ public final class KeyIndex {
 
   private void report() {
     long unread = state == State.BUILDING ? builtAtOffset - endOffset : 0;
-    node.report(partition.id(), new KeyIndexStatus(state, table.keys(), droppedKeys, unread));
+    node.report(
+        partition.id(),
+        new KeyIndexStatus(state, table.keys(), droppedKeys, unread, unreadBatch()));
   }
 
   /** Called when a truncation of the log has ended. */
@@ -325,7 +334,12 @@ public final class KeyIndex {
   private KeyResult offsetsOf(long[] digests) {
     List<Long> offsets = new ArrayList<>(digests.length / 2);
     for (int at = 0; at < digests.length; at += 2) {
-      offsets.add(offsetOf(digests[at], digests[at + 1]));
+      long offset = offsetOf(digests[at], digests[at + 1]);
+      AppendOutcome.Refused doubt = doubt(offset);
+      if (doubt != null) {
+        return KeyResult.failed(doubt.error(), doubt.reason());
+      }
+      offsets.add(offset);
     }
     node.onLookups(offsets.size());
     return KeyResult.found(indexedEnd(), offsets);
@@ -334,6 +348,21 @@ public final class KeyIndex {
   private long offsetOf(long first, long second) {
     long offset = table.get(first, second);
     return offset < log.startOffset() ? KeyOffsets.ABSENT : offset;
+  }
+
+  private Optional<UnreadBatch> unreadBatch() {
+    return lastUnread.filter(batch -> batch.nextOffset() > log.startOffset());
+  }
+
+  /** The refusal if a key may have a later record than {@link #offsetOf} says; otherwise null. */
+  private AppendOutcome.@Nullable Refused doubt(long offset) {
+    UnreadBatch batch = unreadBatch().orElse(null);
+    return batch == null || offset >= batch.nextOffset()
+        ? null
+        : new AppendOutcome.Refused(
+            ErrorCode.KEY_INDEX_INCOMPLETE,
+            "the key may be in the batch at offset %s of %s, which the server cannot read: %s"
+                .formatted(batch.baseOffset(), partition.name(), batch.cause()));
   }
 
   /** Why the index answers nothing in its state; null if it does. */
@@ -389,9 +418,12 @@ public final class KeyIndex {
     pending.continueAt(log.endOffset());
     PendingKeys.Latest latest = pending.latest(digest[0], digest[1], indexedEnd);
     if (latest == null) {
-      return indexedEnd < pending.startOffset()
-          ? undecided("it has not read the records up to offset " + pending.startOffset())
-          : compare(expectedOffset, offsetOf(digest[0], digest[1]));
+      if (indexedEnd < pending.startOffset()) {
+        return undecided("it has not read the records up to offset " + pending.startOffset());
+      }
+      long indexed = offsetOf(digest[0], digest[1]);
+      AppendOutcome doubt = doubt(indexed);
+      return doubt == null ? compare(expectedOffset, indexed) : doubt;
     }
     long offset = latest.isTombstone() ? KeyOffsets.ABSENT : latest.offset();
     // A batch that follows an uncommitted record is lost if that one is.

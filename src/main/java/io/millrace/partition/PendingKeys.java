@@ -53,7 +53,8 @@ final class PendingKeys {
   /** Notes the keys of an appended batch. */
   void add(KeyBlock keys, boolean isTransactional, long baseOffset, long nextOffset) {
     skip(baseOffset, nextOffset);
-    boolean hasAll = keys.endOffset() == nextOffset && table.keys() < MAX_KEYS;
+    boolean hasAll =
+        keys.endOffset() == nextOffset && keys.unreadBatch().isEmpty() && table.keys() < MAX_KEYS;
     for (int i = 0; hasAll && i < keys.size(); i++) {
       int flags = (keys.isTombstone(i) ? TOMBSTONE : 0) | (isTransactional ? TRANSACTIONAL : 0);
       hasAll = table.put(keys.first(i), keys.second(i), keys.offset(i) << FLAG_BITS | flags);

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** The compression types of record batches; ids and framing are Kafka's. */
@@ -23,13 +22,13 @@ public enum CompressionType {
   private static final CompressionType[] BY_ID = values();
 
   /** The codecs by id, each with its default level. */
-  private static final List<Compression> CODECS =
+  private static final List<Codec> CODECS =
       List.of(
-          Compression.NONE,
-          Compression.gzip().build(),
-          Compression.snappy().build(),
-          Compression.lz4().build(),
-          Compression.zstd().build());
+          new Codec(Compression.NONE),
+          new Codec(Compression.gzip().build()),
+          new Codec(Compression.snappy().build()),
+          new Codec(Compression.lz4().build()),
+          new Codec(Compression.zstd().build()));
 
   private final int id;
 
@@ -72,16 +71,33 @@ public enum CompressionType {
         "compression type '" + name + "' is not one of none, gzip, snappy, lz4, zstd");
   }
 
+  /**
+   * Loads the codec, unless that has succeeded before.
+   *
+   * @throws StreamException CODEC_UNAVAILABLE
+   */
+  public void requireCodec() {
+    if (this != NONE) {
+      codec().requireLoaded();
+    }
+  }
+
+  Codec codec() {
+    return CODECS.get(id);
+  }
+
   /** A stream that compresses into {@code target}; closing it finishes the frame. */
   OutputStream compressTo(ByteBufferOutputStream target) {
-    return CODECS.get(id).wrapForOutput(target, BatchHeader.MAGIC);
+    requireCodec();
+    return codec().compressTo(target);
   }
 
   /**
    * A stream of the decompressed bytes. It first checks the memory that the frame's header asks
    * for, so that no codec allocates more than the budget.
    *
-   * @throws StreamException MESSAGE_TOO_LARGE if the frame asks for more than {@code budgetBytes}
+   * @throws StreamException MESSAGE_TOO_LARGE if the frame asks for more than {@code budgetBytes},
+   *     or CODEC_UNAVAILABLE
    * @throws IOException if the frame's header is invalid
    */
   InputStream decompress(ByteBuffer compressed, long budgetBytes) throws IOException {
@@ -90,7 +106,8 @@ public enum CompressionType {
     } else if (this == ZSTD) {
       ZstdFrame.requireWithin(compressed, budgetBytes);
     }
-    return CODECS.get(id).wrapForInput(compressed, BatchHeader.MAGIC, BufferSupplier.NO_CACHING);
+    requireCodec();
+    return codec().decompress(compressed);
   }
 
   @Override

@@ -66,7 +66,8 @@ public final class RecordReader implements AutoCloseable {
    *
    * @param decompressionBudgetBytes the largest size of the decompressed records of a batch; beyond
    *     it reading ends with MESSAGE_TOO_LARGE
-   * @throws StreamException CORRUPT_MESSAGE or UNSUPPORTED_COMPRESSION_TYPE
+   * @throws StreamException for a {@link BatchFault}: CORRUPT_MESSAGE,
+   *     UNSUPPORTED_COMPRESSION_TYPE, MESSAGE_TOO_LARGE or CODEC_UNAVAILABLE
    */
   public static RecordReader of(ByteBuffer buffer, int at, long decompressionBudgetBytes) {
     BatchHeader.requireWhole(buffer, at);

@@ -16,13 +16,20 @@ import org.jspecify.annotations.Nullable;
 final class RecordSource implements AutoCloseable {
   private static final int CHUNK_BYTES = 32 * 1024;
 
+  private final CompressionType type;
   private final long budgetBytes;
   private final @Nullable InputStream stream;
   private ByteBuffer chunk;
   private int limit;
   private long decompressedBytes;
 
-  private RecordSource(ByteBuffer chunk, int limit, @Nullable InputStream stream, long budget) {
+  private RecordSource(
+      CompressionType type,
+      ByteBuffer chunk,
+      int limit,
+      @Nullable InputStream stream,
+      long budget) {
+    this.type = type;
     this.chunk = chunk;
     this.limit = limit;
     this.stream = stream;
@@ -31,17 +38,17 @@ final class RecordSource implements AutoCloseable {
 
   /** The records of an uncompressed batch: the buffer itself up to {@code limit}. */
   static RecordSource plain(ByteBuffer buffer, int limit) {
-    return new RecordSource(buffer, limit, null, 0);
+    return new RecordSource(CompressionType.NONE, buffer, limit, null, 0);
   }
 
   static RecordSource compressed(CompressionType type, ByteBuffer bytes, long budgetBytes) {
     try {
       InputStream stream = type.decompress(bytes, budgetBytes);
-      return new RecordSource(ByteBuffer.allocate(CHUNK_BYTES), 0, stream, budgetBytes);
+      return new RecordSource(type, ByteBuffer.allocate(CHUNK_BYTES), 0, stream, budgetBytes);
     } catch (StreamException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      throw undecodable(e);
+      throw undecodable(type, e);
     }
   }
 
@@ -94,7 +101,7 @@ final class RecordSource implements AutoCloseable {
       read = from.read(chunk.array(), chunk.arrayOffset() + limit, chunk.capacity() - limit);
     } catch (IOException | RuntimeException e) {
       // The codecs report damaged data with a dozen kinds of unchecked exceptions.
-      throw undecodable(e);
+      throw undecodable(type, e);
     }
     decompressedBytes += Math.max(read, 0);
     if (decompressedBytes > budgetBytes) {
@@ -105,10 +112,16 @@ final class RecordSource implements AutoCloseable {
     return read;
   }
 
-  private static StreamException undecodable(Exception cause) {
+  /** Blames the batch only if its codec works on a sample. */
+  private static StreamException undecodable(CompressionType type, Exception cause) {
+    type.codec().requireWorking();
     Throwable root = cause;
     while (root.getCause() != null) {
       root = root.getCause(); // The codecs wrap the actual exception in one or two others.
+    }
+    if (root instanceof OutOfMemoryError) {
+      return new StreamException(
+          ErrorCode.CODEC_UNAVAILABLE, "the " + type + " codec is out of memory", cause);
     }
     return new StreamException(
         ErrorCode.CORRUPT_MESSAGE,
@@ -122,7 +135,7 @@ final class RecordSource implements AutoCloseable {
       try {
         stream.close();
       } catch (IOException | RuntimeException e) {
-        throw undecodable(e);
+        throw undecodable(type, e);
       }
     }
   }

@@ -89,11 +89,13 @@ public final class StoredRecords implements AutoCloseable {
    * Continues after the damaged batch.
    *
    * @return the first offset after it
+   * @throws StreamException CODEC_UNAVAILABLE if the batch only seemed damaged for that reason
    */
   public long skipDamaged() {
     if (damage == null) {
       throw new IllegalStateException("nothing is damaged");
     }
+    BatchFault.requireSkippable(damage);
     damage = null;
     endBatch();
     return nextOffset;

@@ -60,6 +60,7 @@ final class DataDirectoryStep implements StartStep {
       throw e;
     }
     partitions = StoredPartitions.check(directory, disk(), reserveBytes);
+    NativeCodecs.load(disk(), directory.path());
     LOG.info("data.dir={} previousStop={}", directory.path(), directory.previousStop());
   }
 

@@ -13,6 +13,7 @@ import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BrokenCodec;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerTest {
   private static final String TOPIC = "events";
@@ -392,5 +395,52 @@ class ConsumerTest {
     // then
     assertThat(events).containsExactly("a", "b", "caught up");
     assertThat(loop.reported()).hasSize(2);
+  }
+
+  private void sendCompressedAndPlain(Consumer consumer, ByteBuffer compressed) {
+    settled(consumer.subscribe(Subscription.topics(TOPIC)));
+    loop.runFor(100);
+    String id = ModelStreams.TOPIC_ID.toString();
+    long at = 0;
+    for (ByteBuffer batch : List.of(compressed, batch("later"))) {
+      BatchHeader.setBaseOffset(batch, 0, at);
+      long size = batch.remaining();
+      broker
+          .wire()
+          .toClient(new Records(1, TOPIC, id, 0, at, at + 1, 0, 1L, size, false, batch), 0);
+      at++;
+    }
+    loop.runFor(10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldEndBeforeABatchWhoseCodecDoesNotLoad(boolean takesChunks) {
+    // given
+    ByteBuffer compressed = BrokenCodec.batch("k=v");
+    Consumer consumer = consumer().handler(record -> events.add(record.valueText()));
+    consumer.chunkHandler(takesChunks ? chunk -> events.add("chunk") : null);
+
+    // when
+    BrokenCodec.during(() -> sendCompressedAndPlain(consumer, compressed));
+
+    // then
+    assertThat(events).containsExactly("caught up", "error CODEC_UNAVAILABLE", "end");
+    assertThat(settled(consumer.positions()).result().values()).containsExactly(0L);
+  }
+
+  @Test
+  void shouldEndBeforeABatchThatIsTooLargeForIt() {
+    // given
+    Consumer consumer =
+        consumer("decompression.max.bytes", "1024")
+            .handler(record -> events.add(record.valueText()));
+
+    // when
+    sendCompressedAndPlain(consumer, BrokenCodec.batch("k=" + "x".repeat(2_000)));
+
+    // then
+    assertThat(events).containsExactly("caught up", "error MESSAGE_TOO_LARGE", "end");
+    assertThat(settled(consumer.positions()).result().values()).containsExactly(0L);
   }
 }

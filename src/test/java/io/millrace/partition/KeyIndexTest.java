@@ -5,6 +5,7 @@ import static io.millrace.partition.IndexedReplica.SELF;
 import static io.millrace.partition.TestBatches.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
@@ -12,14 +13,19 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyIndexStatus;
 import io.millrace.model.KeyIndexStatus.State;
 import io.millrace.model.KeyResult;
+import io.millrace.model.Metrics;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.StateMemory;
+import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.SettingValues;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BrokenCodec;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -162,7 +168,8 @@ class KeyIndexTest {
 
     // then
     assertThat(whileBuilding).isZero();
-    assertThat(building).isEqualTo(new KeyIndexStatus(State.BUILDING, 32_768, 0, 7_232));
+    assertThat(building)
+        .isEqualTo(new KeyIndexStatus(State.BUILDING, 32_768, 0, 7_232, Optional.empty()));
     assertThat(lookup).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
     assertThat(replica.index.compactionLimit()).isEqualTo(40_000);
   }
@@ -282,5 +289,44 @@ class KeyIndexTest {
     long end = replica.log.endOffset();
     ReplicaFetch fetch = new ReplicaFetch(leaderEpoch, end, end, lastEpoch, 0);
     replica.partition.replication().onReplicaFetch(OTHER, 1, fetch, 0);
+  }
+
+  @Test
+  void shouldAnswerOnlyForKeysBehindABatchThatItCannotRead() {
+    // given
+    replica.follow(SELF, 1, SELF);
+    replica.append("old=1");
+    replica.append(BrokenCodec.batch("old=2", "hidden=1"), AppendOrigin.CLIENT);
+    replica.append("later=1");
+
+    // when
+    BrokenCodec.during(replica::readAll);
+
+    // then
+    assertThat(List.of(replica.lookUp("old"), replica.lookUp("hidden")))
+        .containsOnly("KEY_INDEX_INCOMPLETE");
+    assertThat(replica.appendIf(-1, keyed("hidden=2")).error())
+        .isEqualTo(ErrorCode.KEY_INDEX_INCOMPLETE);
+    assertThat(replica.lookUp("later")).isEqualTo("[3]");
+    assertThat(replica.status().unreadBatch().orElseThrow().baseOffset()).isOne();
+    replica.partition.deleteRecords(3);
+    assertThat(replica.lookUp("old", "later")).isEqualTo("[-1, 3]");
+    assertThat(replica.status().unreadBatch()).isEmpty();
+  }
+
+  @Test
+  void shouldNotTakeTheKeysOfATooLargeBatchForAbsent() {
+    // given
+    SettingValues small = BrokerSettings.of(Map.of("decompression.max.bytes", "1024"));
+    replica =
+        new IndexedReplica(new NodeKeyIndexes(small, new StateMemory(0), Metrics.NONE, () -> 1));
+    replica.follow(SELF, 1, SELF);
+
+    // when
+    replica.append(BrokenCodec.batch("a=" + "x".repeat(2_000)), AppendOrigin.CLIENT);
+
+    // then
+    assertThat(replica.appendIf(-1, keyed("a=2")).error()).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
+    assertThat(replica.lookUp("a")).isEqualTo("KEY_INDEX_INCOMPLETE");
   }
 }

@@ -11,6 +11,7 @@ import io.millrace.client.QueueRecord;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.record.BrokenCodec;
 import io.millrace.testing.Await;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
@@ -551,5 +552,27 @@ class QueueWorkersIT {
     assertThat(between).containsExactly("c1");
     assertThat(rest).asString(StandardCharsets.UTF_8).isEqualTo("d\ne\n");
     assertThat(take("shell", "'maxRecords':5")).isEmpty();
+  }
+
+  @Test
+  void shouldNotUseUpAttemptsWithoutACodec() throws Exception {
+    // given
+    broker.post(
+        "/v1/topics/zstd", "{\"partitions\":1,\"settings\":{\"compression.type\":\"zstd\"}}");
+    write(broker, "zstd", "a");
+
+    // when
+    BrokenCodec.during(
+        () -> {
+          assertThatThrownBy(() -> take("zstd", "'waitMs':20000"))
+              .hasMessageContaining("CODEC_UNAVAILABLE");
+          try (BlockingQueueWorker worker = worker(broker, "zstd")) {
+            assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CODEC_UNAVAILABLE);
+            assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CLOSED);
+          }
+        });
+
+    // then: only the worker had received it
+    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a2");
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.filter.RecordFields;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.JsonRecordWriter;
+import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
@@ -119,6 +120,7 @@ final class BlockSearch {
         }
       }
     } catch (StreamException e) {
+      BatchFault.requireSkippable(e);
       problem =
           "the records from offset %s to %s cannot be read: %s"
               .formatted(

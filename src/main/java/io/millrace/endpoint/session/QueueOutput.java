@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.AcquiredRecords;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.AcquiredRange;
@@ -158,6 +159,18 @@ final class QueueOutput {
     if (json != null) {
       json.close();
       json = null;
+    }
+  }
+
+  /** Releases the records that are not sent, without counting an attempt. */
+  void releaseUnsent() {
+    while (!deliveries.isEmpty()) {
+      QueueDelivery first = deliveries.element();
+      List<AcquiredRecords> unsent = json == null ? first.acquired() : json.rest();
+      dropFirst();
+      access.giveUp(first.partition(), unsent, AcknowledgeType.UNDELIVERED);
+      unsent.forEach(
+          range -> held.end(first.partition(), range.acknowledge(AcknowledgeType.RELEASE)));
     }
   }
 

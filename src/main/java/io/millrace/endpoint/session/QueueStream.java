@@ -115,8 +115,19 @@ public final class QueueStream implements OpenStream {
     pump.run();
   }
 
+  /** Returns whether everything is sent. */
+  private boolean sendOutput() {
+    try {
+      return output.proceed();
+    } catch (StreamException e) {
+      output.releaseUnsent();
+      fail(e);
+      return false;
+    }
+  }
+
   private void step() {
-    if (!isOpen || !output.proceed() || fetcher.isFetching()) {
+    if (!isOpen || !sendOutput() || fetcher.isFetching()) {
       return;
     }
     SessionLimits limits = loop.limits();

@@ -288,6 +288,9 @@ final class StreamReader {
     } catch (UnparsedSchemaException e) {
       cursor.state = StreamCursor.State.RETRYING;
       e.whenParsed(() -> retry(cursor));
+    } catch (StreamException e) {
+      new ReadFailureHandler(stream, cursor)
+          .handle(ReadResult.failed(e.code(), String.valueOf(e.getMessage())), this::retryLater);
     } catch (IOException e) {
       retryLater(cursor);
     } finally {

@@ -1,6 +1,7 @@
 package io.millrace.log.compaction;
 
 import io.millrace.model.StreamException;
+import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BatchRewriter;
 import io.millrace.record.PromotionMarker;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * tombstone once nothing needs it, except for the last one of a known producer, and goes only after
  * the transaction has left the aborted index.
  *
+ * <p>A damaged batch stays, and so do all tombstones and markers behind it, since it may have their
+ * keys. Any other batch that cannot be read ends the compaction.
+ *
  * <p>Threading: one thread at a time.
  */
 final class BatchCleaner {
@@ -35,6 +39,7 @@ final class BatchCleaner {
   private final long decompressionBytes;
   private final BitSet kept = new BitSet();
   private final TransactionTracker transactions = new TransactionTracker();
+  private boolean isBehindDamage;
   private long removedRecords;
   private long nextHorizonMs = Long.MAX_VALUE;
 
@@ -111,7 +116,7 @@ final class BatchCleaner {
     return verdict(buffer, at, 1, !kept.isEmpty());
   }
 
-  private Verdict judgeData(ByteBuffer buffer, int at, boolean isAborted) {
+  private Verdict judgeData(ByteBuffer buffer, int at, boolean isAborted) throws IOException {
     int count = BatchHeader.recordCount(buffer, at);
     if (count == 0) {
       return isRemembered(BatchHeader.baseOffset(buffer, at)) ? KEEP : DROP;
@@ -124,7 +129,27 @@ final class BatchCleaner {
       boolean hasTombstone = select(buffer, at);
       return verdict(buffer, at, count, hasTombstone);
     } catch (StreamException e) {
+      requireDamaged(e, buffer, at);
+      isBehindDamage = true;
       return KEEP; // DirtyKeyReader has logged this.
+    }
+  }
+
+  /**
+   * Throws unless nobody will ever read this batch. If compaction passed one that a later run can
+   * read, that run would remove its tombstones and keep the records that they delete.
+   */
+  static void requireDamaged(StreamException failure, ByteBuffer buffer, int at)
+      throws IOException {
+    BatchFault fault = BatchFault.of(failure);
+    if (fault != BatchFault.DAMAGED) {
+      throw new IOException(
+          "cannot read the batch at offset %s: %s%s"
+              .formatted(
+                  BatchHeader.baseOffset(buffer, at),
+                  failure.getMessage(),
+                  fault == BatchFault.TOO_LARGE ? "; raise decompression.max.bytes" : ""),
+          failure);
     }
   }
 
@@ -148,7 +173,8 @@ final class BatchCleaner {
   }
 
   private boolean isPastHorizon(ByteBuffer buffer, int at) {
-    return BatchHeader.hasDeleteHorizon(buffer, at)
+    return !isBehindDamage
+        && BatchHeader.hasDeleteHorizon(buffer, at)
         && BatchHeader.baseTimestampMs(buffer, at) <= nowMs
         && BatchHeader.nextOffset(buffer, at) <= replicatedEnd;
   }
@@ -183,7 +209,7 @@ final class BatchCleaner {
 
   /** The new delete horizon, if the batch needs one; remembers the earliest horizon. */
   private OptionalLong horizon(ByteBuffer buffer, int at, boolean hasTombstone) {
-    if (!hasTombstone) {
+    if (!hasTombstone || isBehindDamage) {
       return OptionalLong.empty();
     }
     if (BatchHeader.hasDeleteHorizon(buffer, at)) {

@@ -1,15 +1,15 @@
 package io.millrace.log.compaction;
 
-import java.util.ArrayList;
-import io.millrace.log.segment.CompactedSegment;
 import io.millrace.log.LogTask;
 import io.millrace.log.segment.ClosedSegment;
 import io.millrace.log.segment.CompactableLog;
+import io.millrace.log.segment.CompactedSegment;
 import io.millrace.log.segment.CompactionCheckpoint;
 import io.millrace.log.segment.SegmentReplacement.InterruptedSwapException;
 import io.millrace.log.segment.SegmentReplacement.Replaced;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ final class CompactionRun {
   private final long nowMs;
   private final long[] rememberedBatches;
   private final long decompressionBytes;
-private final List<CompactedSegment> written = new ArrayList<>();
+  private final List<CompactedSegment> written = new ArrayList<>();
   private @Nullable ArrayDeque<List<ClosedSegment>> groups;
   private @Nullable BatchCleaner cleaner;
   private @Nullable SegmentGroupCleaner cleaning;
@@ -125,7 +125,7 @@ private final List<CompactedSegment> written = new ArrayList<>();
     }
     cleaning = null;
     written.add(current.writer().describe());
-if (!current.isChanged()) {
+    if (!current.isChanged()) {
       return () -> {
         current.discard();
         return () -> {};

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first phase of a compaction: reads the keys of the dirty segments and the offset of the
  * newest record of each, until the map is full. Aborted batches are skipped, so that they supersede
- * nothing, and so are batches with unreadable records although their CRC is right, which stay in
- * the log unchanged.
+ * nothing, and so are batches with damaged records although their CRC is right, which stay in the
+ * log unchanged.
  *
  * <p>Threading: one thread at a time; blocking.
  */
@@ -67,7 +67,7 @@ final class DirtyKeyReader implements Closeable {
     return read;
   }
 
-  private void take(BatchInput current) {
+  private void take(BatchInput current) throws IOException {
     ByteBuffer buffer = current.buffer();
     int at = current.at();
     if (BatchHeader.recordCount(buffer, at) == 0
@@ -80,7 +80,7 @@ final class DirtyKeyReader implements Closeable {
     }
   }
 
-  private boolean takeRecords(ByteBuffer buffer, int at) {
+  private boolean takeRecords(ByteBuffer buffer, int at) throws IOException {
     try (RecordReader reader = RecordReader.of(buffer, at, decompressionBytes)) {
       while (reader.advance()) {
         ByteBuffer key = reader.key();
@@ -91,8 +91,9 @@ final class DirtyKeyReader implements Closeable {
         }
       }
     } catch (StreamException e) {
+      BatchCleaner.requireDamaged(e, buffer, at);
       Compactor.LOG.warn(
-          "compaction keeps the batch at offset {} unchanged: its records cannot be read: {}",
+          "compaction keeps the batch at offset {} and all later tombstones: its records cannot be read: {}",
           BatchHeader.baseOffset(buffer, at),
           e.getMessage());
     }

@@ -3,6 +3,7 @@ package io.millrace.log.inspect;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.model.StreamException;
+import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
@@ -140,6 +141,7 @@ final class BatchWalk {
                 reader.headers().size()));
       }
     } catch (StreamException e) {
+      BatchFault.requireSkippable(e);
       sink.accept(
           new Entry.Damage(file, position, "its records cannot be read: " + e.getMessage()));
     }

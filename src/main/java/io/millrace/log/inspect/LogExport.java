@@ -8,6 +8,7 @@ import io.millrace.log.inspect.TransactionOutcomes.Outcome;
 import io.millrace.log.segment.PartitionMeta;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.record.BatchFault;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.RecordReader;
 import java.io.IOException;
@@ -162,6 +163,7 @@ public final class LogExport {
         unread = reader.offset() + 1;
       }
     } catch (StreamException e) {
+      BatchFault.requireSkippable(e);
       // The CRC is right, so a producer has sent them like this.
       damage(unread, BatchHeader.nextOffset(batch, 0), String.valueOf(e.getMessage()));
     }

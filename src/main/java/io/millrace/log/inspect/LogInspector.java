@@ -1,14 +1,14 @@
 package io.millrace.log.inspect;
 
-import io.millrace.log.segment.CompactedSegment;
-import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.CheckpointFile;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.segment.AbortedEntry;
+import io.millrace.log.segment.CompactedSegment;
 import io.millrace.log.segment.CompactionCheckpoint;
+import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.PartitionMeta;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.log.segment.StateFiles;

@@ -1,6 +1,7 @@
 package io.millrace.log.keys;
 
 import io.millrace.log.ReadOutcome;
+import io.millrace.model.KeyIndexStatus.UnreadBatch;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.record.AbortedBatchFilter;
@@ -9,13 +10,14 @@ import io.millrace.record.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The keys of consecutive records of a log, in their order: the digest and offset of each. Its size
- * is limited, so it may end within a batch. Records without a key are left out, and so is the rest
- * of a batch that cannot be read although its CRC is right.
+ * is limited, so it may end within a batch. Records without a key are left out. It names the last
+ * batch that cannot be read although its CRC is right.
  *
  * <p>Threading: filled by one thread, then only read.
  */
@@ -34,6 +36,7 @@ public final class KeyBlock {
   private int size;
   private long contentBytes;
   private long endOffset;
+  private Optional<UnreadBatch> unreadBatch = Optional.empty();
 
   private KeyBlock(NodeKeyIndexes node, long fromOffset) {
     this.node = node;
@@ -103,8 +106,11 @@ public final class KeyBlock {
         }
       }
     } catch (StreamException e) {
+      long nextOffset = BatchHeader.nextOffset(batch, at) + shift;
+      unreadBatch =
+          Optional.of(new UnreadBatch(baseOffset, nextOffset, String.valueOf(e.getMessage())));
       LOG.warn(
-          "the key index skips unreadable records: topic={} partition={} offset={} cause={}",
+          "the key index cannot read a batch: topic={} partition={} offset={} cause={}",
           name.topic(),
           name.partition(),
           baseOffset,
@@ -134,7 +140,12 @@ public final class KeyBlock {
     return endOffset == fromOffset;
   }
 
-  /** The offset below which it has all keys. */
+  /** The last batch whose keys it lacks. */
+  public Optional<UnreadBatch> unreadBatch() {
+    return unreadBatch;
+  }
+
+  /** The offset below which it has the keys of all batches that can be read. */
   public long endOffset() {
     return endOffset;
   }

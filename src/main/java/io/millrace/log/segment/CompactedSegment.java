@@ -1,18 +1,18 @@
 package io.millrace.log.segment;
 
-import java.util.List;
+import io.millrace.log.AtomicFile;
+import io.millrace.log.Disk;
+import io.millrace.log.DiskFile;
+import io.millrace.log.segment.BatchScanner.Step;
+import io.millrace.record.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import io.millrace.log.Disk;
-import java.util.TreeSet;
-import java.io.IOException;
-import io.millrace.log.AtomicFile;
-import java.util.Set;
+import java.util.List;
 import java.util.NavigableSet;
-import io.millrace.log.DiskFile;
-import java.nio.ByteBuffer;
-import io.millrace.record.BatchHeader;
-import io.millrace.log.segment.BatchScanner.Step;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A segment as compaction has left it. Compaction keeps a segment's name and offsets, so an older
@@ -27,11 +27,13 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
    *
    * @param trustsSizes whether to leave segments of the expected size unread
    */
-  public static List<LogSurvey.Gap> findOlderCopies(Disk disk, Path directory, boolean trustsSizes) throws IOException {
+  public static List<LogSurvey.Gap> findOlderCopies(Disk disk, Path directory, boolean trustsSizes)
+      throws IOException {
     return findOlderCopies(disk, directory, PartitionFiles.list(disk, directory), trustsSizes);
   }
 
-  static List<LogSurvey.Gap> findOlderCopies(Disk disk, Path directory, PartitionFiles files, boolean trustsSizes) throws IOException {
+  static List<LogSurvey.Gap> findOlderCopies(
+      Disk disk, Path directory, PartitionFiles files, boolean trustsSizes) throws IOException {
     if (!files.names().contains(CompactionCheckpoint.FILE_NAME)) {
       return List.of();
     }
@@ -40,13 +42,18 @@ public record CompactedSegment(long baseOffset, long nextOffset, int sizeBytes, 
     List<LogSurvey.Gap> older = new ArrayList<>();
     for (CompactedSegment left : CompactionCheckpoint.read(disk, directory).segments()) {
       Path path = SegmentFiles.log(directory, left.baseOffset);
-      if (!logs.contains(left.baseOffset) || (trustsSizes && AtomicFile.sizeBytes(disk, path) == left.sizeBytes)) {
+      if (!logs.contains(left.baseOffset)
+          || (trustsSizes && AtomicFile.sizeBytes(disk, path) == left.sizeBytes)) {
         continue;
       }
       long found = left.countRecords(disk, directory, logs);
       if (found > left.records) {
-        older.add(new LogSurvey.Gap(left.baseOffset, left.nextOffset,
-            "%s is an older copy, which may have deleted keys (%s records where compaction left %s)".formatted(path, found, left.records)));
+        older.add(
+            new LogSurvey.Gap(
+                left.baseOffset,
+                left.nextOffset,
+                "%s is an older copy, which may have deleted keys (%s records where compaction left %s)"
+                    .formatted(path, found, left.records)));
       }
     }
     return older;

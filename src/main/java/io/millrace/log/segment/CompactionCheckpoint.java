@@ -1,17 +1,19 @@
 package io.millrace.log.segment;
 
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.ArrayList;
-import io.millrace.log.TransientDiskException;
 import io.millrace.log.Disk;
+import io.millrace.log.TransientDiskException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * The progress of compaction in a log. Without it, compaction starts at the beginning of the log, and older copies of segments go unnoticed. Kept in {@code compaction}: a {@link CheckedFile} with magic {@code MRCC}, version 2, whose payload is
+ * The progress of compaction in a log. Without it, compaction starts at the beginning of the log,
+ * and older copies of segments go unnoticed. Kept in {@code compaction}: a {@link CheckedFile} with
+ * magic {@code MRCC}, version 2, whose payload is
  *
  * <pre>
  *  byte  size  field
@@ -24,9 +26,11 @@ import java.nio.file.Path;
  *
  * @param firstDirtyOffset all records below it were compacted
  * @param nextHorizonMs {@link #NEVER} if there is no tombstone to remove
- * @param segments oldest first; all end at or below the first dirty offset, so a truncation that cuts one also deletes this checkpoint
+ * @param segments oldest first; all end at or below the first dirty offset, so a truncation that
+ *     cuts one also deletes this checkpoint
  */
-public record CompactionCheckpoint(long firstDirtyOffset, long nextHorizonMs, List<CompactedSegment> segments) {
+public record CompactionCheckpoint(
+    long firstDirtyOffset, long nextHorizonMs, List<CompactedSegment> segments) {
   public static final String FILE_NAME = "compaction";
   public static final long NEVER = Long.MAX_VALUE;
 
@@ -40,18 +44,22 @@ public record CompactionCheckpoint(long firstDirtyOffset, long nextHorizonMs, Li
   static final int MAX_FILE_BYTES = 16 << 20;
 
   /** The checkpoint after a compaction that has left these segments, from the log's first on. */
-  public CompactionCheckpoint after(long dirtyOffset, long horizonMs, List<CompactedSegment> written) {
-    List<CompactedSegment> whole = written.stream().filter(each -> each.nextOffset() <= dirtyOffset).toList();
+  public CompactionCheckpoint after(
+      long dirtyOffset, long horizonMs, List<CompactedSegment> written) {
+    List<CompactedSegment> whole =
+        written.stream().filter(each -> each.nextOffset() <= dirtyOffset).toList();
     long end = whole.isEmpty() ? 0 : whole.get(whole.size() - 1).nextOffset();
     Stream<CompactedSegment> later = segments.stream().filter(each -> each.baseOffset() >= end);
-    return new CompactionCheckpoint(dirtyOffset, horizonMs, Stream.concat(whole.stream(), later).limit(MAX_SEGMENTS).toList());
+    return new CompactionCheckpoint(
+        dirtyOffset, horizonMs, Stream.concat(whole.stream(), later).limit(MAX_SEGMENTS).toList());
   }
 
   /**
    * Reads the checkpoint of a log that is being opened. One past the end of the log is deleted, or
    * it would later be applied to other records.
    */
-  static CompactionCheckpoint read(Disk disk, Path directory, long logEndOffset) throws IOException {
+  static CompactionCheckpoint read(Disk disk, Path directory, long logEndOffset)
+      throws IOException {
     CompactionCheckpoint found = read(disk, directory);
     if (found.firstDirtyOffset <= logEndOffset) {
       return found;
@@ -81,7 +89,8 @@ public record CompactionCheckpoint(long firstDirtyOffset, long nextHorizonMs, Li
    * @throws IOException that says what is wrong with the file
    */
   static CompactionCheckpoint parse(ByteBuffer file) throws IOException {
-    ByteBuffer payload = CheckedFile.unframe(MAGIC, CheckedFile.versionOf(file) == 1 ? 1 : VERSION, file);
+    ByteBuffer payload =
+        CheckedFile.unframe(MAGIC, CheckedFile.versionOf(file) == 1 ? 1 : VERSION, file);
     if (payload.remaining() % SEGMENT_BYTES != PAYLOAD_BYTES || payload.getLong(0) < 0) {
       throw new IOException("it has " + payload.remaining() + " bytes or a negative offset");
     }
@@ -89,7 +98,9 @@ public record CompactionCheckpoint(long firstDirtyOffset, long nextHorizonMs, Li
     long horizonMs = payload.getLong();
     List<CompactedSegment> segments = new ArrayList<>();
     while (payload.hasRemaining()) {
-      segments.add(new CompactedSegment(payload.getLong(), payload.getLong(), payload.getInt(), payload.getLong()));
+      segments.add(
+          new CompactedSegment(
+              payload.getLong(), payload.getLong(), payload.getInt(), payload.getLong()));
     }
     return new CompactionCheckpoint(dirtyOffset, horizonMs, List.copyOf(segments));
   }

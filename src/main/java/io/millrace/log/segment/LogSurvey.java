@@ -1,6 +1,5 @@
 package io.millrace.log.segment;
 
-import java.util.Comparator;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.TransientDiskException;
@@ -9,6 +8,7 @@ import io.millrace.record.BatchHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -125,7 +125,7 @@ public record LogSurvey(long firstOffset, long endOffset, int lastEpoch, List<Ga
       }
       addGap(end, Math.max(recoveryPoint, endBySnapshots(files)), cause);
       CompactedSegment.findOlderCopies(disk, directory, files, true).forEach(this::addOlderCopy);
-return new LogSurvey(first, end, lastEpoch, List.copyOf(gaps));
+      return new LogSurvey(first, end, lastEpoch, List.copyOf(gaps));
     }
 
     /** The epochs follow retention, so they excuse a checkpoint that is an older copy. */
@@ -163,7 +163,10 @@ return new LogSurvey(first, end, lastEpoch, List.copyOf(gaps));
 
     /** An older copy is lost as a whole, so it replaces the gaps within it. */
     private void addOlderCopy(Gap older) {
-      gaps.removeIf(gap -> gap.fromOffset() >= older.fromOffset() && gap.toOffsetExclusive() <= older.toOffsetExclusive());
+      gaps.removeIf(
+          gap ->
+              gap.fromOffset() >= older.fromOffset()
+                  && gap.toOffsetExclusive() <= older.toOffsetExclusive());
       addGap(older.fromOffset(), older.toOffsetExclusive(), older.what());
       gaps.sort(Comparator.comparingLong(Gap::fromOffset));
     }

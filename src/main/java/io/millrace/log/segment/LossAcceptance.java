@@ -18,9 +18,10 @@ import java.util.Map;
 
 /**
  * The mending of a closed log whose loss an operator has accepted. Every batch is checked. From the
- * first damaged one on, the rest of a segment is cut off and kept. So is all of a segment that is older than its compaction. Each gap is filled with an empty
- * batch, as compaction leaves them, so that all records keep their offsets and none is given twice.
- * Transactions that are open where a gap begins are aborted in it, since their outcome may be gone.
+ * first damaged one on, the rest of a segment is cut off and kept. So is all of a segment that is
+ * older than its compaction. Each gap is filled with an empty batch, as compaction leaves them, so
+ * that all records keep their offsets and none is given twice. Transactions that are open where a
+ * gap begins are aborted in it, since their outcome may be gone.
  *
  * <p>A gap at the end gets the new leader's epoch, so that followers with records there diverge.
  * The files that are derived from the segments are deleted first, and the next opening rebuilds
@@ -59,7 +60,9 @@ public final class LossAcceptance {
     List<LogSurvey.Gap> older = CompactedSegment.findOlderCopies(disk, directory, files, true);
     for (Segment segment : segments) {
       long base = segment.baseOffset();
-      if (base < end || older.stream().anyMatch(gap -> base >= gap.fromOffset() && base < gap.toOffsetExclusive())) {
+      if (base < end
+          || older.stream()
+              .anyMatch(gap -> base >= gap.fromOffset() && base < gap.toOffsetExclusive())) {
         cutAt(segment, new BatchPosition(segment.baseOffset(), 0));
       } else {
         fillTo(segment.baseOffset(), stored.at(end));

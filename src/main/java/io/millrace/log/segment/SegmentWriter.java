@@ -33,7 +33,7 @@ public final class SegmentWriter implements Closeable {
   private int writtenBytes;
   private int bytesSinceEntry;
   private long nextOffset;
-private long records;
+  private long records;
   private long newestTimestampMs = Segment.NO_TIMESTAMP;
   private boolean closed;
 
@@ -90,7 +90,7 @@ private long records;
       buffer.put(batch);
     }
     nextOffset = BatchHeader.nextOffset(source, at);
-records += CompactedSegment.recordsIn(source, at);
+    records += CompactedSegment.recordsIn(source, at);
     newestTimestampMs = Math.max(newestTimestampMs, BatchHeader.maxTimestampMs(source, at));
     if (position > 0 && bytesSinceEntry > indexIntervalBytes) {
       offsets.append(base, position);

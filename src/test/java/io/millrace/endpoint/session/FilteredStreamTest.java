@@ -22,6 +22,7 @@ import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BrokenCodec;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaKey;
 import io.millrace.schema.SchemaRecord;
@@ -312,5 +313,23 @@ final class FilteredStreamTest {
                 assertThat(open(table).told(Error.class))
                     .singleElement()
                     .satisfies(error -> assertThat(error.getMessage()).contains(why)));
+  }
+
+  @Test
+  void shouldNotCompleteATableWithoutItsCodec() {
+    // given
+    append("k=1");
+    fixture.broker.log(topic, 0).append(BrokenCodec.batch("k=2"));
+
+    BrokenCodec.during(
+        () -> {
+          // when
+          FilteredReader reader = open(subscription("table", ""));
+
+          // then
+          assertThat(reader.told(Gap.class)).isEmpty();
+          assertThat(reader.others.toString()).contains("CODEC_UNAVAILABLE");
+          assertThat(reader.told(CaughtUp.class)).isEmpty();
+        });
   }
 }

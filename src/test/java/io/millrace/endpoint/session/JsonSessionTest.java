@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.record.BrokenCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +97,31 @@ final class JsonSessionTest {
       assertThat(texts).anyMatch(text -> text.contains("\"value\":\"a\""));
       assertThat(texts).anyMatch(text -> text.contains("\"value\":\"d\""));
       assertThat(texts).anyMatch(text -> text.contains("\"toOffset\":\"3\",\"cause\":\"damaged\""));
+    }
+  }
+
+  @Test
+  void shouldStopAtABatchWhoseCodecDoesNotLoad() {
+    try (SessionFixture fixture = new SessionFixture(WireFormat.JSON)) {
+      // given
+      TopicImage topic = fixture.broker.topic("t", 1);
+      fixture.sendText(
+          "{\"type\":\"hello\",\"minVersion\":1,\"maxVersion\":1,\"clientId\":\"\",\"features\":[]}");
+      fixture.broker.append(topic, 0, "before");
+      fixture.broker.log(topic, 0).append(BrokenCodec.batch("k=v"));
+      fixture.broker.append(topic, 0, "behind");
+
+      // when
+      BrokenCodec.during(
+          () ->
+              fixture.sendText(
+                  "{\"type\":\"subscribe\",\"streamId\":1,\"topics\":[\"t\"],"
+                      + "\"start\":\"earliest\",\"creditRecords\":100,\"creditBytes\":100000}"));
+
+      // then
+      assertThat(String.join("", fixture.transport.takeText()))
+          .contains("before", "CODEC_UNAVAILABLE")
+          .doesNotContain("damaged", "behind");
     }
   }
 }

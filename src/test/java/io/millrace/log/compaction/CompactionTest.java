@@ -1,6 +1,7 @@
 package io.millrace.log.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.AppendOutcome.Duplicate;
 import io.millrace.log.AppendOutcome.Refused;
@@ -14,6 +15,7 @@ import io.millrace.log.inspect.Entry;
 import io.millrace.log.inspect.LogInspector;
 import io.millrace.model.ErrorCode;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BrokenCodec;
 import io.millrace.record.CompressionType;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class CompactionTest {
@@ -464,5 +467,45 @@ final class CompactionTest {
     both.compact();
     Batches.run(both.log().enforceRetention(time.wallClockMs(), Long.MAX_VALUE));
     assertThat(both.log().startOffset()).isPositive();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ZSTD, NONE", "NONE, ZSTD"})
+  void shouldNotReviveAKeyAfterATimeWithoutItsCodec(
+      CompressionType ofValue, CompressionType ofTombstone) {
+    // given
+    KeyedLog log = log();
+    log.append(ofValue, -1, -1, "a=1");
+    log.roll();
+    log.compact();
+    log.append(ofTombstone, -1, -1, "a");
+    log.roll();
+    // when
+    BrokenCodec.during(() -> assertThatThrownBy(log::compact).hasMessageContaining("zstd codec"));
+    log.compact();
+    time.advanceMs(DELETE_RETENTION_MS);
+    log.compact();
+    // then
+    assertThat(log.readFrom(0)).isEmpty();
+  }
+
+  @Test
+  void shouldKeepTombstonesBehindADamagedBatch() {
+    // given: its first record is served, and its second claims a header that it lacks
+    KeyedLog log = log();
+    ByteBuffer damaged =
+        KeyedLog.batch(CompressionType.NONE, -1, -1, time.wallClockMs(), "a=1", "b=1");
+    damaged.put(damaged.limit() - 1, (byte) 2);
+    BatchHeader.setLeaderEpoch(damaged, 0, 0);
+    BatchHeader.updateCrc(damaged, 0);
+    log.log().appendAsFollower(damaged, 0);
+    log.append("a", "c=1", "c=2");
+    log.roll();
+    // when
+    log.compact();
+    time.advanceMs(DELETE_RETENTION_MS);
+    log.compact();
+    // then
+    assertThat(log.readFrom(2)).containsExactly("2:a", "4:c=2");
   }
 }

@@ -1,21 +1,23 @@
 package io.millrace.log.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.Disk;
+import io.millrace.log.ManualTime;
+import io.millrace.log.NioDisk;
+import io.millrace.log.inspect.VerifyResult;
+import io.millrace.log.segment.LogSurvey;
+import io.millrace.log.segment.LossAcceptance;
+import io.millrace.log.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import io.millrace.log.Disk;
-import io.millrace.log.segment.LossAcceptance;
-import java.io.IOException;
-import io.millrace.log.segment.SegmentFiles;
-import io.millrace.log.ManualTime;
-import io.millrace.log.inspect.VerifyResult;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import io.millrace.log.segment.LogSurvey;
-import io.millrace.log.NioDisk;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Files of a compacted log that are put back from a backup. */
 final class OlderSegmentTest {
   @TempDir Path directory;
@@ -62,7 +64,10 @@ final class OlderSegmentTest {
     // then
     String finding = SegmentFiles.log(directory, 0) + " is an older copy";
     assertThat(LogSurvey.of(disk, directory).gaps()).singleElement().asString().contains(finding);
-    assertThat(VerifyResult.of(disk, directory).damage()).singleElement().asString().contains(finding);
+    assertThat(VerifyResult.of(disk, directory).damage())
+        .singleElement()
+        .asString()
+        .contains(finding);
   }
 
   @Test
@@ -71,7 +76,8 @@ final class OlderSegmentTest {
     compactAndPutBack(".*(log|index)");
 
     // when
-    new LossAcceptance(disk, directory, (from, end, size) -> aside).run(0, log.log().endOffset(), 0);
+    new LossAcceptance(disk, directory, (from, end, size) -> aside)
+        .run(0, log.log().endOffset(), 0);
 
     // then
     assertThat(LogSurvey.of(disk, directory).gaps()).isEmpty();

@@ -9,6 +9,7 @@ import io.millrace.log.DiskFile;
 import io.millrace.log.NioDisk;
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BrokenCodec;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
 import io.millrace.record.RecordReader;
@@ -291,5 +292,18 @@ final class LogExportTest {
 
   private static ByteBuffer end(long producerId, boolean isCommit) {
     return new TransactionMarker(producerId, (short) 0, isCommit, 0).toBatch(1_000);
+  }
+
+  @Test
+  void shouldFailInsteadOfReportingDamageWithoutACodec() throws IOException {
+    // given
+    Path file = segment(0, BrokenCodec.batch("k=v"));
+
+    // when // then
+    BrokenCodec.during(
+        () -> {
+          assertThatThrownBy(() -> export(false)).hasMessageContaining("zstd codec does not load");
+          assertThatThrownBy(() -> VerifyResult.of(disk, file)).hasMessageContaining("zstd codec");
+        });
   }
 }

@@ -32,7 +32,7 @@ class SmallFilesFuzzTest {
           }
         }
         case 2 -> PartitionMeta.parse(file);
-default -> CompactionCheckpoint.parse(file);
+        default -> CompactionCheckpoint.parse(file);
       }
     } catch (IOException expected) {
       // The parsers' only way to refuse.
