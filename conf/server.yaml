@@ -123,7 +123,7 @@
 # Maximum size of messages from other voters waiting to be processed; more are dropped, and sent again. [int, bytes, 1048576 to 1073741824]
 #metadata.raft.inbound.bytes: 8388608
 
-# How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller. [int, ms, at least 0]
+# How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller. [int, ms, 0 to 2147483647]
 #metadata.raft.voter.wait.ms: 5000
 
 # Whether a voter whose data directory is a copy stops waiting for absent voters; what only they have is then lost. [boolean, true or false]
@@ -455,6 +455,18 @@
 
 # Size of the file 'reserve', whose space lets checkpoints and a start succeed on a full disk; 100 bytes per partition or more. [long, bytes, 0 to 1073741824]
 #log.reserve.bytes: 1048576
+
+# Maximum time for which removed records stay in the node's trash; 0 turns it off. [long, ms, 0 or more]
+#log.trash.ms: 86400000
+
+# Logs and trash may exceed the logs' peak of the last day by this, or by a tenth if that is more. [long, bytes, 0 to 1152921504606846976]
+#log.trash.extra.bytes: 268435456
+
+# The trash gives up records while less than this share of the volume is free. [int, 0 to 100]
+#log.trash.min.free.percent: 20
+
+# Maximum number of entries in the trash; each removal from a partition makes one. [int, 1 to 1000000]
+#log.trash.entries.max: 10000
 
 # A partition forgets an idempotent producer that has written nothing for this long. [long, ms, 1 or more]
 #producer.id.expiration.ms: 86400000

@@ -1,5 +1,6 @@
 package io.millrace.partition.storage;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
@@ -51,6 +52,7 @@ final class Disposal {
   private final KeptDirectories kept;
   private final Trash trash;
   private final Map<PartitionId, TrashEntry.Topic> topics = new ConcurrentHashMap<>();
+private final AtomicBoolean hasMeasuredAll = new AtomicBoolean();
 
   Disposal(DataDirectory directory) {
     this.directory = directory;
@@ -213,7 +215,10 @@ final class Disposal {
     if (place == null) {
       directory.deletePartition(id);
     } else {
-      Content content = read(place, reason, directory.checkpointOf(id), isTorn);
+      if (!hasMeasuredAll.getAndSet(true)) {
+directory.partitions().values().forEach(this::measure);
+}
+Content content = read(place, reason, directory.checkpointOf(id), isTorn);
       trash.onLogSize(id, content.records().sizeBytes());
       trash.onLogSize(id, 0);
       boolean isInTrash =
@@ -226,7 +231,22 @@ final class Disposal {
     removeRepairs(id);
   }
 
-  /** Removes the former files of a replica, which it no longer needs. */
+  /** The peak must include the logs that are never opened, since they went while the node was down. */
+private void measure(PartitionDirectory place) {
+try {
+if (!trash.hasLogSize(place.id())) {
+trash.onLogSize(place.id(), sum(LogSurvey.segmentSizes(disk, place.path())));
+}
+} catch (IOException e) {
+LOG.warn("the trash does not count the size of {}: {}", place.path(), e.toString());
+}
+}
+
+private static long sum(Map<Long, Long> sizes) {
+return sizes.values().stream().mapToLong(Long::longValue).sum();
+}
+
+/** Removes the former files of a replica, which it no longer needs. */
   void removeRepairs(PartitionId id) throws IOException {
     for (Kept former : kept.repairsOf(id)) {
       Path path = former.path().orElse(null);
@@ -260,7 +280,7 @@ final class Disposal {
           origin.reason(),
           origin.logStartOffset(),
           origin.endOffset(),
-          segmentSizes.values().stream().mapToLong(Long::longValue).sum());
+          sum(segmentSizes));
     }
   }
 

@@ -40,6 +40,7 @@ public final class SimulatedDisk implements Disk {
   private Predicate<DiskOperation> ignoredSyncs = operation -> false;
   private long stopAt = Long.MAX_VALUE;
   private long capacityBytes = Long.MAX_VALUE;
+private Space space = Space.UNKNOWN;
 
   public SimulatedDisk() {
     this(new SimulatedDirectory());
@@ -89,7 +90,17 @@ public final class SimulatedDisk implements Disk {
     capacityBytes = bytes;
   }
 
-  /** XORs one byte of a file, on the medium and in memory. */
+  /** Sets what the volume says of its space; the capacity is like a quota, which it does not show. */
+public synchronized void setSpace(Space next) {
+space = next;
+}
+
+@Override
+public synchronized Space space(Path directory) {
+return space;
+}
+
+/** XORs one byte of a file, on the medium and in memory. */
   public synchronized void flipByte(Path file, int position) throws IOException {
     fileAt(file).flip(position);
   }

@@ -1,5 +1,6 @@
 package io.millrace.partition.storage;
 
+import io.millrace.log.Disk;
 import static io.millrace.partition.storage.StorageNode.ALONE;
 import static io.millrace.partition.storage.StorageNode.EPOCH;
 import static io.millrace.partition.storage.StorageNode.ID;
@@ -414,6 +415,34 @@ final class TrashTest {
   }
 
   @Test
+void shouldKeepAllPartitionsOfATopicThatWasDeletedWhileTheNodeWasDown() throws IOException {
+// given
+for (Map.Entry<Path, ByteBuffer> file : node.files(StorageNode.FOLDER).entrySet()) {
+node.write(ROOT.resolve("orders-1").resolve(file.getKey().getFileName()), file.getValue().array());
+}
+
+// when
+restart(TIGHT, DELETED);
+
+// then
+assertThat(node.valuesBelow(TRASH)).hasSize(70);
+}
+
+@Test
+void shouldFreeAFifthOfTheVolume() throws IOException {
+// given
+node.remove(DELETED);
+node.disk.setSpace(new Disk.Space(100_000, 18_000));
+
+// when
+maintain();
+
+// then
+assertThat(events).endsWith("topic-deleted 0-20 LOW_SPACE");
+assertThat(exported()).isEqualTo(offsets(20, 35));
+}
+
+@Test
   void shouldGiveItsSpaceToAWriteAndThenEmptyItself() throws IOException {
     // given
     deleteBefore(ID, 30);
