@@ -59,6 +59,11 @@ class ArchitectureTest {
   }
 
   @Test
+void shouldRemoveFilesOnlyWhereListed() {
+code.removeFilesOnlyWhereListed().check(MAIN);
+}
+
+@Test
   void shouldLeaveThreadsToThoseWhoWire() {
     code.leaveThreadsToThoseWhoWire().check(MAIN);
   }

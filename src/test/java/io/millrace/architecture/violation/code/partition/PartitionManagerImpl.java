@@ -1,5 +1,6 @@
 package io.millrace.architecture.violation.code.partition;
 
+import java.io.File;
 import java.util.function.LongSupplier;
 
 /** Breaks every rule of the code: its name, its modifiers, its calls. */
@@ -14,7 +15,11 @@ class PartitionManagerImpl {
     }
   }
 
-  Thread runner(Runnable task) {
+  boolean remove(File segment) {
+return segment.delete();
+}
+
+Thread runner(Runnable task) {
     return new Thread(task);
   }
 }
