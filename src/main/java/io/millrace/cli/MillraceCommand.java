@@ -114,6 +114,7 @@ public final class MillraceCommand {
     commands.put("node", NodeCommand::new);
     commands.put("why", WhyCommand::new);
     commands.put("topic", TopicCommand::new);
+    commands.put("trash", TrashCommand::new);
     commands.put("group", GroupCommand::new);
     commands.put("queue", QueueCommand::new);
     commands.put("user", UserCommand::new);

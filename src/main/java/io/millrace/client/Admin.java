@@ -278,6 +278,10 @@ public final class Admin {
     return new QueuesAdmin(requests, groups);
   }
 
+  public TrashAdmin trash() {
+    return new TrashAdmin(requests);
+  }
+
   /** The requests about links to other clusters. */
   public LinksAdmin links() {
     return new LinksAdmin(requests);

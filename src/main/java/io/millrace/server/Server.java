@@ -6,6 +6,7 @@ import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.bus.report.StoreReport;
+import io.millrace.bus.report.TrashReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
@@ -347,6 +348,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
     reports.put(LinkReport.NAME, links::report);
+    reports.put(
+        TrashReport.NAME,
+        new NodeTrash(loops.vertx(), metadataLog.self(), data.directory(), this::image));
     reports.put(
         StoreReport.NAME,
         any ->

@@ -7,6 +7,7 @@ import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
+import io.millrace.log.directory.Trash;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.retention.RetentionClock;
 import io.millrace.log.segment.LogLimits;
@@ -179,6 +180,10 @@ final class ShardsStep implements StartStep {
             TimeSource.SYSTEM,
             openings::counted);
     logs = inDirectory;
+    Trash trash = data.directory().trash();
+    loops
+        .metrics()
+        .gauge("millrace.trash.bytes", "Size of the segments in the trash.", trash::sizeBytes);
     TopicMeters meters = new TopicMeters(loops.metrics());
     topicMeters = meters;
     NodeCompaction compaction =

@@ -59,11 +59,11 @@ class ArchitectureTest {
   }
 
   @Test
-void shouldRemoveFilesOnlyWhereListed() {
-code.removeFilesOnlyWhereListed().check(MAIN);
-}
+  void shouldRemoveFilesOnlyWhereListed() {
+    code.removeFilesOnlyWhereListed().check(MAIN);
+  }
 
-@Test
+  @Test
   void shouldLeaveThreadsToThoseWhoWire() {
     code.leaveThreadsToThoseWhoWire().check(MAIN);
   }

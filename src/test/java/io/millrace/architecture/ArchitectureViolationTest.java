@@ -82,11 +82,11 @@ class ArchitectureViolationTest {
   }
 
   @Test
-void shouldRefuseADeletionPastTheExit() {
-assertRefused(codeRules().removeFilesOnlyWhereListed(), "code", "File.delete");
-}
+  void shouldRefuseADeletionPastTheExit() {
+    assertRefused(codeRules().removeFilesOnlyWhereListed(), "code", "File.delete");
+  }
 
-@Test
+  @Test
   void shouldRefuseThreadsOfOnesOwn() {
     assertRefused(codeRules().leaveThreadsToThoseWhoWire(), "code", "Thread.<init>");
   }

@@ -113,27 +113,78 @@ final class CodeRules {
           // What a coordinator has assigned; its topics are looked up with access control.
           "endpoint.session.GroupAssignment");
 
-  private static final Set<String> REMOVING_FILES = Set.of("java.io.File.delete", "java.io.File.renameTo", "java.nio.channels.FileChannel.truncate", "java.nio.file.Files.delete", "java.nio.file.Files.deleteIfExists", "java.nio.file.Files.move",
-"io.millrace.log.AtomicFile.move", "io.millrace.log.AtomicFile.moveOrCopy", "io.millrace.log.Disk.delete", "io.millrace.log.Disk.rename", "io.millrace.log.DiskFile.truncate",
-"io.millrace.log.directory.DataDirectory.deletePartition", "io.millrace.log.directory.DataDirectory.handOverPartition", "io.millrace.log.directory.KeptDirectories.deleteRepairs", "io.millrace.log.directory.KeptDirectories.setAside",
-"io.millrace.log.segment.Segment.cutTail", "io.millrace.log.segment.SegmentDeletion.<init>", "io.millrace.log.segment.SegmentDeletion.delete");
+  private static final Set<String> REMOVING_FILES =
+      Set.of(
+          "java.io.File.delete",
+          "java.io.File.renameTo",
+          "java.nio.channels.FileChannel.truncate",
+          "java.nio.file.Files.delete",
+          "java.nio.file.Files.deleteIfExists",
+          "java.nio.file.Files.move",
+          "io.millrace.log.AtomicFile.move",
+          "io.millrace.log.AtomicFile.moveOrCopy",
+          "io.millrace.log.Disk.delete",
+          "io.millrace.log.Disk.rename",
+          "io.millrace.log.DiskFile.truncate",
+          "io.millrace.log.directory.DataDirectory.deletePartition",
+          "io.millrace.log.directory.DataDirectory.handOverPartition",
+          "io.millrace.log.directory.KeptDirectories.deleteRepairs",
+          "io.millrace.log.directory.KeptDirectories.setAside",
+          "io.millrace.log.segment.Segment.cutTail",
+          "io.millrace.log.segment.SegmentDeletion.<init>",
+          "io.millrace.log.segment.SegmentDeletion.delete");
 
-/** The classes that may delete, truncate or rename files. */
-private static final Set<String> REMOVERS = Set.of(
-// The exit of records, and the places to which it moves them.
-"partition.storage.Disposal", "log.directory.KeptDirectories", "log.directory.PartitionDirectories", "log.directory.Trash", "log.directory.TrashFolder",
-// The log, once the exit has taken its records or named their place.
-"log.segment.LogOpening", "log.segment.LogRecovery", "log.segment.LogReset", "log.segment.LossAcceptance", "log.segment.Segment", "log.segment.SegmentDeletion", "log.segment.SegmentRetention", "log.segment.TornSegments", "log.segment.Truncation",
-// The part of a batch whose append was refused.
-"log.segment.LogAppender",
-// Compaction.
-"log.segment.SegmentReplacement", "log.segment.SegmentSwap", "log.segment.SegmentWriter",
-// The disks and the store themselves.
-"log.AtomicFile", "log.NioDisk", "log.NioDiskFile", "log.directory.ReclaimingDisk", "metadata.file.NioMetadataDirectory", "tier.directory.DirectoryStore",
-// Files without records, and copies.
-"cluster.NodeAddressFile", "log.directory.LocalMachine", "log.directory.ReserveFile", "log.directory.RunningMarker", "log.segment.AbortedFile", "log.segment.CheckedFile", "log.segment.IndexFile", "log.segment.LogClosing", "log.segment.PartitionFiles", "log.segment.PendingSnapshot", "node.ForcedRecovery", "node.StoppedNode", "server.AuditLog", "server.FirstAdministrator", "server.ShardsStep", "tier.BlockCache");
+  /** The classes that may delete, truncate or rename files. */
+  private static final Set<String> REMOVERS =
+      Set.of(
+          // The exit of records, and the places to which it moves them.
+          "partition.storage.Disposal",
+          "log.directory.KeptDirectories",
+          "log.directory.PartitionDirectories",
+          "log.directory.Trash",
+          "log.directory.TrashFolder",
+          // The log, once the exit has taken its records or named their place.
+          "log.segment.LogOpening",
+          "log.segment.LogRecovery",
+          "log.segment.LogReset",
+          "log.segment.LossAcceptance",
+          "log.segment.Segment",
+          "log.segment.SegmentDeletion",
+          "log.segment.SegmentRetention",
+          "log.segment.TornSegments",
+          "log.segment.Truncation",
+          // The part of a batch whose append was refused.
+          "log.segment.LogAppender",
+          // Compaction.
+          "log.segment.SegmentReplacement",
+          "log.segment.SegmentSwap",
+          "log.segment.SegmentWriter",
+          // The disks and the store themselves.
+          "log.AtomicFile",
+          "log.NioDisk",
+          "log.NioDiskFile",
+          "log.directory.ReclaimingDisk",
+          "metadata.file.NioMetadataDirectory",
+          "tier.directory.DirectoryStore",
+          // Files without records, and copies.
+          "cluster.NodeAddressFile",
+          "log.directory.LocalMachine",
+          "log.directory.ReserveFile",
+          "log.directory.RunningMarker",
+          "log.segment.AbortedFile",
+          "log.segment.CheckedFile",
+          "log.segment.IndexFile",
+          "log.segment.LogClosing",
+          "log.segment.PartitionFiles",
+          "log.segment.PendingSnapshot",
+          "node.ForcedRecovery",
+          "node.StoppedNode",
+          "server.AuditLog",
+          "server.FirstAdministrator",
+          "server.ShardsStep",
+          "tier.BlockCache");
 
-private final String root;
+  private final String root;
 
   CodeRules(String root) {
     this.root = root;
@@ -202,15 +253,21 @@ private final String root;
   }
 
   /** No record leaves a node past the exit that keeps and reports it. */
-ArchRule removeFilesOnlyWhereListed() {
-return noClasses().that(areWrittenByPeople()).and()
-// The test broker removes only what it has made.
-.resideOutsideOfPackages(root, root + ".test")
-.and(describe("are not listed in REMOVERS", type -> REMOVERS.stream().noneMatch(each -> isWithin(root + "." + each, type))))
-.should(accessTargetWhere(isOneOf(REMOVING_FILES))).allowEmptyShould(true);
-}
+  ArchRule removeFilesOnlyWhereListed() {
+    return noClasses()
+        .that(areWrittenByPeople())
+        .and()
+        // The test broker removes only what it has made.
+        .resideOutsideOfPackages(root, root + ".test")
+        .and(
+            describe(
+                "are not listed in REMOVERS",
+                type -> REMOVERS.stream().noneMatch(each -> isWithin(root + "." + each, type))))
+        .should(accessTargetWhere(isOneOf(REMOVING_FILES)))
+        .allowEmptyShould(true);
+  }
 
-/** No request can forget to ask whether its client may do this. */
+  /** No request can forget to ask whether its client may do this. */
   ArchRule reachResourcesThroughAccessControl() {
     return noClasses()
         .that()

@@ -67,6 +67,8 @@ final class Nodes {
           "false",
           "cluster.balance.enable",
           "false",
+          "log.trash.min.free.percent",
+          "0",
           "log.reserve.bytes",
           "4096",
           "problem.delay.ms",

@@ -83,6 +83,7 @@ final class Workload {
     create(source.http(1), MIRROR);
     create(source.http(1), PROMOTED);
     link.create();
+    change("PATCH", "/v1/topics/" + TRIMMED, "{'settings':{'file.delete.delay.ms':'36000000'}}");
     change(
         "PATCH",
         "/v1/topics/" + COMPACTED,

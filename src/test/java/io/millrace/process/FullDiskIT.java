@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.cli.CommandResult;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class FullDiskIT {
   private static final int LINES = 8_000;
   private static final int FILLER_BYTES = 4 << 20;
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir private Path temp;
   private Path disk;
@@ -120,6 +126,73 @@ final class FullDiskIT {
       // then
       assertThat(read.out()).as(broker.output()).isEqualTo("before\n");
     }
+  }
+
+  @Test
+  void shouldRefuseNeitherMetadataNorRecordsWhileTheTrashHasSpace() throws Exception {
+    // given
+    try (BrokerProcess broker =
+        BrokerProcess.start(
+            disk.resolve("data"),
+            "log.trash.min.free.percent=0",
+            "log.checkpoint.interval.ms=3600000")) {
+      post(broker, "/v1/topics/new", "{}");
+      fillTheTrashAndTheDisk(broker);
+
+      // when
+      for (int i = 0; i < 300 && Files.getFileStore(disk).getUsableSpace() == 0; i++) {
+        send(
+            broker,
+            "PATCH",
+            "/v1/topics/new",
+            "{\"settings\":{\"segment.ms\":\"9000%s\"}}".formatted(i));
+      }
+      assertThat(Files.getFileStore(disk).getUsableSpace()).isPositive();
+      fillTheTrashAndTheDisk(broker);
+      write(broker, "new", 8);
+
+      // then
+      assertThat(broker.output())
+          .contains("the disk is full, emptying the trash")
+          .doesNotContain("disk is full:");
+      assertThat(send(broker, "GET", "/v1/trash", "")).doesNotContain("topic-deleted");
+    }
+  }
+
+  private void fillTheTrashAndTheDisk(BrokerProcess broker) throws Exception {
+    Files.deleteIfExists(disk.resolve("filler"));
+    post(broker, "/v1/topics/old", "{\"partitions\":1}");
+    write(broker, "old", 10);
+    send(broker, "DELETE", "/v1/topics/old", "");
+    assertThat(send(broker, "GET", "/v1/trash", "")).contains("topic-deleted");
+    fillTheDisk();
+  }
+
+  private static void write(BrokerProcess broker, String topic, int halfMegabytes)
+      throws Exception {
+    for (int i = 0; i < halfMegabytes; i++) {
+      post(
+          broker,
+          "/v1/topics/" + topic + "/records",
+          "{\"value\":\"" + "x".repeat(500_000) + "\"}");
+    }
+  }
+
+  private static void post(BrokerProcess broker, String path, String json) throws Exception {
+    send(broker, "POST", path, json);
+  }
+
+  /** Sends a request that must succeed at its first attempt. */
+  private static String send(BrokerProcess broker, String method, String path, String json)
+      throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(json))
+            .build();
+    HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+    return response.body();
   }
 
   private void fillTheDisk() throws IOException {

@@ -37,7 +37,7 @@ public final class BusNodeReportClient implements NodeReportClient {
   private final Map<Question, Future<NodeReports>> kept = new HashMap<>();
   private final Map<NodeId, Sender<NodeReportRequest>> senders = new HashMap<>();
 
-  private record Question(String report, String about) {}
+  private record Question(String report, String about, long waitNanos) {}
 
   /**
    * @param image the newest image on this node
@@ -50,7 +50,7 @@ public final class BusNodeReportClient implements NodeReportClient {
 
   @Override
   public Future<NodeReports> ask(String report, String about) {
-    Question question = new Question(report, about);
+    Question question = new Question(report, about, WAIT_NANOS);
     Future<NodeReports> known = kept.get(question);
     if (known != null) {
       return known;
@@ -61,6 +61,11 @@ public final class BusNodeReportClient implements NodeReportClient {
       answer.compose(done -> loop.later(KEEP_MS)).onComplete(over -> kept.remove(question));
     }
     return answer;
+  }
+
+  @Override
+  public Future<NodeReports> askAnew(String report, String about, long waitMs) {
+    return askAll(new Question(report, about, TimeUnit.MILLISECONDS.toNanos(waitMs)));
   }
 
   private Future<NodeReports> askAll(Question question) {
@@ -95,7 +100,7 @@ public final class BusNodeReportClient implements NodeReportClient {
         new PendingCall<>(
             loop,
             NodeReportReply.class,
-            loop.nowNanos() + WAIT_NANOS,
+            loop.nowNanos() + question.waitNanos(),
             "the node did not answer in time");
     NodeReportRequest request =
         new NodeReportRequest(

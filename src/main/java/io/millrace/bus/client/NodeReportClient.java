@@ -25,6 +25,11 @@ public interface NodeReportClient {
    */
   Future<NodeReports> ask(String report, String about);
 
+  /** Asks as above, but never answers with what was kept, and waits this long for each node. */
+  default Future<NodeReports> askAnew(String report, String about, long waitMs) {
+    return ask(report, about);
+  }
+
   /**
    * The reports of all nodes, which share them with others who ask: do not change them.
    *

@@ -163,6 +163,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new TransactionRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));
     routes.add(new SettingsRoutes(loop.admin(), bodies));
+    routes.add(new TrashRoutes(loop.admin()));
     routes.add(new LinkRoutes(loop.admin(), bodies));
     routes.add(new RestoreRoutes(loop.admin(), bodies));
     routes.add(

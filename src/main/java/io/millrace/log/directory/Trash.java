@@ -196,12 +196,12 @@ public final class Trash implements SpareSpace {
   }
 
   /** Whether a log counts with a size above 0. */
-public boolean hasLogSize(PartitionId id) {
-Rules known = rules;
-return known != null && known.sizes().of(id) > 0;
-}
+  public boolean hasLogSize(PartitionId id) {
+    Rules known = rules;
+    return known != null && known.sizes().of(id) > 0;
+  }
 
-/** Notes the present size of a log; 0 if it is gone. */
+  /** Notes the present size of a log; 0 if it is gone. */
   public void onLogSize(PartitionId id, long sizeBytes) {
     Rules known = rules;
     if (known != null) {

@@ -1,6 +1,5 @@
 package io.millrace.partition.storage;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
@@ -31,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ final class Disposal {
   private final KeptDirectories kept;
   private final Trash trash;
   private final Map<PartitionId, TrashEntry.Topic> topics = new ConcurrentHashMap<>();
-private final AtomicBoolean hasMeasuredAll = new AtomicBoolean();
+  private final AtomicBoolean hasMeasuredAll = new AtomicBoolean();
 
   Disposal(DataDirectory directory) {
     this.directory = directory;
@@ -216,9 +216,9 @@ private final AtomicBoolean hasMeasuredAll = new AtomicBoolean();
       directory.deletePartition(id);
     } else {
       if (!hasMeasuredAll.getAndSet(true)) {
-directory.partitions().values().forEach(this::measure);
-}
-Content content = read(place, reason, directory.checkpointOf(id), isTorn);
+        directory.partitions().values().forEach(this::measure);
+      }
+      Content content = read(place, reason, directory.checkpointOf(id), isTorn);
       trash.onLogSize(id, content.records().sizeBytes());
       trash.onLogSize(id, 0);
       boolean isInTrash =
@@ -231,22 +231,24 @@ Content content = read(place, reason, directory.checkpointOf(id), isTorn);
     removeRepairs(id);
   }
 
-  /** The peak must include the logs that are never opened, since they went while the node was down. */
-private void measure(PartitionDirectory place) {
-try {
-if (!trash.hasLogSize(place.id())) {
-trash.onLogSize(place.id(), sum(LogSurvey.segmentSizes(disk, place.path())));
-}
-} catch (IOException e) {
-LOG.warn("the trash does not count the size of {}: {}", place.path(), e.toString());
-}
-}
+  /**
+   * The peak must include the logs that are never opened, since they went while the node was down.
+   */
+  private void measure(PartitionDirectory place) {
+    try {
+      if (!trash.hasLogSize(place.id())) {
+        trash.onLogSize(place.id(), sum(LogSurvey.segmentSizes(disk, place.path())));
+      }
+    } catch (IOException e) {
+      LOG.warn("the trash does not count the size of {}: {}", place.path(), e.toString());
+    }
+  }
 
-private static long sum(Map<Long, Long> sizes) {
-return sizes.values().stream().mapToLong(Long::longValue).sum();
-}
+  private static long sum(Map<Long, Long> sizes) {
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
 
-/** Removes the former files of a replica, which it no longer needs. */
+  /** Removes the former files of a replica, which it no longer needs. */
   void removeRepairs(PartitionId id) throws IOException {
     for (Kept former : kept.repairsOf(id)) {
       Path path = former.path().orElse(null);

@@ -67,6 +67,9 @@ public final class Features {
   /** The server restores from the trash too, and to a time. */
   public static final String RESTORE_RECORDS = "restoreRecords";
 
+  /** The server lists and purges the trash. */
+  public static final String TRASH = "trash";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

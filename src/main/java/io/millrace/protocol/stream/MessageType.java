@@ -64,6 +64,7 @@ import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
+import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
@@ -88,6 +89,7 @@ import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducerInitialized;
 import io.millrace.protocol.stream.message.Progress;
 import io.millrace.protocol.stream.message.PurgeQueue;
+import io.millrace.protocol.stream.message.PurgeTrash;
 import io.millrace.protocol.stream.message.QueueAltered;
 import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
@@ -122,6 +124,7 @@ import io.millrace.protocol.stream.message.Throttle;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.millrace.protocol.stream.message.TopicLoadsDescribed;
 import io.millrace.protocol.stream.message.TransactionProduced;
+import io.millrace.protocol.stream.message.TrashListed;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
@@ -241,6 +244,9 @@ public enum MessageType {
   LINK_ACLS_COPIED(LinkAclsCopied::new),
   DESCRIBE_MIRROR(DescribeMirror::new),
   MIRROR_DESCRIBED(MirrorDescribed::new),
+  LIST_TRASH(ListTrash::new),
+  PURGE_TRASH(PurgeTrash::new),
+  TRASH_LISTED(TrashListed::new),
   DESCRIBE_QUEUE(DescribeQueue::new),
   QUEUE_DESCRIBED(QueueDescribed::new),
   PEEK_QUEUE(PeekQueue::new),

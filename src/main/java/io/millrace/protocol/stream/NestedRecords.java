@@ -27,6 +27,7 @@ import io.millrace.protocol.stream.message.QueueRunEntry;
 import io.millrace.protocol.stream.message.QuotaEntry;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.millrace.protocol.stream.message.RestoredRange;
+import io.millrace.protocol.stream.message.SetAsideFolder;
 import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.StartOffset;
@@ -35,6 +36,7 @@ import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
 import io.millrace.protocol.stream.message.TopicProduced;
 import io.millrace.protocol.stream.message.TopicRecords;
+import io.millrace.protocol.stream.message.TrashedRecords;
 import io.millrace.protocol.stream.message.UserEntry;
 import io.millrace.protocol.stream.message.VerifierEntry;
 import java.util.List;
@@ -85,6 +87,8 @@ final class NestedRecords {
               TopicLoadEntry::new,
               TopicProduced::new,
               TopicRecords::new,
+              TrashedRecords::new,
+              SetAsideFolder::new,
               UserEntry::new,
               VerifierEntry::new)
           .stream()

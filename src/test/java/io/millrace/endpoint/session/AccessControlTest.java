@@ -41,6 +41,8 @@ class AccessControlTest {
           "'type':'restoreCluster'",
           "'type':'restoreTopic','topic':'no name'",
           "'type':'restoreRecords','topic':'no name'",
+          "'type':'listTrash','topic':'?'",
+          "'type':'purgeTrash','topic':'?'",
           "'type':'deleteLink','name':'old'",
           "'type':'describeLinks','name':'old'",
           "'type':'describeMirror','topic':'?'",

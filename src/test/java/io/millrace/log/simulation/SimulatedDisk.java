@@ -40,7 +40,7 @@ public final class SimulatedDisk implements Disk {
   private Predicate<DiskOperation> ignoredSyncs = operation -> false;
   private long stopAt = Long.MAX_VALUE;
   private long capacityBytes = Long.MAX_VALUE;
-private Space space = Space.UNKNOWN;
+  private Space space = Space.UNKNOWN;
 
   public SimulatedDisk() {
     this(new SimulatedDirectory());
@@ -90,17 +90,19 @@ private Space space = Space.UNKNOWN;
     capacityBytes = bytes;
   }
 
-  /** Sets what the volume says of its space; the capacity is like a quota, which it does not show. */
-public synchronized void setSpace(Space next) {
-space = next;
-}
+  /**
+   * Sets what the volume says of its space; the capacity is like a quota, which it does not show.
+   */
+  public synchronized void setSpace(Space next) {
+    space = next;
+  }
 
-@Override
-public synchronized Space space(Path directory) {
-return space;
-}
+  @Override
+  public synchronized Space space(Path directory) {
+    return space;
+  }
 
-/** XORs one byte of a file, on the medium and in memory. */
+  /** XORs one byte of a file, on the medium and in memory. */
   public synchronized void flipByte(Path file, int position) throws IOException {
     fileAt(file).flip(position);
   }

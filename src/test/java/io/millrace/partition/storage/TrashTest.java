@@ -1,6 +1,5 @@
 package io.millrace.partition.storage;
 
-import io.millrace.log.Disk;
 import static io.millrace.partition.storage.StorageNode.ALONE;
 import static io.millrace.partition.storage.StorageNode.EPOCH;
 import static io.millrace.partition.storage.StorageNode.ID;
@@ -17,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.Batches;
+import io.millrace.log.Disk;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
 import io.millrace.log.PartitionLog;
@@ -415,34 +415,35 @@ final class TrashTest {
   }
 
   @Test
-void shouldKeepAllPartitionsOfATopicThatWasDeletedWhileTheNodeWasDown() throws IOException {
-// given
-for (Map.Entry<Path, ByteBuffer> file : node.files(StorageNode.FOLDER).entrySet()) {
-node.write(ROOT.resolve("orders-1").resolve(file.getKey().getFileName()), file.getValue().array());
-}
+  void shouldKeepAllPartitionsOfATopicThatWasDeletedWhileTheNodeWasDown() throws IOException {
+    // given
+    for (Map.Entry<Path, ByteBuffer> file : node.files(StorageNode.FOLDER).entrySet()) {
+      node.write(
+          ROOT.resolve("orders-1").resolve(file.getKey().getFileName()), file.getValue().array());
+    }
 
-// when
-restart(TIGHT, DELETED);
+    // when
+    restart(TIGHT, DELETED);
 
-// then
-assertThat(node.valuesBelow(TRASH)).hasSize(70);
-}
+    // then
+    assertThat(node.valuesBelow(TRASH)).hasSize(70);
+  }
 
-@Test
-void shouldFreeAFifthOfTheVolume() throws IOException {
-// given
-node.remove(DELETED);
-node.disk.setSpace(new Disk.Space(100_000, 18_000));
+  @Test
+  void shouldFreeAFifthOfTheVolume() throws IOException {
+    // given
+    node.remove(DELETED);
+    node.disk.setSpace(new Disk.Space(100_000, 18_000));
 
-// when
-maintain();
+    // when
+    maintain();
 
-// then
-assertThat(events).endsWith("topic-deleted 0-20 LOW_SPACE");
-assertThat(exported()).isEqualTo(offsets(20, 35));
-}
+    // then
+    assertThat(events).endsWith("topic-deleted 0-20 LOW_SPACE");
+    assertThat(exported()).isEqualTo(offsets(20, 35));
+  }
 
-@Test
+  @Test
   void shouldGiveItsSpaceToAWriteAndThenEmptyItself() throws IOException {
     // given
     deleteBefore(ID, 30);

@@ -81,6 +81,7 @@ final class ConnectionHandlers {
                 Features.SETTINGS,
                 Features.GROUP_PRINCIPALS,
                 Features.LINKS,
+                Features.TRASH,
                 Features.QUEUE_ADMIN,
                 Features.FILTERS,
                 Features.KEYS,

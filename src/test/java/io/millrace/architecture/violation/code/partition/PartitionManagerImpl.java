@@ -16,10 +16,10 @@ class PartitionManagerImpl {
   }
 
   boolean remove(File segment) {
-return segment.delete();
-}
+    return segment.delete();
+  }
 
-Thread runner(Runnable task) {
+  Thread runner(Runnable task) {
     return new Thread(task);
   }
 }

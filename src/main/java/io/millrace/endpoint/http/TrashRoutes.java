@@ -1,0 +1,49 @@
+package io.millrace.endpoint.http;
+
+import io.millrace.endpoint.HttpRoutes;
+import io.millrace.endpoint.Resources;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.TrashAdmin;
+import io.millrace.model.TrashListing;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+
+/** Routes that list and purge the trash of all nodes. */
+final class TrashRoutes implements HttpRoutes {
+  private final AdminServices admin;
+
+  TrashRoutes(AdminServices admin) {
+    this.admin = admin;
+  }
+
+  @Override
+  public void mount(Resources resources) {
+    resources
+        .at("/v1/trash")
+        .on(HttpMethod.GET, TrashAdmin.TO_LIST, this::list)
+        .on(HttpMethod.DELETE, TrashAdmin.TO_PURGE, this::purge)
+        .end();
+  }
+
+  private void list(RoutingContext context, ClientAccess access) {
+    answer(context, new TrashAdmin(admin, access).list(topic(context)));
+  }
+
+  private void purge(RoutingContext context, ClientAccess access) {
+    boolean isAll = context.queryParam("all").equals(List.of("true"));
+    answer(context, new TrashAdmin(admin, access).purge(topic(context), isAll));
+  }
+
+  /** Several names are joined, and so refused as one invalid name. */
+  private static String topic(RoutingContext context) {
+    return String.join(",", context.queryParam("topic"));
+  }
+
+  private static void answer(RoutingContext context, Future<TrashListing> listing) {
+    JsonReply.answer(context, listing.map(found -> new JsonObject(found.toJson())));
+  }
+}
