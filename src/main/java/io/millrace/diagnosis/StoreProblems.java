@@ -84,9 +84,15 @@ public final class StoreProblems implements ProblemSource {
         todo =
             "Put the object back, and check that all nodes have the same store. Or give up what only the store has: after 'millrace topic delete-records' up to that offset, the rest is uploaded again.";
       }
+      case HISTORY -> {
+        text = "has lost records in the object store, as node %s has found.";
+        todo =
+            "A leader that still has them uploads them again. Otherwise put the object back from the bucket's versions, its archive or a copy, or let a replica lead that has the records. To give them up with all older ones, run 'millrace topic delete-records'.";
+      }
       default -> {
         text = "keeps its segments on node %s, which does not find its leader's uploads.";
-        todo = "All nodes need the same store; a copy of it is not enough.";
+        todo =
+            "All nodes need the same store; a copy of it is not enough. If the object is lost, put it back, or let this node lead, which then uploads it again.";
       }
     }
     return new Problem(
@@ -143,7 +149,7 @@ public final class StoreProblems implements ProblemSource {
         "Node %s cannot read history in %s.".formatted(self, count(damaged.size(), "place")),
         damaged.get(0),
         damaged.stream().skip(1).limit(SHOWN).map(each -> new Evidence("also", each)).toList(),
-        "Put the objects back from the bucket's versions or a copy, or move readers past them. No lifecycle rule may delete or archive objects.");
+        "Put the objects back from the bucket's versions or a copy, or move readers past them. No lifecycle rule may delete or archive the current versions of objects.");
   }
 
   private void addOfBackup(BackupStatus backup, StoreStatus status, List<Problem> problems) {

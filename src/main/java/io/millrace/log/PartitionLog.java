@@ -185,8 +185,11 @@ public interface PartitionLog {
   /** The offset below which compaction has been through this log. */
   long compactedEndOffset();
 
-  /** About the size of the records from this offset on. */
+  /** About the size of the records from this offset on; exact from a segment's boundary. */
   long sizeBytesFrom(long offset);
+
+  /** The first offset from this one on at which a segment begins; else the log's end. */
+  long segmentBoundary(long offset);
 
   /**
    * The end of the log, or of a closed segment if more than {@code maxBytes} lie between the offset

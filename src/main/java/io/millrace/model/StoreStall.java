@@ -8,5 +8,7 @@ public enum StoreStall {
   /** It leads, and its last manifest is lost. */
   UPLOADS,
   /** It follows, and does not find its leader's uploads. */
-  LOCAL_RETENTION
+  LOCAL_RETENTION,
+  /** It leads, and has not replaced an object that the store has lost. */
+  HISTORY
 }

@@ -6,6 +6,7 @@ import io.millrace.log.PartitionLog.TimestampOffset;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.OffsetResult;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ public final class PartitionTier {
   private final PartitionLog log;
   private @Nullable TierPointer pointer;
   private boolean awaitsTakeover;
+  private OptionalInt storeOwner = OptionalInt.empty();
 
   /**
    * The end of a pointer that is gone. Groups may have read that far, so a shorter log is filled
@@ -66,7 +69,7 @@ public final class PartitionTier {
     Attached(TierHost host) {
       this.host = host;
       this.copy = new StoreCopy(partition, host);
-      this.sight = new StoreSight(host.shard(), PartitionTier.this::onStoreSeen);
+      this.sight = new StoreSight(partition, host);
     }
   }
 
@@ -93,6 +96,10 @@ public final class PartitionTier {
   public void follow(ClusterImage image) {
     boolean wasHeld = isHeld();
     awaitsTakeover = image.awaitsStoreTakeover();
+    if (attached != null && !storeOwner.equals(image.tierOwner())) {
+      attached.sight.onOwnerChanged();
+    }
+    storeOwner = image.tierOwner();
     follow(image.tier(partition.id()));
     if (wasHeld) {
       partition.changed();
@@ -102,6 +109,10 @@ public final class PartitionTier {
   void follow(Optional<TierPointer> next) {
     if (next.equals(pointer())) {
       return;
+    }
+    if (attached != null
+        && !next.map(TierPointer::folder).equals(pointer().map(TierPointer::folder))) {
+      attached.sight.forget();
     }
     long start = startOffset();
     formerEnd = pointer == null ? 0 : pointer.nextOffset();
@@ -132,11 +143,18 @@ public final class PartitionTier {
             || settings.get(TopicSettings.LOCAL_RETENTION_BYTES) != TopicSettings.AS_RETENTION);
   }
 
-  private void onStoreSeen() {
-    if (!partition.isClosed()) {
-      partition.changed();
-      attached().host.onChanged();
+  /** Whether a local limit asks for the deletion of a segment that is uploaded. */
+  boolean hasSegmentDue(TierPointer at) {
+    if (!hasLocalLimits() || log.retentionAwaitsFlush()) {
+      return false;
     }
+    long end = log.segmentBoundary(log.startOffset() + 1);
+    if (end <= log.startOffset() || end > Math.min(at.endOffset(), partition.lastStableOffset())) {
+      return false;
+    }
+    long maxBytes = partition.settings().get(TopicSettings.LOCAL_RETENTION_BYTES);
+    return (maxBytes >= 0 && log.sizeBytesFrom(end) >= Math.max(1, maxBytes))
+        || log.retentionDueMs() < attached().host.shard().node().retentionClock().nowMs();
   }
 
   private static SettingValues instead(
@@ -188,6 +206,15 @@ public final class PartitionTier {
     return Math.max(log.startOffset(), Math.min(acceptedAt, pointer.endOffset()));
   }
 
+  /** The first offset of the local log; of an empty one, the offset where it will start over. */
+  public OffsetResult startOfReplica() {
+    long start = log.startOffset();
+    if (pointer != null && start == log.endOffset()) {
+      start = Math.max(start, pointer.endOffset());
+    }
+    return new OffsetResult(ErrorCode.NONE, "", start, -1, -1, startOffset(), -1);
+  }
+
   /** The epoch of the newest record, also if the local log has started over behind it. */
   public int latestEpoch() {
     return pointer != null && log.endOffset() == pointer.endOffset()
@@ -208,7 +235,7 @@ public final class PartitionTier {
       return 0;
     }
     return hasLocalLimits()
-        ? Math.max(pointer.startOffset(), attached().sight.seenEnd(pointer))
+        ? Math.max(pointer.startOffset(), attached().sight.seenEnd())
         : pointer.nextOffset();
   }
 
@@ -379,7 +406,7 @@ public final class PartitionTier {
       uploads = null;
     }
     if (uploads == null && partition.leading() != null) {
-      uploads = new PartitionUploads(partition, attached().host);
+      uploads = new PartitionUploads(partition, attached().host, attached().sight);
     }
     return uploads;
   }
@@ -394,7 +421,7 @@ public final class PartitionTier {
     repeatReads();
     boolean isCopying = attached().copy.proceed();
     PartitionUploads current = uploads();
-    boolean isLooking = pointer != null && hasLocalLimits() && attached().sight.proceed(pointer);
+    boolean isLooking = pointer != null && attached().sight.proceed(pointer);
     return (current != null && current.proceed()) || isCopying || isLooking;
   }
 
@@ -408,7 +435,7 @@ public final class PartitionTier {
     }
     return attached()
         .sight
-        .problem()
+        .problemFrom(log.startOffset())
         .filter(problem -> hasLocalLimits())
         .map(
             problem ->

@@ -11,6 +11,7 @@ import io.millrace.model.image.TierPointer;
 import io.millrace.tier.Backoff;
 import io.millrace.tier.DamagedObjectException;
 import io.millrace.tier.ManifestCheck;
+import io.millrace.tier.ObjectAudit;
 import io.millrace.tier.ObjectDraft;
 import io.millrace.tier.RoundDraft;
 import io.millrace.tier.ShardTier;
@@ -40,14 +41,13 @@ final class PartitionUploads {
   private final PartitionLog log;
   private final TierHost host;
   private final ShardTier shard;
+  private final StoreSight sight;
   private final @Nullable LeaderRole role;
   private final int leaderEpoch;
   private final Optional<String> folder;
   private final Backoff backoff;
 
-  /**
-   * Older objects are never uploaded again, since this log may have lost records that they have.
-   */
+  /** Older objects are never merged, since this log may have lost records that they have. */
   private final long firstOwnOffset;
 
   private boolean isBusy;
@@ -56,13 +56,15 @@ final class PartitionUploads {
   private long wantedStart;
   private boolean isUntidy;
   private boolean isOutdated;
+  private boolean isMending;
   private OptionalLong checkedNanos = OptionalLong.empty();
   private OptionalLong waitingSinceNanos = OptionalLong.empty();
   private OptionalLong takenWholeNanos = OptionalLong.empty();
   private @Nullable UploadRound round;
   private @Nullable TierPointer uncommitted;
 
-  PartitionUploads(Partition partition, TierHost host) {
+  PartitionUploads(Partition partition, TierHost host, StoreSight sight) {
+    this.sight = sight;
     this.partition = partition;
     this.log = partition.log();
     this.host = host;
@@ -204,6 +206,7 @@ final class PartitionUploads {
 
   private boolean isRoundDue() {
     return mustReplace()
+        || firstLostOffset().isPresent()
         || (waitingSinceNanos.isPresent()
             && (now() - waitingSinceNanos.getAsLong() >= shard.uploadIntervalNanos()
                 || log.sizeBytesFrom(firstNewOffset()) >= ObjectDraft.MAX_BYTES));
@@ -213,7 +216,24 @@ final class PartitionUploads {
   private boolean mustReplace() {
     return copies()
         && hasAllRecords()
-        && (isOutdated || (partition.isCompacted() && pointer().sizeBytes() > 2 * log.sizeBytes()));
+        && (isOutdated
+            || losesAllObjects()
+            || (partition.isCompacted() && pointer().sizeBytes() > 2 * log.sizeBytes()));
+  }
+
+  /** A compacted log may have lost the tombstones for older objects, so it keeps none of them. */
+  private boolean losesAllObjects() {
+    return firstLostOffset()
+        .filter(first -> partition.isCompacted() || first == partition.tier().startOffset())
+        .isPresent();
+  }
+
+  /** The beginning of the first object that the store has lost and this log can replace. */
+  private Optional<Long> firstLostOffset() {
+    return sight.flawsFrom(0).stream()
+        .map(ObjectAudit.Flaw::baseOffset)
+        .filter(offset -> copies() && offset >= partition.tier().localStart())
+        .findFirst();
   }
 
   private boolean hasAllRecords() {
@@ -231,7 +251,8 @@ final class PartitionUploads {
     SettingValues settings = partition.settings();
     TopicId topicId = partition.id().topicId();
     TierPointer at = pointer();
-    long localBytes = log.sizeBytesFrom(firstNewOffset());
+    // Within a segment the size is a guess, and one that is too large deletes records.
+    long localBytes = log.sizeBytesFrom(log.segmentBoundary(firstNewOffset()));
     isBusy = true;
     shard
         .uploads()
@@ -268,12 +289,14 @@ final class PartitionUploads {
                 before.endOffset(), before.lastEpoch(), () -> ByteBuffer.allocate(0));
     long mergeFrom = isCompacted || !copies() ? Long.MAX_VALUE : firstOwnOffset;
     takenWholeNanos = end.offset() == log.endOffset() ? OptionalLong.of(now()) : waitingSinceNanos;
+    long lostFrom = firstLostOffset().orElse(Long.MAX_VALUE);
+    isMending = replacesAll || lostFrom != Long.MAX_VALUE;
     isBusy = true;
     round =
         new UploadRound(
             partition,
             host,
-            new RoundDraft.Plan(before, end, log.startOffset(), mergeFrom, replacesAll),
+            new RoundDraft.Plan(before, end, log.startOffset(), mergeFrom, lostFrom, replacesAll),
             next -> {
               round = null;
               isUntidy = false;
@@ -296,6 +319,9 @@ final class PartitionUploads {
           if (error == ErrorCode.NONE) {
             uncommitted = null;
             waitingSinceNanos = takenWholeNanos;
+            if (isMending) {
+              sight.forget();
+            }
             onSucceeded();
             return;
           } else if (error == ErrorCode.INVALID_UPDATE_VERSION || !error.retriable()) {
@@ -333,6 +359,7 @@ final class PartitionUploads {
     }
     boolean isWaiting = folder.isEmpty() || hasNewRecords();
     boolean isStalled = backoff.isLasting() && !mustReplace();
+    Optional<String> loss = sight.problemFrom(0);
     return Optional.of(
         new TierStatus.Upload(
             partition.name(),
@@ -341,10 +368,13 @@ final class PartitionUploads {
                 : folder.isEmpty() ? log.sizeBytes() : log.sizeBytesFrom(firstNewOffset()),
             isWaiting ? TimeUnit.NANOSECONDS.toMillis(now() - waitingSinceNanos.orElse(now())) : 0,
             folder.isEmpty() ? 0 : pointer().sizeBytes(),
-            backoff.problem()
-                + (isStalled
-                    ? ", and the local log begins at offset " + partition.tier().localStart()
-                    : ""),
-            isStalled ? StoreStall.UPLOADS : StoreStall.NONE));
+            isStalled
+                ? backoff.problem()
+                    + ", and the local log begins at offset "
+                    + partition.tier().localStart()
+                : loss.orElse(backoff.problem()),
+            isStalled
+                ? StoreStall.UPLOADS
+                : loss.isPresent() ? StoreStall.HISTORY : StoreStall.NONE));
   }
 }

@@ -28,7 +28,7 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
   /**
    * Applies the limits of retention to the objects, and to the first page's one by one. Blocks.
    *
-   * @param localBytes the size of the records that are not uploaded
+   * @param localBytes at most the size of the records that are not uploaded
    */
   public static ManifestCheck of(
       NodeTier node, TopicId topicId, TierPointer pointer, SettingValues settings, long localBytes)

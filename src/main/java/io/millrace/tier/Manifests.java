@@ -34,13 +34,6 @@ public final class Manifests {
     return names;
   }
 
-  /** The names of the objects that a pointer leads to and the store lacks. */
-  public static Set<String> missing(ObjectStore store, TierPointer pointer) throws IOException {
-    Set<String> names = reachable(store, pointer);
-    store.forEach(pointer.folder() + "/", names::remove);
-    return names;
-  }
-
   private static void addReachable(ObjectStore store, String name, Set<String> names)
       throws IOException {
     Manifest manifest = download(store, name);

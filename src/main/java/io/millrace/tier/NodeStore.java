@@ -227,7 +227,7 @@ public final class NodeStore implements AutoCloseable {
         T reply = request.send(opened());
         result = Result.OK;
         return reply;
-      } catch (MissingObjectException e) {
+      } catch (MissingObjectException | DamagedObjectException e) {
         result = Result.MISSING;
         throw e;
       } catch (IOException e) {

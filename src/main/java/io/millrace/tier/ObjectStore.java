@@ -46,13 +46,18 @@ public interface ObjectStore extends AutoCloseable {
   Page list(String prefix, String after) throws IOException;
 
   /** Lists all names that begin with the prefix, in order; the visitor may delete those it saw. */
-  default void forEach(String prefix, Visitor visitor) throws IOException {
+  default void forEach(String prefix, Visitor<String> visitor) throws IOException {
+    forEachEntry(prefix, entry -> visitor.visit(entry.name()));
+  }
+
+  /** As {@link #forEach}, with all that the listing tells. */
+  default void forEachEntry(String prefix, Visitor<Entry> visitor) throws IOException {
     String after = "";
     for (boolean hasMore = true; hasMore; ) {
       Page page = list(prefix, after);
-      for (String name : page.names()) {
-        visitor.visit(name);
-        after = name;
+      for (Entry entry : page.entries()) {
+        visitor.visit(entry);
+        after = entry.name();
       }
       hasMore = page.hasMore();
     }
@@ -68,15 +73,27 @@ public interface ObjectStore extends AutoCloseable {
   /**
    * A part of a listing.
    *
-   * @param names ascending within a folder, and those of a folder together; stores differ in the
+   * @param entries ascending within a folder, and those of a folder together; stores differ in the
    *     order of folders. Not empty if there are more
    */
-  record Page(List<String> names, boolean hasMore) {}
+  record Page(List<Entry> entries, boolean hasMore) {
+    public List<String> names() {
+      return entries.stream().map(Entry::name).toList();
+    }
+  }
+
+  /**
+   * An object in a listing.
+   *
+   * @param sizeBytes -1 if the store does not tell
+   * @param isArchived whether its storage class allows no reads
+   */
+  record Entry(String name, long sizeBytes, boolean isArchived) {}
 
   /** The receiver of a listing. */
   @FunctionalInterface
-  interface Visitor {
-    void visit(String name) throws IOException;
+  interface Visitor<T> {
+    void visit(T listed) throws IOException;
   }
 
   /** The bytes of an object. */

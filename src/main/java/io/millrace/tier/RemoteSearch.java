@@ -47,12 +47,58 @@ public record RemoteSearch(NodeTier node, TierPointer pointer, long endOffset) {
 
   /** The first record with the newest timestamp, if that is at least this one. */
   public Optional<TimestampOffset> byNewestTimestamp(long atLeastMs) throws IOException {
-    long newestMs =
-        parts(pointer.manifest()).stream()
-            .mapToLong(Manifest.Part::newestTimestampMs)
-            .max()
-            .orElse(-1);
+    long newestMs = newestOf(pointer.manifest(), atLeastMs - 1);
     return newestMs < atLeastMs ? Optional.empty() : byTimestamp(newestMs);
+  }
+
+  /**
+   * The newest timestamp of the records that are left, or the known one if that is newer. The
+   * oldest block comes last, since it must be read if it has deleted records and can be the newest.
+   */
+  private long newestOf(String manifest, long knownMs) throws IOException {
+    long newestMs = knownMs;
+    List<Manifest.Part> parts = parts(manifest);
+    for (int i = parts.size() - 1; i >= 0; i--) {
+      Manifest.Part part = parts.get(i);
+      if (part.baseOffset() >= pointer.startOffset()) {
+        newestMs = Math.max(newestMs, part.newestTimestampMs());
+      } else if (part.newestTimestampMs() > newestMs) {
+        newestMs = part.isPage() ? newestOf(part.name(), newestMs) : newestOf(part, newestMs);
+      }
+    }
+    return newestMs;
+  }
+
+  private long newestOf(Manifest.Part object, long knownMs) throws IOException {
+    long newestMs = knownMs;
+    for (int i = object.blocks().size() - 1; i >= 0; i--) {
+      Manifest.Block block = object.blocks().get(i);
+      if (block.baseOffset() >= pointer.startOffset()) {
+        newestMs = Math.max(newestMs, block.newestTimestampMs());
+      } else if (block.nextOffset() > pointer.startOffset()
+          && block.newestTimestampMs() > newestMs) {
+        newestMs = Math.max(newestMs, newestOf(block));
+      }
+    }
+    return newestMs;
+  }
+
+  private long newestOf(Manifest.Block block) throws IOException {
+    long newestMs = -1;
+    try (BlockInput input = new BlockInput(node.downloads(), block)) {
+      for (ByteBuffer batch = input.next(); batch != null; batch = input.next()) {
+        try (StoredRecords records =
+            new StoredRecords(batch, pointer.startOffset(), 0, DECOMPRESSION_BUDGET_BYTES)) {
+          for (; records.hasMore(); records.skip()) {
+            records.requireUndamaged();
+            newestMs = Math.max(newestMs, records.current().timestampMs());
+          }
+        } catch (StreamException e) {
+          throw input.damaged(String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return newestMs;
   }
 
   private List<Manifest.Part> parts(String manifest) throws IOException {

@@ -35,6 +35,7 @@ public final class RoundDraft {
    * @param end of the uploaded records; that of the pointer before if the round adds none
    * @param localStart the first offset that can be read from the local log
    * @param mergeFrom small objects from this offset on may be uploaded again as one
+   * @param lostFrom the objects from this offset on are uploaded again; the largest long for none
    * @param replacesAll whether the local log is uploaded whole, in place of all objects
    */
   public record Plan(
@@ -42,6 +43,7 @@ public final class RoundDraft {
       PartitionLog.UploadPoint end,
       long localStart,
       long mergeFrom,
+      long lostFrom,
       boolean replacesAll) {}
 
   private RoundDraft(NodeTier node, TopicId topicId, Plan plan) {
@@ -59,7 +61,8 @@ public final class RoundDraft {
     if (!plan.replacesAll() && !before.manifest().isEmpty()) {
       Manifest manifest = node.manifests().load(node.uploads(), before.manifest());
       round.producers = manifest.topicId().equals(topicId) ? manifest.producers() : "";
-      round.parts.addAll(round.kept(manifest));
+      round.addBeforeLoss(manifest);
+      round.fromOffset = Math.max(start, Math.min(round.fromOffset, plan.lostFrom()));
       round.trimFirstPage();
       round.dropSmallObjects(Math.max(start, plan.mergeFrom()));
     }
@@ -70,6 +73,19 @@ public final class RoundDraft {
     return manifest.parts().stream()
         .filter(part -> part.nextOffset() > before.startOffset())
         .toList();
+  }
+
+  private void addBeforeLoss(Manifest manifest) throws IOException {
+    for (Manifest.Part part : kept(manifest)) {
+      if (part.nextOffset() <= plan.lostFrom()) {
+        parts.add(part);
+      } else if (part.baseOffset() < plan.lostFrom() && part.isPage()) {
+        addBeforeLoss(node.manifests().load(node.uploads(), part.name()));
+      } else if (Math.max(part.baseOffset(), before.startOffset()) < plan.lostFrom()) {
+        // It was merged since the loss was found; the next look tells whether one is left.
+        throw new IOException("the object " + part.name() + " has replaced a lost one");
+      }
+    }
   }
 
   private void trimFirstPage() throws IOException {

@@ -18,6 +18,8 @@ public final class ShardTier {
   /** Each may hold a block on the heap. */
   private static final int MAX_COPIES = 2;
 
+  private static final long MAX_AUDIT_MS = TimeUnit.HOURS.toMillis(6);
+
   private final NodeTier node;
   private final Turns uploads;
   private final Turns copies;
@@ -69,6 +71,12 @@ public final class ShardTier {
 
   public long uploadIntervalNanos() {
     return TimeUnit.MILLISECONDS.toNanos(broker.get(RemoteSettings.UPLOAD_INTERVAL_MS));
+  }
+
+  /** The time between a leader's looks at all its objects: a quarter of the backups' life. */
+  public long auditIntervalNanos() {
+    long quarterMs = Math.min(MAX_AUDIT_MS, broker.get(RemoteSettings.BACKUP_RETENTION_MS) / 4);
+    return Math.max(uploadIntervalNanos(), TimeUnit.MILLISECONDS.toNanos(quarterMs));
   }
 
   public long retentionCheckNanos() {

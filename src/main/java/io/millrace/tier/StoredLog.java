@@ -49,7 +49,7 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     }
     try (InputStream in = node.downloads().get(manifest.producers())) {
       return ByteBuffer.wrap(in.readNBytes(MAX_PRODUCERS_BYTES));
-    } catch (MissingObjectException e) {
+    } catch (DamagedObjectException | MissingObjectException e) {
       return withoutProducers(e);
     }
   }

@@ -217,25 +217,26 @@ class HistoryAfterLossIT {
   }
 
   @Test
-  void shouldNameThePartitionsOfARestoreWhoseObjectsAreMissing() throws Exception {
+  void shouldNameThePartitionsOfARestoreWhoseObjectsAreCutOrMissing() throws Exception {
     // given
     try (CommandBroker broker = start("lost")) {
       create(broker, "cleanup.policy=compact");
       writeAndUpload(broker, 0, 2);
     }
     Path records = files(bucket(), ".records").get(0);
-    Files.delete(records);
+    Files.write(records, new byte[0]);
 
     // when // then
     try (CommandBroker rehearsal = start("rehearsal")) {
       assertThat(rehearsal.done("cluster", "restore", "--read-only"))
-          .contains("that the store lacks: t-0 (1, first " + bucket().relativize(records));
+          .contains("t-0 (1, first: the object " + bucket().relativize(records), "has 0 bytes");
     }
     for (Path manifest : files(bucket(), ".manifest")) {
       Files.delete(manifest);
     }
     try (CommandBroker restored = start("empty")) {
-      assertThat(restored.done("cluster", "restore")).contains("cannot be read: t-0 (the object");
+      assertThat(restored.done("cluster", "restore"))
+          .contains("cannot be read: t-0 (1, first: the object", ".manifest is missing");
       awaitWhy(restored, "neither read nor written", ".manifest is missing");
       restored.done(
           "topic",

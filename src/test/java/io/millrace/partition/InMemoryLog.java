@@ -389,6 +389,11 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
+  public long segmentBoundary(long offset) {
+    return Math.min(offset, endOffset());
+  }
+
+  @Override
   public long sizeBytesFrom(long offset) {
     return batchesFrom(offset).stream().mapToLong(batch -> batch.length).sum();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.Removal.Cut;
+import io.millrace.tier.InMemoryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -138,7 +139,12 @@ class TieredCompactionTest {
     world.upload();
     long round = world.pointer.round();
     List<Long> limits = new ArrayList<>();
-    world.store.before(request -> limits.add(world.leader().partition.tier().compactionLimit()));
+    world.store.before(
+        request -> {
+          if (request.kind() == InMemoryStore.Kind.PUT) {
+            limits.add(world.leader().partition.tier().compactionLimit());
+          }
+        });
 
     // when
     world.time.advanceMs(TimeUnit.DAYS.toMillis(8));

@@ -200,7 +200,9 @@ class TieredFollowerTest {
 
     // when
     world.set("local.retention.bytes", "0");
-    world.tick();
+    world.setStoreDown(false);
+    world.upload();
+    world.setStoreDown(true);
     world.node(2).wipe();
     world.upload();
 
@@ -301,5 +303,21 @@ class TieredFollowerTest {
     // then
     assertAllHave(values("r", 0, 51));
     assertThat(world.replicas).allMatch(each -> each.fetchedBytes < 100);
+  }
+
+  @Test
+  void shouldTellWhereItsOwnRecordsBeginAlsoBeforeItStartsOver() {
+    // given
+    world.set("local.retention.bytes", "-2");
+    world.write(50, "r");
+    world.upload();
+
+    // when
+    world.node(2).wipe();
+
+    // then
+    assertThat(world.replicas)
+        .map(each -> each.partition.tier().startOfReplica().offset())
+        .containsExactly(0L, 0L, 50L);
   }
 }

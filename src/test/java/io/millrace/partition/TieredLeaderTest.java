@@ -441,4 +441,42 @@ class TieredLeaderTest {
             point.offset(), SimulatedPartition.run(point.producers()), Cut.LEFT_BEHIND));
     assertThat(other.describe().producers()).map(ActiveProducer::producerId).containsExactly(7L);
   }
+
+  @Test
+  void shouldDeleteNothingWithinTheLimitOfBytesIfSmallRecordsFollowLargeOnes() {
+    // given
+    world.set("segment.bytes", "1000000", "local.retention.bytes", "-2");
+    for (int round = 0; round < 10; round++) {
+      world.write(1, "r".repeat(4_000));
+      world.upload();
+    }
+    world.set("remote.log.copy.disable", "true");
+    world.write(50, "r");
+
+    // when
+    world.set("retention.bytes", "" + world.leader().log.sizeBytes());
+    world.upload();
+
+    // then
+    assertThat(world.pointer.startOffset()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10})
+  void shouldFindTheNewestTimestampThatIsLeftInHistory(int inNextObject) {
+    // given
+    world.write(3, "r");
+    world.time.jumpWallClockMs(-60_000);
+    writeAndUpload(5);
+    world.write(inNextObject, "r");
+    world.time.jumpWallClockMs(-60_000);
+    writeAndUpload(40);
+
+    // when
+    world.deleteBefore(3);
+
+    // then
+    assertThat(lookUp(world.leader().partition.reader().byNewestTimestamp()).offset())
+        .isEqualTo(7 + inNextObject);
+  }
 }

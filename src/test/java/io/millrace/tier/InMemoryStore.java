@@ -116,9 +116,10 @@ public final class InMemoryStore implements ObjectStore {
         Kind.LIST,
         prefix,
         () -> {
-          List<String> names =
-              objects.tailMap(after, false).keySet().stream()
-                  .filter(name -> name.startsWith(prefix))
+          List<Entry> names =
+              objects.tailMap(after, false).entrySet().stream()
+                  .filter(object -> object.getKey().startsWith(prefix))
+                  .map(object -> new Entry(object.getKey(), object.getValue().length, false))
                   .limit(PAGE_SIZE + 1)
                   .toList();
           return new Page(names.stream().limit(PAGE_SIZE).toList(), names.size() > PAGE_SIZE);

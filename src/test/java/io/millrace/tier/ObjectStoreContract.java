@@ -120,7 +120,14 @@ public abstract class ObjectStoreContract {
     store.put("q", text(""));
 
     // when // then
-    assertThat(store.list("p/", "")).isEqualTo(new ObjectStore.Page(below.subList(0, 3), true));
+    assertThat(store.list("p/", ""))
+        .isEqualTo(
+            new ObjectStore.Page(
+                below.stream()
+                    .limit(3)
+                    .map(name -> new ObjectStore.Entry(name, name.length(), false))
+                    .toList(),
+                true));
     assertThat(names("p/")).isEqualTo(below);
     assertThat(names("p/1-a-1/")).isEqualTo(below.subList(0, 2));
     assertThat(names("p/1-a-1")).isEqualTo(below.subList(0, 3));

@@ -336,6 +336,11 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
+  public long segmentBoundary(long offset) {
+    return truncation.isRunning() ? endOffset() : new UploadPoints(state).boundary(offset);
+  }
+
+  @Override
   public long sizeBytesFrom(long offset) {
     return truncation.isRunning() ? 0 : new UploadPoints(state).sizeBytesFrom(offset);
   }

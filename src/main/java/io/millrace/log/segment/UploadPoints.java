@@ -15,6 +15,11 @@ import java.nio.file.Path;
 record UploadPoints(LogState state) {
   private static final ByteBuffer NO_PRODUCERS = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
+  long boundary(long offset) {
+    Segment segment = state.segments().get(state.segments().indexOf(offset));
+    return offset <= segment.baseOffset() ? segment.baseOffset() : segment.nextOffset();
+  }
+
   /** Takes the records of a segment for equally large. */
   long sizeBytesFrom(long offset) {
     SegmentList segments = state.segments();

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -173,14 +174,14 @@ public final class DirectoryStore implements ObjectStore {
 
   @Override
   public Page list(String prefix, String after) throws IOException {
-    List<String> names = new ArrayList<>();
+    List<Entry> names = new ArrayList<>();
     call("list " + prefix + "*", () -> collect("", prefix, after, names));
     return new Page(
         List.copyOf(names.subList(0, Math.min(pageSize, names.size()))), names.size() > pageSize);
   }
 
   /** Adds the names below a folder in order; true once there is one more than a page. */
-  private boolean collect(String folder, String prefix, String after, List<String> names)
+  private boolean collect(String folder, String prefix, String after, List<Entry> names)
       throws IOException {
     Set<String> entries = new TreeSet<>();
     for (String entry : disk.list(root.resolve(folder))) {
@@ -195,13 +196,22 @@ public final class DirectoryStore implements ObjectStore {
       if (name.endsWith("/")) {
         collect(name, prefix, after, names);
       } else if (name.startsWith(prefix) && name.compareTo(after) > 0) {
-        names.add(name);
+        entryOf(name).ifPresent(names::add);
       }
       if (names.size() > pageSize) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Empty if the file was deleted since its folder was read. */
+  private Optional<Entry> entryOf(String name) throws IOException {
+    try {
+      return Optional.of(new Entry(name, Files.size(root.resolve(name)), false));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
   }
 
   /** Not synced: an object that returns after a power loss is swept again. */

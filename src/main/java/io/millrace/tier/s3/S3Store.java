@@ -4,6 +4,7 @@ import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.RemoteSettings.Bucket;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.BulkInput;
+import io.millrace.tier.DamagedObjectException;
 import io.millrace.tier.ExactInput;
 import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
@@ -34,6 +35,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -169,9 +171,11 @@ public final class S3Store implements ObjectStore {
           get -> get.bucket(bucket.name()).key(bucket.prefix() + name).range(range));
     } catch (RuntimeException e) {
       // Not every 404: a wrong bucket or server says nothing about the object.
-      throw e instanceof AwsServiceException refusal && Causes.codeOf(refusal).equals("NoSuchKey")
-          ? new MissingObjectException(name)
-          : failure("read " + name, e);
+      throw switch (e instanceof AwsServiceException refusal ? Causes.codeOf(refusal) : "") {
+        case "NoSuchKey" -> new MissingObjectException(name);
+        case "InvalidObjectState" -> DamagedObjectException.archived(name);
+        default -> failure("read " + name, e);
+      };
     }
   }
 
@@ -187,7 +191,7 @@ public final class S3Store implements ObjectStore {
     for (String token = null; ; ) {
       ListObjectsV2Request next = request.continuationToken(token).build();
       ListObjectsV2Response reply = call(action, () -> client.listObjectsV2(next));
-      List<String> names = new ArrayList<>();
+      List<Entry> names = new ArrayList<>();
       for (S3Object object : reply.contents()) {
         String key = String.valueOf(object.key());
         // Consoles, and stores on file systems, have keys for folders.
@@ -195,7 +199,12 @@ public final class S3Store implements ObjectStore {
           if (!key.startsWith(bucket.prefix() + prefix) || key.equals(bucket.prefix() + after)) {
             throw failure(action, "it lists other names than were asked for");
           }
-          names.add(key.substring(bucket.prefix().length()));
+          names.add(
+              new Entry(
+                  key.substring(bucket.prefix().length()),
+                  Objects.requireNonNullElse(object.size(), -1L),
+                  object.storageClass() == ObjectStorageClass.GLACIER
+                      || object.storageClass() == ObjectStorageClass.DEEP_ARCHIVE));
         }
       }
       if (reply.isTruncated() != null && !(reply.isTruncated() && names.isEmpty())) {

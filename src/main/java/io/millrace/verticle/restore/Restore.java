@@ -14,16 +14,13 @@ import io.millrace.model.control.TierChange.RestoredPartition;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.TierPointer;
 import io.millrace.model.image.TopicImage;
-import io.millrace.tier.DamagedObjectException;
-import io.millrace.tier.Manifests;
-import io.millrace.tier.MissingObjectException;
+import io.millrace.tier.ObjectAudit;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalog.Position;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -215,17 +212,11 @@ final class Restore {
   }
 
   private void checkObjects(TopicPartition partition, TierPointer pointer) throws IOException {
-    try {
-      Set<String> missing = Manifests.missing(store, pointer);
-      if (!missing.isEmpty()) {
-        warn(
-            "partitions whose history has objects that the store lacks",
-            "%s (%s, first %s)".formatted(partition, missing.size(), Collections.min(missing)));
-      }
-    } catch (DamagedObjectException | MissingObjectException e) {
+    List<ObjectAudit.Flaw> flaws = ObjectAudit.of(store, pointer, pointer.startOffset());
+    if (!flaws.isEmpty()) {
       warn(
-          "partitions whose list of objects cannot be read",
-          "%s (%s)".formatted(partition, e.getMessage()));
+          "partitions whose history has objects that cannot be read",
+          "%s (%s, first: %s)".formatted(partition, flaws.size(), flaws.get(0).problem()));
     }
   }
 

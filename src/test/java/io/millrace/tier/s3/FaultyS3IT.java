@@ -170,7 +170,8 @@ final class FaultyS3IT {
     HttpHandler page = list(true, "<Contents><Key>a</Key></Contents>");
     answerInTurn(list(true, "<NextContinuationToken>t</NextContinuationToken>"), page, page);
 
-    assertThat(store.list("", "")).isEqualTo(new ObjectStore.Page(List.of("a"), true));
+    assertThat(store.list("", ""))
+        .isEqualTo(new ObjectStore.Page(List.of(new ObjectStore.Entry("a", -1, false)), true));
     assertThatThrownBy(() -> store.list("", "a"))
         .hasMessageContaining("other names than were asked for");
   }
