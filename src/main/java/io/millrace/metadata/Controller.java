@@ -278,6 +278,11 @@ public final class Controller {
     return decide(change instanceof TierChange.RestorePartitions ? withinBudget(result) : result);
   }
 
+  /** Notes that the object store may have uploads which the metadata lacks. */
+  public Decision<Integer> awaitStore() {
+    return decide(TierRules.awaitStore(latest));
+  }
+
   /** Makes the random keys that the cluster does not have yet; returns how many. */
   public Decision<Integer> makeKeys() {
     return decide(access.makeKeys(latest.cluster()));

@@ -8,6 +8,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
 import io.millrace.model.image.QuorumImage;
+import io.millrace.model.image.TierOwner;
 import io.millrace.model.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public final class SurvivorState {
             .withClusterId(clusterId)
             .withMetadataVersion(MetadataState.SUPPORTED_VERSION)
             .withQuorum(QuorumImage.EMPTY);
+    // Whatever the store has said before, tiered partitions wait until it is asked again.
+    TierOwner owner = image.tiers().owner();
+    image = image.withTiers(image.tiers().withOwner(owner.with(false, owner.backupIndex())));
     for (BrokerImage broker : last.cluster().brokers()) {
       image =
           image.withBroker(

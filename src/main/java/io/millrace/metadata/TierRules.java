@@ -171,6 +171,17 @@ final class TierRules {
     changeOwner(draft, now.with(now.number() != TierOwner.NO_NUMBER, now.backupIndex()));
   }
 
+  /** Until all nodes can read that it is behind, a cluster is only suspended. */
+  static RuleResult<Integer> awaitStore(MetadataState state) {
+    RecordDraft draft = new RecordDraft(state);
+    suspend(draft);
+    TierOwner now = draft.image().tiers().owner();
+    if (now.isSuspended() && draft.image().supports(Feature.SAFE_REMOVAL)) {
+      changeOwner(draft, now.behind());
+    }
+    return draft.granted();
+  }
+
   private static void beginBackup(RecordDraft draft, long index) {
     requireOwner(draft.image());
     TierOwner now = draft.image().tiers().owner();

@@ -52,7 +52,8 @@ final class TierRecords {
         owner.claimedAs(),
         owner.isSuspended(),
         owner.backupIndex(),
-        leastProducerId);
+        leastProducerId,
+        owner.isBehind());
   }
 
   static MetadataRecord ownerChanged(TierOwnerChanged record) {
@@ -63,7 +64,8 @@ final class TierRecords {
             record.getRestoring(),
             record.getClaimedAs(),
             record.getSuspended(),
-            record.getBackupIndex()),
+            record.getBackupIndex(),
+            record.getBehind()),
         record.getLeastProducerId());
   }
 

@@ -133,6 +133,12 @@ public sealed interface ControllerCommand {
   /** Answered by {@link ControllerResult.Done}. */
   record ChangeTier(TierChange change) implements ControllerCommand {}
 
+  /**
+   * Stops uploads, and writes to tiered topics, until {@link TierChange.SetOwner}. Answered by
+   * {@link ControllerResult.Done}.
+   */
+  record AwaitStore() implements ControllerCommand {}
+
   /** Answered by {@link ControllerResult.TopicChanged}. */
   record CreatePartitions(TopicName name, int totalPartitions) implements ControllerCommand {}
 

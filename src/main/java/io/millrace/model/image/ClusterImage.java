@@ -328,15 +328,18 @@ public final class ClusterImage {
    * pointers may then be older than the store, and their partitions have no leader.
    */
   public boolean awaitsStoreTakeover() {
-    return tierOwner().isPresent() && !tiers.owner().claimedAs().equals(clusterId());
+    return tiers.owner().awaitsTakeoverBy(clusterId());
   }
 
   /**
-   * The partitions whose pointers are new, changed or gone, and all once the store is taken over.
+   * The partitions whose pointers are new, changed or gone, and all that the store holds up or sets
+   * free.
    */
   public List<PartitionId> tiersChangedSince(ClusterImage older) {
     List<PartitionId> changed = tiers.changedSince(older.tiers);
-    if (older.awaitsStoreTakeover() && !awaitsStoreTakeover()) {
+    if (older.tiers.owner().isBehind() != tiers.owner().isBehind()) {
+      topics().forEach(t -> t.partitions().forEach(p -> changed.add(t.partitionId(p.partition()))));
+    } else if (!older.tierOwner().equals(tierOwner())) {
       changed.addAll(tiers.pointers().keySet());
     }
     return changed;

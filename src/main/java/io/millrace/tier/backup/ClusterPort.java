@@ -24,6 +24,9 @@ public interface ClusterPort {
 
   void change(TierChange change) throws IOException;
 
+  /** Stops uploads, and writes to tiered topics, until {@link TierChange.SetOwner}. */
+  void awaitStore() throws IOException;
+
   /** Moves a pointer as its leader would; a refusal is thrown. */
   void commit(TierCommit commit) throws IOException;
 

@@ -1,5 +1,6 @@
 package io.millrace.tier.backup;
 
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
@@ -18,7 +19,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The comparison of a store's owner with what a cluster's metadata says. */
-final class Ownership {
+public final class Ownership {
+  private static final long POLL_MS = 20;
+
   private Ownership() {}
 
   /**
@@ -27,19 +30,16 @@ final class Ownership {
    *
    * @return this cluster's owner number
    */
-  static int confirm(ObjectStore store, ClusterPort cluster) throws IOException {
+  public static int confirm(ObjectStore store, ClusterPort cluster) throws IOException {
     ClusterImage image = cluster.image();
     TierOwner own = image.tiers().owner();
-    Optional<Owner> owner = Owners.newest(store);
-    boolean wasOurs = owner.equals(Optional.of(new Owner(own.number(), own.claimedAs())));
-    if (owner.isEmpty()
-        ? own.isUnclaimed()
-        : wasOurs && !own.claimedAs().equals(image.clusterId())) {
-      owner = Optional.of(Owners.claim(store, Math.max(0, own.number()) + 1, image.clusterId()));
-    }
     try {
-      int number = check(store, cluster, owner);
+      int number = check(store, cluster, claimIfDue(store, cluster));
       if (image.awaitsStoreTakeover()) {
+        if (own.isSuspended()) {
+          // Under the former number, pointers can move while their partitions still wait.
+          cluster.change(new TierChange.SetOwner(own.number()));
+        }
         catchUp(store, cluster);
       }
       if (!image.tierOwner().equals(OptionalInt.of(number))) {
@@ -47,11 +47,79 @@ final class Ownership {
       }
       return number;
     } catch (NotOwnerException e) {
-      if (image.tierOwner().isPresent()) {
-        cluster.change(new TierChange.Suspend());
-      }
+      onRefused(cluster, image, e);
       throw e;
     }
+  }
+
+  /** Returns the store's owner afterwards. */
+  private static Optional<Owner> claimIfDue(ObjectStore store, ClusterPort cluster)
+      throws IOException {
+    ClusterImage image = cluster.image();
+    TierOwner own = image.tiers().owner();
+    Optional<Owner> owner = Owners.newest(store);
+    if (owner.isEmpty() && own.isUnclaimed()) {
+      return Optional.of(Owners.claim(store, 1, image.clusterId()));
+    } else if (owner.equals(Optional.of(new Owner(own.number(), own.claimedAs())))
+        && !own.claimedAs().equals(image.clusterId())) {
+      requireNoOlderStore(store, image);
+      return Optional.of(Owners.claim(store, own.number() + 1, image.clusterId()));
+    }
+    return owner;
+  }
+
+  /**
+   * Refuses a store that lacks both the last backup and an upload. Either alone proves nothing: a
+   * backup may have failed, and a sweep may have followed later backups.
+   */
+  private static void requireNoOlderStore(ObjectStore store, ClusterImage image)
+      throws IOException {
+    TierOwner own = image.tiers().owner();
+    if (Catalogs.after(store, new Catalog.Id(own.number(), own.backupIndex(), 0)).isEmpty()) {
+      for (TierPointer pointer : image.tiers().pointers().values()) {
+        if (!pointer.manifest().isEmpty() && store.list(pointer.manifest(), "").names().isEmpty()) {
+          throw new NotOwnerException(
+              "the store lacks the last backup and the object %s, so it is an older copy"
+                  .formatted(pointer.manifest()));
+        }
+      }
+    }
+  }
+
+  /**
+   * Stops the uploads, and also the writes if the right store may have records at their offsets.
+   */
+  private static void onRefused(ClusterPort cluster, ClusterImage image, NotOwnerException refusal)
+      throws IOException {
+    boolean isBehind = refusal.isStoreNewer() || image.awaitsStoreTakeover();
+    if (isBehind && image.supports(Feature.SAFE_REMOVAL)) {
+      cluster.awaitStore();
+    } else if (image.tierOwner().isPresent() && !image.awaitsStoreTakeover()) {
+      cluster.change(new TierChange.Suspend());
+    }
+  }
+
+  /**
+   * Waits while the store has a backup of this cluster that the image does not account for: until
+   * the image has caught up, or the controller has stopped the writes. Any node may call it.
+   */
+  public static void awaitVerdict(ObjectStore store, ClusterPort cluster) throws IOException {
+    TierOwner own = cluster.image().tiers().owner();
+    Owner owner = Owners.newest(store).orElse(null);
+    if (owner != null
+        && owner.number() >= own.number()
+        && owner.clusterId().equals(cluster.image().clusterId())) {
+      List<Catalog.Id> newer = Catalogs.after(store, lastBegun(owner, own));
+      while (hasUnknown(newer, owner, cluster.image())
+          && !cluster.image().tiers().owner().isBehind()) {
+        cluster.pause(POLL_MS);
+      }
+    }
+  }
+
+  private static boolean hasUnknown(List<Catalog.Id> catalogs, Owner owner, ClusterImage image) {
+    Catalog.Id known = lastBegun(owner, image.tiers().owner());
+    return catalogs.stream().anyMatch(id -> id.compareTo(known) > 0);
   }
 
   /** Moves the pointers to what the lost nodes have uploaded, which a sweep would else delete. */
@@ -95,11 +163,11 @@ final class Ownership {
     }
     List<Catalog.Id> newer = Catalogs.after(store, lastBegun(owner, own));
     // The image is read again, since the thread of the backup may have written one meanwhile.
-    Catalog.Id known = lastBegun(owner, cluster.image().tiers().owner());
-    if (newer.stream().anyMatch(id -> id.compareTo(known) > 0)) {
+    if (hasUnknown(newer, owner, cluster.image())) {
       throw new NotOwnerException(
           "the store has %s, which is newer than this cluster's metadata, so its data directories are older copies"
-              .formatted(Collections.max(newer).name()));
+              .formatted(Collections.max(newer).name()),
+          true);
     }
     return owner.number();
   }

@@ -9,19 +9,27 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TierImage;
+import io.millrace.tier.backup.Ownership;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The verticle of the backup. It runs a {@link BackupTerm} while this node is the controller of a
  * cluster that has something in the object store, or a tiered topic. Otherwise it has no thread, no
- * timer and no request.
+ * timer and no request once it has started.
  */
 public final class BackupVerticle extends VerticleBase {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupVerticle.class);
+  private static final long MAX_START_WAIT_MS = 10_000;
+
   private final Supplier<BackupEnvironment> environment;
   private MetadataClient.@Nullable Subscription images;
   private volatile @Nullable BackupTerm term;
@@ -41,7 +49,37 @@ public final class BackupVerticle extends VerticleBase {
     BackupEnvironment node = environment.get();
     NodeSettings settings = new NodeSettings(node.settings(), node.metadata()::image);
     images = node.metadata().onImage(image -> follow(node, isWanted(node.self(), settings, image)));
-    return Future.succeededFuture();
+    ClusterImage image = node.metadata().image();
+    boolean hasUploaded = image.tiers().pointerCount() > 0 && !image.tiers().owner().isReadOnly();
+    return hasUploaded && image.supports(Feature.SAFE_REMOVAL)
+        ? compareWithStore(node)
+        : Future.succeededFuture();
+  }
+
+  /**
+   * Holds the start up, so that an older copy of a data directory refuses even its first write. A
+   * store that fails or is silent does not keep the node down.
+   */
+  private Future<?> compareWithStore(BackupEnvironment node) {
+    BusClusterPort cluster = new BusClusterPort(context, node);
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    node.threads()
+        .start(
+            "store-check",
+            () -> {
+              try {
+                Ownership.awaitVerdict(node.store(), cluster);
+              } catch (IOException e) {
+                LOG.warn(
+                    "started without knowing whether the object store is newer than the data directory: {}",
+                    cluster.isClosed() ? "the comparison took too long" : e.getMessage());
+              } finally {
+                ended.complete(true);
+              }
+            });
+    return Future.fromCompletionStage(
+            CompletableFuture.anyOf(ended, node.threads().timer(MAX_START_WAIT_MS)), context)
+        .compose(either -> cluster.close());
   }
 
   private void follow(BackupEnvironment node, boolean isWanted) {

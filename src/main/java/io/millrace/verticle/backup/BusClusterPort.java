@@ -3,6 +3,7 @@ package io.millrace.verticle.backup;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.Isolation;
 import io.millrace.model.Lists;
@@ -84,6 +85,12 @@ final class BusClusterPort implements ClusterPort {
     call(
         "change the metadata",
         () -> node.metadata().execute(new ControllerCommand.ChangeTier(change)));
+  }
+
+  @Override
+  public void awaitStore() throws IOException {
+    image().require(Feature.SAFE_REMOVAL, "wait for the object store");
+    call("change the metadata", () -> node.metadata().execute(new ControllerCommand.AwaitStore()));
   }
 
   @Override

@@ -139,6 +139,8 @@ final class ControllerService {
     } else if (command instanceof ControllerCommand.ChangeTier tier) {
       return decide(c -> c.changeTier(tier.change()))
           .map(count -> new ControllerResult.Done(count, version()));
+    } else if (command instanceof ControllerCommand.AwaitStore) {
+      return decide(Controller::awaitStore).map(n -> new ControllerResult.Done(n, version()));
     } else if (command instanceof ControllerCommand.ChangeLink link) {
       return decide(c -> c.changeLink(link.name(), link.change()))
           .map(count -> new ControllerResult.Done(count, version()));

@@ -122,6 +122,7 @@ class ControllerWireTest {
                     new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
         new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
         new ControllerCommand.ChangeTier(new TierChange.Suspend()),
+        new ControllerCommand.AwaitStore(),
         new ControllerCommand.ChangeTier(new TierChange.BeginBackup(9)),
         new ControllerCommand.ChangeTier(new TierChange.ForgetFolders(List.of("f"))),
         new ControllerCommand.ChangeTier(new TierChange.BeginRestore("c", 2, 1L << 32)),

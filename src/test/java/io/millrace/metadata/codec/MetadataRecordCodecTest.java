@@ -94,7 +94,8 @@ class MetadataRecordCodecTest {
         new MetadataRecord.TierCommitted(
             new PartitionId(new TopicId(1, 2), 3), new TierPointer("f", 4, "m", 5, 6, 7, 8)),
         new MetadataRecord.TierRemoved(new TopicId(1, 2)),
-        new MetadataRecord.TierOwnerChanged(new TierOwner(2, "catalog", true, "id", true, 7), 9),
+        new MetadataRecord.TierOwnerChanged(
+            new TierOwner(2, "catalog", true, "id", true, 7, true), 9),
         new MetadataRecord.TierFoldersChanged(List.of("a", "b"), List.of("c")),
         new MetadataRecord.MirrorChanged(new TopicId(1, 2), TestLinks.MIRROR),
         new MetadataRecord.MirrorChanged(new TopicId(1, 2), TestLinks.PROMOTED),

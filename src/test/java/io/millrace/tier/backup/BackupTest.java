@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.control.TierChange;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.backup.Catalog.Position;
 import java.io.IOException;
@@ -127,6 +128,54 @@ class BackupTest {
     // then
     assertThat(catalog.id().owner()).isEqualTo(2);
     assertRefused(cluster, "the store belongs to cluster recovered");
+  }
+
+  @Test
+  void shouldNotTakeAnOlderCopyOfTheStoreOverAfterARecovery() throws IOException {
+    // given
+    Set<String> older = Set.copyOf(store.objects().keySet());
+    cluster.upload(orders, 0);
+    cluster.backUp();
+    store.objects().keySet().retainAll(older);
+
+    // when
+    cluster.image = cluster.image.withClusterId("recovered");
+
+    // then
+    assertThatThrownBy(cluster::backUp).hasMessageEndingWith("so it is an older copy");
+    assertThat(cluster.image.awaitsStoreTakeover()).isTrue();
+    assertThat(store.objects()).containsOnlyKeys(older);
+  }
+
+  @Test
+  void shouldNotHoldUpAClusterThatAnEarlierReleaseLetGoOnWithoutItsStore() {
+    // given
+    cluster.image = cluster.image.withClusterId("recovered");
+    cluster.change(new TierChange.Suspend());
+    store.objects().clear();
+
+    // when
+    assertRefused(cluster, "the store lacks the object owners/1");
+
+    // then
+    assertThat(cluster.image.awaitsStoreTakeover()).isFalse();
+    assertThat(cluster.image.tiers().owner().isBehind()).isFalse();
+  }
+
+  @Test
+  void shouldHoldTheStartOfAnOlderCopyUntilItsWritesAreRefused() throws IOException {
+    // given
+    TestCluster copy = new TestCluster(store, "first");
+    copy.image = cluster.image;
+    copy.meanwhile = copy::awaitStore;
+    cluster.backUp();
+
+    // when
+    Ownership.awaitVerdict(store, copy);
+
+    // then
+    assertThat(copy.image.tiers().owner().writeRefusal(ORDERS.topic(), true)).isPresent();
+    assertThat(copy.image.tiers().owner().writeRefusal(ORDERS.topic(), false)).isEmpty();
   }
 
   private void assertRefused(TestCluster refused, String cause) {

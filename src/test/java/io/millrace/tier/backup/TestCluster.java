@@ -182,6 +182,13 @@ class TestCluster implements ClusterPort, TimeSource {
   }
 
   @Override
+  public void awaitStore() {
+    TierOwner owner = image.tiers().owner();
+    commit(
+        image.withTiers(image.tiers().withOwner(owner.with(true, owner.backupIndex()).behind())));
+  }
+
+  @Override
   public void commit(TierCommit commit) {
     commit(commit.partition(), commit.next());
   }
