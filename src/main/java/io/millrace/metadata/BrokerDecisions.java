@@ -9,6 +9,7 @@ import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRemoval;
@@ -128,6 +129,11 @@ public final class BrokerDecisions {
   public Decision<List<PartitionResult>> alterIsr(
       NodeId node, long incarnation, List<IsrChange> changes) {
     return controller.decide(PartitionRequestRules.alterIsr(latest(), node, incarnation, changes));
+  }
+
+  /** Completes the moves that waited for these replicas of a node; returns their number. */
+  public Decision<Integer> confirmReplicas(NodeId node, List<VerifiedReplica> replicas) {
+    return controller.decide(MoveRules.confirm(latest(), node, replicas));
   }
 
   /** Moves partitions to other replicas, or cancels the move if none are given. */

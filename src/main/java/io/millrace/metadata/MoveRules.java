@@ -9,6 +9,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.control.PartitionResult;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -39,6 +40,24 @@ final class MoveRules {
     return completed.count() > 0
         ? new Grant<>(completed.records(), done -> completed.count())
         : begin(image, ReplicationFactorRules.grow(image), limit, evenly);
+  }
+
+  /** Completes the moves that waited for these replicas; reports of other epochs are ignored. */
+  static Grant<Integer> confirm(ClusterImage image, NodeId node, List<VerifiedReplica> replicas) {
+    LeaderElection election = new LeaderElection(image.brokers());
+    PartitionChanges changes = new PartitionChanges();
+    for (VerifiedReplica replica : replicas.stream().distinct().toList()) {
+      PartitionImage partition = image.partition(replica.partition()).orElse(null);
+      if (partition != null
+          && partition.partitionEpoch() == replica.partitionEpoch()
+          && partition.awaitsVerificationBy(node)) {
+        TopicImage topic = image.topic(replica.partition().topicId()).orElseThrow();
+        PartitionDraft draft = new PartitionDraft(image, topic, partition);
+        Reassignment.completeVerified(draft, election);
+        changes.add(topic, partition, draft.finished());
+      }
+    }
+    return new Grant<>(changes.records(), done -> changes.count());
   }
 
   /** The moves that an operator asks for, which include the topics that were placed by hand. */

@@ -42,11 +42,31 @@ final class Reassignment {
     begin(draft, back, election);
   }
 
+  /** Completes the move as {@link #completeVerified} does, unless a log must be read first. */
+  static void completeIfDone(PartitionDraft draft, LeaderElection election) {
+    if (!needsVerification(draft)) {
+      completeVerified(draft, election);
+    }
+  }
+
+  /**
+   * Whether the replicas that stay may all have damage that nobody has read yet. An added replica
+   * has none, since it has just checked each batch that it copied. Brokers of earlier releases
+   * cannot verify, so among them only a move that gives up intact copies for a single one waits,
+   * until the upgrade ends: the drain of a lost node must complete, or the upgrade never would.
+   */
+  private static boolean needsVerification(PartitionDraft draft) {
+    boolean leavesOneCopy =
+        draft.replicas().size() - draft.removing().size() == 1
+            && draft.removing().stream().anyMatch(draft.inSync()::contains);
+    return draft.adding().isEmpty() && (draft.canVerify() || leavesOneCopy);
+  }
+
   /**
    * Completes the move once every added replica is in sync and enough in-sync replicas stay.
    * Without a leader it does not complete, because the former in-sync replicas are still needed.
    */
-  static void completeIfDone(PartitionDraft draft, LeaderElection election) {
+  static void completeVerified(PartitionDraft draft, LeaderElection election) {
     boolean isMoving = !draft.adding().isEmpty() || !draft.removing().isEmpty();
     if (!isMoving || draft.leader().isEmpty() || !draft.inSync().containsAll(draft.adding())) {
       return;

@@ -633,6 +633,7 @@ class BrokerRulesTest {
             Optional.of(List.of(ONE, TWO, THREE)),
             Optional.empty())) {
       rules.decide(brokers -> brokers.reassign(Map.of(id, target)));
+      rules.verify();
       epochs.add(rules.partition().leaderEpoch());
     }
 

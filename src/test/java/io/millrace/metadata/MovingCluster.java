@@ -81,7 +81,11 @@ final class MovingCluster {
 
   /** Maintenance until there is nothing left to do, while no replica catches up. */
   MovingCluster maintain() {
-    return repeat(rules::maintain);
+    return repeat(
+        () -> {
+          rules.maintain();
+          rules.verify();
+        });
   }
 
   /** The same, while all replicas catch up that may. */
@@ -89,6 +93,7 @@ final class MovingCluster {
     return repeat(
         () -> {
           rules.maintain();
+          rules.verify();
           rules
               .state()
               .cluster()

@@ -79,6 +79,7 @@ class NodeRemovalTest {
     // then
     assertThat(rules.partition().inSyncReplicas()).containsExactly(node(1), node(3));
     cluster.inSync(1, 2, 3);
+    rules.verify();
     assertThat(cluster.replicas()).containsExactly(1, 2);
   }
 
@@ -217,7 +218,7 @@ class NodeRemovalTest {
         .isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
     old.decide(
         brokers -> brokers.reassign(Map.of(old.partitionId(), Optional.of(List.of(node(1))))));
-    assertThat(old.partition().replicas()).containsExactly(node(1));
+    assertThat(old.partition().targetReplicas()).containsExactly(node(1));
   }
 
   private ClusterImage image() {

@@ -42,6 +42,7 @@ class ReplicationFactorTest {
 
     // when
     alter(TOPIC, 2);
+    rules.verify();
 
     // then
     assertThat(cluster.replicas()).containsExactly(1, 3);

@@ -12,11 +12,13 @@ import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
+import io.millrace.model.image.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -195,5 +197,19 @@ final class RulesFixture {
 
   void maintain(boolean isCalm) {
     decide(brokers -> brokers.maintain(isCalm));
+  }
+
+  /** Lets the replicas that stay after a move find their logs intact. */
+  void verify() {
+    for (TopicImage topic : state.cluster().topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        VerifiedReplica replica =
+            new VerifiedReplica(
+                topic.partitionId(partition.partition()), partition.partitionEpoch());
+        partition.replicas().stream()
+            .filter(partition::awaitsVerificationBy)
+            .forEach(node -> decide(brokers -> brokers.confirmReplicas(node, List.of(replica))));
+      }
+    }
   }
 }

@@ -45,6 +45,17 @@ public sealed interface ControllerCommand {
     }
   }
 
+  /**
+   * Reports intact replicas of a node, so that moves may remove the others; answered by {@link
+   * ControllerResult.Done}, with the number of moves that this completes.
+   */
+  record ConfirmReplicas(NodeId nodeId, List<VerifiedReplica> replicas)
+      implements ControllerCommand {
+    public ConfirmReplicas {
+      replicas = List.copyOf(replicas);
+    }
+  }
+
   /** Answered by {@link ControllerResult.ProducerIdsAllocated}. */
   record AllocateProducerIds(NodeId nodeId) implements ControllerCommand {}
 

@@ -152,6 +152,17 @@ public record PartitionImage(
     return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();
   }
 
+  /**
+   * Whether a move only removes replicas, and the node has one that stays and is in sync. One such
+   * node must find its log intact before the move completes.
+   */
+  public boolean awaitsVerificationBy(NodeId node) {
+    return addingReplicas.isEmpty()
+        && !removingReplicas.isEmpty()
+        && !removingReplicas.contains(node)
+        && inSyncReplicas.contains(node);
+  }
+
   /** The replicas after the reassignment. */
   public List<NodeId> targetReplicas() {
     return replicas.stream().filter(replica -> !removingReplicas.contains(replica)).toList();

@@ -13,9 +13,11 @@ import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.model.config.ServerSettings;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.MovingReplicas;
 import io.millrace.replication.IsrProposal;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.vertx.core.Future;
@@ -41,6 +43,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private final MetadataEnvironment environment;
   private final ClusterEnvironment cluster;
   private final BrokerLease lease;
+  private final MovingReplicas moves = new MovingReplicas();
   private final List<TypedBus.Registration> registrations = new ArrayList<>();
   private final List<Long> timers = new ArrayList<>();
   private ClusterImage committed = ClusterImage.empty();
@@ -60,7 +63,15 @@ public final class ClusterMetadataVerticle extends VerticleBase {
 
   /** The shards' connection to the cluster; usable before this verticle is deployed. */
   public ReplicationEnvironment replication() {
-    return new ReplicationEnvironment(lease, this::brokerEpoch, this::propose);
+    return new ReplicationEnvironment(
+        lease, this::brokerEpoch, this::propose, this::confirm, moves);
+  }
+
+  private void confirm(List<VerifiedReplica> replicas) {
+    IsrProposals known = proposals;
+    if (known != null) {
+      known.confirm(replicas);
+    }
   }
 
   private long brokerEpoch() {

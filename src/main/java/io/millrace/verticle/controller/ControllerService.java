@@ -62,6 +62,9 @@ final class ControllerService {
     } else if (command instanceof ControllerCommand.AlterPartition alter) {
       return decide(c -> c.brokers().alterIsr(alter.nodeId(), alter.incarnation(), alter.changes()))
           .map(results -> new ControllerResult.PartitionsDone(results, version()));
+    } else if (command instanceof ControllerCommand.ConfirmReplicas confirm) {
+      return decide(c -> c.brokers().confirmReplicas(confirm.nodeId(), confirm.replicas()))
+          .map(count -> new ControllerResult.Done(count, version()));
     } else if (command instanceof ControllerCommand.CommitTier commit) {
       return decide(c -> c.commitTier(commit.commits()))
           .map(results -> new ControllerResult.PartitionsDone(results, version()));

@@ -7,6 +7,7 @@ import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.replication.IsrProposal;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import java.util.ArrayList;
@@ -68,6 +69,18 @@ final class IsrProposals implements ReplicationEnvironment.Controller {
       scheduled = true;
     }
     context.execute(this::send);
+  }
+
+  /** Reports intact replicas, so that the others may be removed; callable on any thread. */
+  void confirm(List<VerifiedReplica> replicas) {
+    context.execute(
+        () ->
+            controller
+                .send(new ControllerCommand.ConfirmReplicas(self, replicas), TIMEOUT_MS)
+                .onFailure(
+                    error ->
+                        LOG.debug(
+                            "no reply to verified replicas, will retry: {}", error.getMessage())));
   }
 
   private void send() {

@@ -11,6 +11,7 @@ record PartitionListeners(
     ReplicaFetcher fetcher,
     MirrorFetcher mirrors,
     TierScheduler tiers,
+    ReplicaMoves moves,
     Consumer<PartitionId> closeQueues)
     implements ShardListener {
   @Override
@@ -24,6 +25,7 @@ record PartitionListeners(
     upkeep.onFollowed(followed, image);
     fetcher.onFollowed(followed, image);
     mirrors.onFollowed(followed);
+    moves.onFollowed(followed, image);
   }
 
   @Override
@@ -37,6 +39,7 @@ record PartitionListeners(
     fetcher.onClosing(closing);
     mirrors.onClosing(closing);
     tiers.onClosing(closing);
+    moves.onClosing(closing);
     upkeep.onClosing(closing);
   }
 

@@ -1,7 +1,10 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.Lease;
+import io.millrace.model.control.VerifiedReplica;
+import io.millrace.model.image.MovingReplicas;
 import io.millrace.replication.IsrProposal;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -10,11 +13,23 @@ import java.util.function.LongSupplier;
  *
  * @param brokerEpoch this node's present broker epoch, -1 before its registration; read on the
  *     shard's thread
+ * @param confirmations tells the controller of intact replicas; the shard repeats what may be lost
+ * @param moves shared by the shards of this node
  */
-public record ReplicationEnvironment(Lease lease, LongSupplier brokerEpoch, Controller controller) {
+public record ReplicationEnvironment(
+    Lease lease,
+    LongSupplier brokerEpoch,
+    Controller controller,
+    Consumer<List<VerifiedReplica>> confirmations,
+    MovingReplicas moves) {
   /** The parts of a single-node cluster. */
   public static final ReplicationEnvironment ALONE =
       new ReplicationEnvironment(Lease.ALWAYS, () -> -1, (proposal, whenRefused) -> {});
+
+  /** The connection of a node whose replicas never move. */
+  ReplicationEnvironment(Lease lease, LongSupplier brokerEpoch, Controller controller) {
+    this(lease, brokerEpoch, controller, replicas -> {}, new MovingReplicas());
+  }
 
   /**
    * The sender of proposals to the controller. A proposal may be lost, delayed or duplicated; the

@@ -56,6 +56,7 @@ final class Shard {
   private final ReplicaFetcher fetcher;
   private final MirrorFetcher mirrors;
   private final TierScheduler tiers;
+  private final ReplicaMoves moves;
   private final @Nullable InSyncReplicaCheck inSync;
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
   private List<ShardRequest> parked = new ArrayList<>();
@@ -80,27 +81,22 @@ final class Shard {
       TransactionCoordinators transactions,
       SharePeers sharePeers,
       Consumer<Runnable> handBack) {
-    int background = environment.settings().get(ServerSettings.BACKGROUND_THREADS);
     this.tasks = tasks;
     this.logs = environment.logs();
     this.outbox = outbox;
     this.time = environment.time();
-    this.flushes =
-        new FlushScheduler(
-            time,
-            environment.metrics(),
-            background,
-            Math.max(1, OpenFiles.ofProcess().forAppending() / environment.shards()));
+    this.flushes = flushScheduler(environment);
     this.upkeep = new ShardMaintenance(environment, tasks, flushes);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
     this.fetcher = fetcher(environment, peers, replies);
     this.mirrors = new MirrorFetcher(environment, tasks, flushes, replies, handBack);
     this.tiers = new TierScheduler(environment, tasks, this::partitions, upkeep, replies, handBack);
+    this.moves = new ReplicaMoves(environment, tasks, () -> partitions().latestImage());
     this.partitions =
         new ShardPartitions(
             environment,
             tasks,
-            new PartitionListeners(upkeep, fetcher, mirrors, tiers, this::closeQueues),
+            new PartitionListeners(upkeep, fetcher, mirrors, tiers, moves, this::closeQueues),
             verifier(transactions));
     this.appends =
         new AppendHandler(
@@ -140,6 +136,14 @@ final class Shard {
     this.inSync = environment.isAlone() ? null : inSyncCheck(environment, handBack);
     this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions, time);
     this.descriptions = new DescriptionHandler(partitions, outbox);
+  }
+
+  private static FlushScheduler flushScheduler(ShardEnvironment environment) {
+    return new FlushScheduler(
+        environment.time(),
+        environment.metrics(),
+        environment.settings().get(ServerSettings.BACKGROUND_THREADS),
+        Math.max(1, OpenFiles.ofProcess().forAppending() / environment.shards()));
   }
 
   /** A single-node cluster has no other replicas, and needs none. */
@@ -326,6 +330,7 @@ final class Shard {
     partitions.countOffline();
     partitions.retryOffline();
     upkeep.run();
+    moves.onUpkeepTick();
   }
 
   /** Closes every partition and stores its progress; calls back with the failures. */

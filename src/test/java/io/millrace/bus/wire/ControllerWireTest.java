@@ -32,6 +32,7 @@ import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
+import io.millrace.model.control.VerifiedReplica;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.PartitionImage;
@@ -171,6 +172,7 @@ class ControllerWireTest {
         new ControllerCommand.DrainBroker(NODE, true),
         new ControllerCommand.Rebalance(),
         new ControllerCommand.ForgetBroker(NODE),
+        new ControllerCommand.ConfirmReplicas(NODE, List.of(new VerifiedReplica(PARTITION, 7))),
         new ControllerCommand.AlterBrokerSettings(Optional.of(NODE), Map.of("a", "1"), true),
         new ControllerCommand.AlterBrokerSettings(Optional.empty(), Map.of("a", ""), false),
         new ControllerCommand.AlterReplicationFactor(TOPIC, 2),

@@ -564,6 +564,22 @@ class KafkaClusterIT {
     assertThat(read(partition, "", -1)).isEqualTo(values);
   }
 
+  @Test
+  void shouldRepairTheReplicaThatStaysBeforeTheOthersAreRemoved() throws Exception {
+    // given
+    TopicPartition partition = create("lowered", 3, Map.of("segment.bytes", "4096"));
+    List<String> values = produce("lowered");
+    int staying = cluster.partition("lowered").leaderId() % NODES + 1;
+    flipABit(staying, "lowered");
+
+    // when
+    reassign(partition, List.of(staying));
+
+    // then
+    cluster.partition("lowered", now -> now.replicaNodes().equals(List.of(staying)));
+    assertThat(read(partition, "", -1)).isEqualTo(values);
+  }
+
   private static List<String> produce(String topic) {
     List<String> values = new ArrayList<>();
     Properties properties = cluster.client();

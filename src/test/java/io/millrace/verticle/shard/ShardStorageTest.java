@@ -128,6 +128,7 @@ final class ShardStorageTest {
                 idle,
                 new MirrorFetcher(environment, null, null, null, null),
                 new TierScheduler(environment, tasks, () -> partitions, upkeep, replies, null),
+                new ReplicaMoves(environment, tasks, ClusterImage::empty),
                 closed -> {}),
             TransactionVerifier.NOBODY);
   }
