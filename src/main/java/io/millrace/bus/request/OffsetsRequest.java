@@ -30,6 +30,9 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
   /** The leader epoch that marks the question of {@link Entry#timeInHistory}. */
   public static final int TIME_IN_HISTORY = -2;
 
+  /** The leader epoch that marks the question of {@link Entry#startOfReplica}. */
+  public static final int ANY_REPLICA = -3;
+
   /**
    * One partition.
    *
@@ -49,6 +52,14 @@ public record OffsetsRequest(List<Entry> entries, long imageVersion, long deadli
 
     public Entry(PartitionId partition, long timestampMs) {
       this(partition, timestampMs, -1);
+    }
+
+    /**
+     * Asks any replica of a tiered partition for the first offset that it has without the store.
+     * Nodes of older releases ignore the mark, and answer only as leaders.
+     */
+    public static Entry startOfReplica(PartitionId partition) {
+      return new Entry(partition, EARLIEST_LOCAL, ANY_REPLICA);
     }
 
     /**

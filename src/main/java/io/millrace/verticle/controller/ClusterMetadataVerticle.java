@@ -4,6 +4,7 @@ import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ImagePublisher;
 import io.millrace.bus.client.RemoteControllerClient;
+import io.millrace.bus.client.ReplicaStartClient;
 import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
@@ -108,7 +109,9 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     BrokerSupervisor supervisor = createSupervisor(driver);
     brokerSupervisor = supervisor;
     driver.setLeadershipListener(leadership(driver, supervisor));
-    ControllerService service = new ControllerService(driver, supervisor, environment.time());
+    ControllerService service =
+        new ControllerService(
+            driver, supervisor, environment.time(), tierRemovals(self, opened)::check);
     ControllerClient controller = controller(self, service, opened);
     BrokerLifecycle broker = createBroker(self, controller, publications);
     cluster.hints().accept(node -> context.runOnContext(now -> supervisor.onHint(node)));
@@ -127,6 +130,13 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     timers.add(vertx.setPeriodic(1, heartbeatMs(), id -> broker.onHeartbeatDue()));
     driver.start();
     return broker.active();
+  }
+
+  private TierRemovals tierRemovals(NodeId self, LoopBus opened) {
+    return new TierRemovals(
+        environment.settings(),
+        () -> committed,
+        new ReplicaStartClient(opened, self, environment.shards(), () -> committed));
   }
 
   private BrokerSupervisor createSupervisor(ControllerDriver driver) {

@@ -22,9 +22,22 @@ final class ControllerService {
   private final ControllerDriver driver;
   private final BrokerSupervisor supervisor;
   private final TimeSource time;
+  private final Function<ControllerCommand.AlterTopic, Future<?>> replicaCheck;
 
   /** Creates a service that refuses all commands until this node is the controller. */
   ControllerService(ControllerDriver driver, BrokerSupervisor supervisor, TimeSource time) {
+    this(driver, supervisor, time, alter -> Future.succeededFuture());
+  }
+
+  /**
+   * @param replicaCheck fails if the logs of a topic's replicas forbid a change of its settings
+   */
+  ControllerService(
+      ControllerDriver driver,
+      BrokerSupervisor supervisor,
+      TimeSource time,
+      Function<ControllerCommand.AlterTopic, Future<?>> replicaCheck) {
+    this.replicaCheck = replicaCheck;
     this.driver = driver;
     this.supervisor = supervisor;
     this.time = time;
@@ -124,7 +137,9 @@ final class ControllerService {
                   create.settings(),
                   create.validateOnly()));
     } else if (command instanceof ControllerCommand.AlterTopic alter) {
-      return topic(c -> c.alterTopic(alter.name(), alter.changes()));
+      return replicaCheck
+          .apply(alter)
+          .compose(allowed -> topic(c -> c.alterTopic(alter.name(), alter.changes())));
     } else if (command instanceof ControllerCommand.CreatePartitions more) {
       return topic(c -> c.createPartitions(more.name(), more.totalPartitions()));
     } else if (command instanceof ControllerCommand.AlterReplicationFactor alter) {

@@ -70,7 +70,10 @@ final class OffsetsHandler {
     if (timestampMs == OffsetsRequest.EARLIEST) {
       return new OffsetLookup.Found(partition.reader().earliest());
     } else if (timestampMs == OffsetsRequest.EARLIEST_LOCAL) {
-      return new OffsetLookup.Found(partition.reader().earliestLocal());
+      return new OffsetLookup.Found(
+          entry.leaderEpoch() == OffsetsRequest.ANY_REPLICA
+              ? partition.tier().startOfReplica()
+              : partition.reader().earliestLocal());
     } else if (timestampMs == OffsetsRequest.LATEST) {
       return new OffsetLookup.Found(partition.reader().latest(entry.isolation()));
     } else if (timestampMs == OffsetsRequest.MAX_TIMESTAMP) {
