@@ -10,6 +10,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
@@ -281,6 +282,11 @@ public final class Controller {
   /** Notes that the object store may have uploads which the metadata lacks. */
   public Decision<Integer> awaitStore() {
     return decide(TierRules.awaitStore(latest));
+  }
+
+  /** Creates a topic whose logs wait on the nodes; refused as the creation of a topic is. */
+  public Decision<Integer> adoptTopic(ControllerCommand.AdoptTopic wanted) {
+    return decide(withinBudget(AdoptionRules.adopt(latest, topics, wanted)));
   }
 
   /** Makes the random keys that the cluster does not have yet; returns how many. */

@@ -12,7 +12,6 @@ import io.millrace.bus.client.BusTransactionClient;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.NodeReportClient;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.SchemaClient;
 import io.millrace.bus.client.ShareClient;
@@ -155,7 +154,7 @@ final class EventLoopClients {
       SchemaClient schemas,
       ProducerPool transactionWriter,
       AbandonedTransactions abandoned,
-      NodeReportClient reports) {
+      BusNodeReportClient reports) {
     /** The clients that the leaders of queues need. */
     ShareEnvironment.Clients ofShareLeaders() {
       return new ShareEnvironment.Clients(shareStates, groups, partitions, metadata);

@@ -60,6 +60,8 @@ final class PackagePlan {
               .importing("model"),
           row("model.access", "principals, and what ACLs allow them")
               .importing("model", "model.group", "model.quota"),
+          row("model.restore", "what nodes are asked and answer in a restore from the trash")
+              .importing("model"),
           row("model.link", "links to other clusters, and their mirrors")
               .importing("model", "model.config"),
           row("model.image", "the immutable cluster image")
@@ -202,8 +204,17 @@ final class PackagePlan {
           row("verticle.link", "copies topics and groups' offsets; promotes and fails over")
               .importing("bus.*", "link", "model.*")
               .using(VERTX_CORE),
-          row("verticle.restore", "restores a cluster or a deleted topic from the object store")
-              .importing("bus.*", "tier", "tier.backup", "record", "model.*")
+          row(
+                  "verticle.restore",
+                  "restores a cluster or a topic from the object store or the trash")
+              .importing(
+                  "bus.*",
+                  "verticle",
+                  "partition.storage",
+                  "tier",
+                  "tier.backup",
+                  "record",
+                  "model.*")
               .using(VERTX_CORE),
           row("verticle.backup", "writes the backup, sweeps the store, and reports on both")
               .importing("bus.*", "diagnosis", "tier", "tier.backup", "record", "model.*")

@@ -68,6 +68,11 @@ public final class BusNodeReportClient implements NodeReportClient {
     return askAll(new Question(report, about, TimeUnit.MILLISECONDS.toNanos(waitMs)));
   }
 
+  /** Asks one node, and does not keep the answer. The future fails if none comes in time. */
+  public Future<JsonObject> askOne(NodeId node, String report, String about, long waitNanos) {
+    return ask(node, new Question(report, about, waitNanos));
+  }
+
   private Future<NodeReports> askAll(Question question) {
     Map<NodeId, Future<JsonObject>> asked = new LinkedHashMap<>();
     List<NodeId> missing = new ArrayList<>();

@@ -230,12 +230,24 @@ public final class KeptDirectories {
     return holder;
   }
 
-  private Path nextHolder(String shelf, PartitionId id, Reason reason) throws IOException {
+  /** Moves a complete directory with its checkpoint into {@code stray/}, under this name. */
+  synchronized void addStray(Path complete, String name) throws IOException {
+    createShelf(STRAY);
+    Path holder = root.resolve(STRAY).resolve(name);
+    AtomicFile.move(disk, complete, holder);
+    add(STRAY, read(holder).orElseThrow());
+  }
+
+  private void createShelf(String shelf) throws IOException {
     if (!disk.exists(root.resolve(shelf))) {
       Path unfinished = root.resolve("empty" + PartitionDirectories.CREATING);
       disk.createDirectories(unfinished);
       AtomicFile.move(disk, unfinished, root.resolve(shelf));
     }
+  }
+
+  private Path nextHolder(String shelf, PartitionId id, Reason reason) throws IOException {
+    createShelf(shelf);
     int number =
         Stream.concat(strays.getOrDefault(id, List.of()).stream(), repairsOf(id).stream())
             .mapToInt(Kept::number)

@@ -2,6 +2,7 @@ package io.millrace.model.control;
 
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
 import io.millrace.model.link.LinkChange;
@@ -143,6 +144,33 @@ public sealed interface ControllerCommand {
 
   /** Answered by {@link ControllerResult.Done}. */
   record ChangeTier(TierChange change) implements ControllerCommand {}
+
+  /**
+   * Creates a topic whose logs wait on the nodes; answered by {@link ControllerResult.Done}.
+   *
+   * @param replicationFactor -1 for the default
+   * @param logs the other partitions begin empty
+   */
+  record AdoptTopic(
+      TopicId id,
+      TopicName name,
+      int partitions,
+      int replicationFactor,
+      Map<String, String> settings,
+      List<AdoptedLog> logs)
+      implements ControllerCommand {
+    public AdoptTopic {
+      settings = Map.copyOf(settings);
+      logs = List.copyOf(logs);
+    }
+  }
+
+  /**
+   * A log that waits on a node.
+   *
+   * @param leaderEpoch the partition's first, above those of its records
+   */
+  record AdoptedLog(int partition, NodeId nodeId, int leaderEpoch) {}
 
   /**
    * Stops uploads, and writes to tiered topics, until {@link TierChange.SetOwner}. Answered by

@@ -159,6 +159,9 @@ final class ControllerService {
           .map(count -> new ControllerResult.Done(count, version()));
     } else if (command instanceof ControllerCommand.AwaitStore) {
       return decide(Controller::awaitStore).map(n -> new ControllerResult.Done(n, version()));
+    } else if (command instanceof ControllerCommand.AdoptTopic adopt) {
+      return decide(c -> c.adoptTopic(adopt))
+          .map(count -> new ControllerResult.Done(count, version()));
     } else if (command instanceof ControllerCommand.ChangeLink link) {
       return decide(c -> c.changeLink(link.name(), link.change()))
           .map(count -> new ControllerResult.Done(count, version()));

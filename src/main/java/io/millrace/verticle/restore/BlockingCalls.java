@@ -100,7 +100,7 @@ final class BlockingCalls {
     }
   }
 
-  private Future<?> append(PartitionId partition, ByteBuffer batch) {
+  private Future<BatchResult> append(PartitionId partition, ByteBuffer batch) {
     Promise<BatchResult> result = Promise.promise();
     ProduceRequest.Entry entry =
         new ProduceRequest.Entry(partition, new OwnedBuffer(Unpooled.copiedBuffer(batch)));
@@ -154,13 +154,14 @@ final class BlockingCalls {
     return time.monotonicNanos() + ATTEMPT_NANOS;
   }
 
-  private void call(Supplier<Future<?>> request) {
+  /** Makes a request on the context, and returns its answer. */
+  <T> T call(Supplier<Future<T>> request) {
     long endNanos = time.monotonicNanos() + PATIENCE_NANOS;
-    Promise<Void> done = Promise.promise();
+    Promise<T> done = Promise.promise();
     context.runOnContext(now -> attempt(request, endNanos, done));
     try {
       // A context that is closed answers nothing.
-      done.future()
+      return done.future()
           .toCompletionStage()
           .toCompletableFuture()
           .get(3 * PATIENCE_NANOS, TimeUnit.NANOSECONDS);
@@ -176,10 +177,10 @@ final class BlockingCalls {
     }
   }
 
-  private void attempt(Supplier<Future<?>> request, long endNanos, Promise<Void> done) {
+  private <T> void attempt(Supplier<Future<T>> request, long endNanos, Promise<T> done) {
     Future.succeededFuture()
-        .compose(start -> request.get().mapEmpty())
-        .onSuccess(answered -> done.complete())
+        .compose(start -> request.get())
+        .onSuccess(done::complete)
         .onFailure(
             failure -> {
               ErrorCode code = StreamException.of(failure).code();

@@ -122,6 +122,13 @@ class ControllerWireTest {
                     9,
                     new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
         new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
+        new ControllerCommand.AdoptTopic(
+            new TopicId(1, 2),
+            new TopicName("t"),
+            2,
+            3,
+            Map.of("retention.ms", "-1"),
+            List.of(new ControllerCommand.AdoptedLog(1, new NodeId(4), 9))),
         new ControllerCommand.ChangeTier(new TierChange.Suspend()),
         new ControllerCommand.AwaitStore(),
         new ControllerCommand.ChangeTier(new TierChange.BeginBackup(9)),
