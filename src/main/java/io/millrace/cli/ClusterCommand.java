@@ -27,7 +27,12 @@ import picocli.CommandLine.Spec;
     name = "cluster",
     description = "Look at the cluster and its nodes, remove a node, spread the load.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ClusterRecoverCommand.class, RestoreCommand.OfCluster.class},
+    subcommands = {
+      ClusterCanStopCommand.class,
+      ClusterMovesCommand.class,
+      ClusterRecoverCommand.class,
+      RestoreCommand.OfCluster.class
+    },
     sortOptions = false)
 final class ClusterCommand implements Runnable {
   @Spec private CommandSpec spec;
@@ -36,7 +41,7 @@ final class ClusterCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "cluster needs a command: status, nodes, drain, forget, rebalance, recover, restore, require-login or"
+        "cluster needs a command: status, nodes, can-stop, drain, moves, forget, rebalance, recover, restore, require-login or"
             + " renew-ticket-key");
   }
 
@@ -62,6 +67,9 @@ final class ClusterCommand implements Runnable {
     } else {
       health.warning().ifPresent(out::println);
       lines(health.cluster()).forEach(out::println);
+      if (health.cluster().controller() >= 0 && health.cluster().nodes().size() > 1) {
+        ClusterMovesCommand.status(client).forEach(out::println);
+      }
       if (check) {
         out.println(
             faults.isEmpty() ? "all is well" : "not well; 'millrace why' has causes and advice:");
@@ -89,7 +97,7 @@ final class ClusterCommand implements Runnable {
       name = "drain",
       description = {
         "Have a node's replicas move to the others, so that it can be taken away.",
-        "'cluster nodes' shows how many are left."
+        "'cluster moves' shows how much is left."
       },
       sortOptions = false)
   int drain(
@@ -251,6 +259,13 @@ final class ClusterCommand implements Runnable {
                 cluster.partitions(),
                 cluster.offlinePartitions(),
                 cluster.underReplicatedPartitions()));
+    cluster.nodes().stream()
+        .filter(node -> node.draining() && node.replicas() > 0)
+        .forEach(
+            node ->
+                lines.add(
+                    "node %s is being drained, replicas left: %s"
+                        .formatted(node.nodeId(), node.replicas())));
     if (ClusterHealth.isPair(cluster)) {
       lines.add(
           "note: two nodes have one voter, so the cluster stops whenever node %s does; three nodes survive the failure of any one"

@@ -16,7 +16,7 @@ final class ExitCode {
   /** No broker answered at the given address. */
   static final int NO_BROKER = 4;
 
-  /** {@code cluster status --check} found that not all is well. */
+  /** {@code cluster status --check} found that not all is well, or {@code can-stop} says no. */
   static final int UNHEALTHY = 5;
 
   private ExitCode() {}

@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.LossReport;
+import io.millrace.model.MoveProgress;
 import io.millrace.model.RemovalReport;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
@@ -10,8 +11,13 @@ import io.millrace.model.TopicRestoreReport;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
+import io.millrace.protocol.stream.message.CheckNodeStop;
+import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.LossAccepted;
+import io.millrace.protocol.stream.message.MoveDescription;
+import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
+import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.RecordsRestored;
 import io.millrace.protocol.stream.message.RemoveNode;
 import io.millrace.protocol.stream.message.RestoreCluster;
@@ -31,10 +37,12 @@ import java.util.List;
  */
 public final class ClusterAdmin {
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature maintenance;
   private final AdminRequests.OfFeature restores;
   private final AdminRequests.OfFeature recordRestores;
 
   ClusterAdmin(AdminRequests requests) {
+    this.maintenance = requests.requiring(Features.MAINTENANCE, "this request");
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
     this.restores = requests.requiring(Features.RESTORE, "restores");
     this.recordRestores =
@@ -202,5 +210,45 @@ public final class ClusterAdmin {
                             each.getServed(),
                             each.getText()))
                 .toList());
+  }
+
+  /** Finds the progress of drains and other moves of replicas. */
+  public Future<MoveProgress> moves() {
+    return maintenance.ask(
+        DescribeMoves::new,
+        true,
+        MovesDescribed.class,
+        reply ->
+            new MoveProgress(
+                reply.getCount(),
+                reply.getBytesLeft(),
+                reply.getBytesPerSecond(),
+                reply.getMoves().stream().map(ClusterAdmin::move).toList()));
+  }
+
+  private static MoveProgress.Move move(MoveDescription move) {
+    return new MoveProgress.Move(
+        move.getTopic(),
+        move.getPartition(),
+        move.getAdding(),
+        move.getRemoving(),
+        move.getState(),
+        move.getBytesLeft(),
+        move.getBytesPerSecond(),
+        move.getWaitsFor());
+  }
+
+  /**
+   * Asks whether a node may be stopped now. The answer reserves nothing, so stop one node at a
+   * time.
+   *
+   * @return the reasons not to stop it, as sentences, or none; fails with BROKER_NOT_FOUND
+   */
+  public Future<List<String>> objectionsToStop(int nodeId) {
+    return maintenance.ask(
+        id -> new CheckNodeStop(id, nodeId),
+        true,
+        NodeStopChecked.class,
+        reply -> List.copyOf(reply.getReasons()));
   }
 }

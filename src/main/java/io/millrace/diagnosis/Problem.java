@@ -110,6 +110,11 @@ public record Problem(
     GROUP_MISSED_RECORDS("a group missed records", "groups missed records"),
     NO_MEMBERS("a group has no members", "groups have no members"),
     NO_WORKERS("a queue has no workers", "queues have no workers"),
+    DRAINING("a node is being drained", "nodes are being drained"),
+    MOVING("a topic's replicas are moving", "topics' replicas are moving"),
+    SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
+    LEARNER("a node does not vote yet", "nodes do not vote yet"),
+    UPGRADE_PENDING("an upgrade is not finished", "upgrades are not finished"),
     NOT_EXAMINED("not everything was examined", "nodes did not examine everything");
 
     private final String one;
@@ -131,6 +136,11 @@ public record Problem(
               || this == NO_WORKERS
               || this == GROUP_MISSED_RECORDS
               || this == UNNAMED_FOLDERS
+              || this == DRAINING
+              || this == MOVING
+              || this == SHARED_RACK
+              || this == LEARNER
+              || this == UPGRADE_PENDING
               || this == NOT_EXAMINED
           ? "note"
           : "warn";

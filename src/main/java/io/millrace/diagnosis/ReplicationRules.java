@@ -235,7 +235,7 @@ public final class ReplicationRules {
   }
 
   /** {@code node 2}, or {@code nodes 2, 3}. */
-  private static String nodes(Collection<NodeId> nodes) {
+  static String nodes(Collection<NodeId> nodes) {
     return (nodes.size() == 1 ? "node " : "nodes ") + numbers(nodes);
   }
 

@@ -37,7 +37,8 @@ class ClusterCommandTest {
             "cluster abc, metadata version 417",
             "nodes: 2, not heard of: [1]",
             "controller: node 2, voters [1, 2, 3], learners [4]",
-            "topics: 3, partitions: 12, without a leader: 1, under-replicated: 5");
+            "topics: 3, partitions: 12, without a leader: 1, under-replicated: 5",
+            "node 2 is being drained, replicas left: 12");
   }
 
   @Test

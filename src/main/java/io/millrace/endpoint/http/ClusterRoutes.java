@@ -15,9 +15,11 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.ClusterAdmin;
+import io.millrace.endpoint.admin.MaintenanceAdmin;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
@@ -51,6 +53,11 @@ final class ClusterRoutes implements HttpRoutes {
         .at("/v1/cluster")
         .on(HttpMethod.GET, Needs.to(DESCRIBE, CLUSTER), this::describe)
         .end();
+    resources.at("/v1/cluster/moves").on(HttpMethod.GET, MaintenanceAdmin.NEEDS, this::moves).end();
+    resources
+        .at("/v1/cluster/brokers/:node/can-stop")
+        .on(HttpMethod.GET, MaintenanceAdmin.NEEDS, this::canStop)
+        .end();
     resources
         .at("/v1/cluster/rebalance")
         .on(HttpMethod.POST, Needs.to(ALTER, CLUSTER), this::rebalance)
@@ -78,6 +85,49 @@ final class ClusterRoutes implements HttpRoutes {
             Needs.to(ALTER, CLUSTER),
             (context, access) -> remove(context, access, true))
         .end();
+  }
+
+  private void moves(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(
+        context,
+        new MaintenanceAdmin(admin, access)
+            .moves()
+            .map(
+                all ->
+                    new JsonObject()
+                        .put("count", all.count())
+                        .put("bytesLeft", JsonReply.number(all.bytesLeft()))
+                        .put("bytesPerSecond", all.bytesPerSecond())
+                        .put(
+                            "moves",
+                            new JsonArray(
+                                all.moves().stream().map(ClusterRoutes::move).toList()))));
+  }
+
+  private static JsonObject move(MoveProgress.Move move) {
+    return new JsonObject()
+        .put("topic", move.topic())
+        .put("partition", move.partition())
+        .put("adding", new JsonArray(move.adding()))
+        .put("removing", new JsonArray(move.removing()))
+        .put("state", move.state())
+        .put("bytesLeft", JsonReply.number(move.bytesLeft()))
+        .put("bytesPerSecond", move.bytesPerSecond())
+        .put("waitsFor", move.waitsFor());
+  }
+
+  private void canStop(RoutingContext context, ClientAccess access) {
+    NodeId node = node(context);
+    JsonReply.answer(
+        context,
+        new MaintenanceAdmin(admin, access)
+            .objectionsToStop(node, services.settings())
+            .map(
+                reasons ->
+                    new JsonObject()
+                        .put("nodeId", node.value())
+                        .put("canStop", reasons.isEmpty())
+                        .put("reasons", new JsonArray(reasons))));
   }
 
   private void rebalance(RoutingContext context, ClientAccess access) {

@@ -40,6 +40,9 @@ public final class Features {
    */
   public static final String SAFE_OPERATIONS = "safeOperations";
 
+  /** The server tells the progress of moves, and whether a node may be stopped. */
+  public static final String MAINTENANCE = "maintenance";
+
   /** The server describes and changes broker settings. */
   public static final String SETTINGS = "settings";
 

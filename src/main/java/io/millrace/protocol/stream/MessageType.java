@@ -17,6 +17,7 @@ import io.millrace.protocol.stream.message.BlockingTransactionsListed;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
+import io.millrace.protocol.stream.message.CheckNodeStop;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.Commit;
@@ -39,6 +40,7 @@ import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeLogin;
 import io.millrace.protocol.stream.message.DescribeMirror;
+import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.DescribeQueue;
 import io.millrace.protocol.stream.message.DescribeQuotas;
@@ -69,8 +71,10 @@ import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
 import io.millrace.protocol.stream.message.MirrorDescribed;
+import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
+import io.millrace.protocol.stream.message.NodeStopChecked;
 import io.millrace.protocol.stream.message.OffsetsDeleted;
 import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsListed;
@@ -228,6 +232,10 @@ public enum MessageType {
   RESTORED(Restored::new),
   RESTORE_RECORDS(RestoreRecords::new),
   RECORDS_RESTORED(RecordsRestored::new),
+  DESCRIBE_MOVES(DescribeMoves::new),
+  MOVES_DESCRIBED(MovesDescribed::new),
+  CHECK_NODE_STOP(CheckNodeStop::new),
+  NODE_STOP_CHECKED(NodeStopChecked::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
   DESCRIBE_SETTINGS(DescribeSettings::new),

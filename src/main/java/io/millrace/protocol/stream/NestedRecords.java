@@ -13,6 +13,7 @@ import io.millrace.protocol.stream.message.ListedOffset;
 import io.millrace.protocol.stream.message.MirrorEntry;
 import io.millrace.protocol.stream.message.MirrorGapEntry;
 import io.millrace.protocol.stream.message.MirrorPartitionEntry;
+import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.PartitionLoss;
@@ -63,6 +64,7 @@ final class NestedRecords {
               GroupMember::new,
               ListedGroup::new,
               ListedOffset::new,
+              MoveDescription::new,
               NodeDescription::new,
               PartitionDescription::new,
               PlainHeader::new,

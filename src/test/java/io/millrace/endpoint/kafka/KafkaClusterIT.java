@@ -296,6 +296,22 @@ class KafkaClusterIT {
     }
     reassign(new TopicPartition(topic, 0), List.of(from, 1));
     KafkaCluster.until("node 1 has a log", () -> !segments(1, topic).isEmpty());
+    assertShownAsMoving(topic, from);
+  }
+
+  private static void assertShownAsMoving(String topic, int from) throws Exception {
+    String tcp = "127.0.0.1:" + cluster.tcpPort(1);
+    KafkaCluster.until(
+        "the bytes left are known",
+        () ->
+            TerminalRun.run("cluster", "moves", "-b", tcp)
+                .matches("(?s).*" + topic + " +0 +\\[1] +\\[] +copying +[246]00,.*"));
+    assertThat(http("GET", "/v1/cluster/moves", "").encode()).contains("node 1 to catch up");
+    CommandResult stop = TerminalRun.result("cluster", "can-stop", "" + from, "-b", tcp);
+    assertThat(stop.exitCode()).isEqualTo(5);
+    assertThat(stop.out()).contains(topic + "-0", "would have no replica in sync");
+    assertThat(http("GET", "/v1/cluster/brokers/" + from + "/can-stop", "").getBoolean("canStop"))
+        .isFalse();
   }
 
   private static TopicPartitionInfo described(String topic) {

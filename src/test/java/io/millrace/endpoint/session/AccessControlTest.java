@@ -82,6 +82,8 @@ class AccessControlTest {
           "'type':'produceRecords','topic':'?','records':[{'value':'v'}]",
           "'type':'produceTransaction','topics':[{'topic':'?','records':[{'value':'v'}]}]",
           "'type':'rebalanceCluster'",
+          "'type':'describeMoves'",
+          "'type':'checkNodeStop','nodeId':0",
           "'type':'acceptLoss','topic':'?','dryRun':true",
           "'type':'removeNode','nodeId':1,'forget':true,'dryRun':true",
           "'type':'renewTicketKey'",

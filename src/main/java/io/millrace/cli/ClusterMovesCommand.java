@@ -1,0 +1,120 @@
+package io.millrace.cli;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.MoveProgress;
+import io.millrace.model.StreamException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code cluster moves} command: shows the progress of drains and other moves of replicas. */
+@Command(
+    name = "moves",
+    description = "Show the progress of drains and moves: bytes left, rate, what they wait for.",
+    sortOptions = false)
+final class ClusterMovesCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client;
+  @Mixin private OutputOption output;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    MoveProgress all;
+    try (AdminSession session = new AdminSession(client)) {
+      all = AdminSession.await(session.admin().cluster().moves());
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    if (output.isJson()) {
+      out.println(
+          new JsonObject()
+              .put("count", all.count())
+              .put("bytesLeft", all.bytesLeft())
+              .put("bytesPerSecond", all.bytesPerSecond())
+              .put(
+                  "moves",
+                  new JsonArray(all.moves().stream().map(ClusterMovesCommand::json).toList()))
+              .encode());
+      return ExitCode.OK;
+    }
+    out.println(summary(all));
+    if (!all.moves().isEmpty()) {
+      table(all).lines().forEach(out::println);
+    }
+    return ExitCode.OK;
+  }
+
+  /** The lines of {@code cluster status}; none if nothing moves, or the broker cannot tell. */
+  static List<String> status(ClientOptions client) throws InterruptedException {
+    try (AdminSession session = new AdminSession(client)) {
+      MoveProgress all = AdminSession.await(session.admin().cluster().moves());
+      return all.count() == 0
+          ? List.of()
+          : List.of(summary(all) + "; see 'millrace cluster moves'");
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED_VERSION && e.code() != ErrorCode.LEADER_NOT_AVAILABLE) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  private static String summary(MoveProgress all) {
+    boolean isKnown = all.moves().stream().allMatch(move -> move.bytesLeft() >= 0);
+    return all.count() == 0
+        ? "no partition moves"
+        : "partitions to move: %s, bytes left: %s%s, bytes per second: %s"
+            .formatted(
+                all.count(),
+                isKnown ? "" : "at least ",
+                number(all.bytesLeft()),
+                number(all.bytesPerSecond()));
+  }
+
+  private static Table table(MoveProgress all) {
+    Table table =
+        new Table(
+            "TOPIC",
+            "PARTITION",
+            "ADDING",
+            "REMOVING",
+            "STATE",
+            "BYTES LEFT",
+            "BYTES/S",
+            "WAITS FOR");
+    for (MoveProgress.Move move : all.moves()) {
+      table.row(
+          move.topic(),
+          move.partition(),
+          move.adding(),
+          move.removing(),
+          move.state(),
+          number(move.bytesLeft()),
+          number(move.bytesPerSecond()),
+          move.waitsFor());
+    }
+    return table;
+  }
+
+  private static String number(long bytes) {
+    return bytes < 0 ? "-" : String.format(Locale.ROOT, "%,d", bytes);
+  }
+
+  private static JsonObject json(MoveProgress.Move move) {
+    return new JsonObject()
+        .put("topic", move.topic())
+        .put("partition", move.partition())
+        .put("adding", new JsonArray(move.adding()))
+        .put("removing", new JsonArray(move.removing()))
+        .put("state", move.state())
+        .put("bytesLeft", move.bytesLeft())
+        .put("bytesPerSecond", move.bytesPerSecond())
+        .put("waitsFor", move.waitsFor());
+  }
+}

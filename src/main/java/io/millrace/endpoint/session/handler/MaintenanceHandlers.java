@@ -1,0 +1,60 @@
+package io.millrace.endpoint.session.handler;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.admin.MaintenanceAdmin;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.MoveProgress;
+import io.millrace.model.NodeId;
+import io.millrace.protocol.stream.message.CheckNodeStop;
+import io.millrace.protocol.stream.message.DescribeMoves;
+import io.millrace.protocol.stream.message.MoveDescription;
+import io.millrace.protocol.stream.message.MovesDescribed;
+import io.millrace.protocol.stream.message.NodeStopChecked;
+import io.netty.buffer.ByteBuf;
+
+/** The handlers of questions about moves, and about stopping a node. */
+final class MaintenanceHandlers {
+  private MaintenanceHandlers() {}
+
+  static void describeMoves(
+      StreamSession session, DescribeMoves message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> new MaintenanceAdmin(session.loop().admin(), access).moves(),
+        all ->
+            new MovesDescribed(
+                message.getRequestId(),
+                all.count(),
+                all.bytesLeft(),
+                all.bytesPerSecond(),
+                all.moves().stream().map(MaintenanceHandlers::toMessage).toList()));
+  }
+
+  private static MoveDescription toMessage(MoveProgress.Move move) {
+    return new MoveDescription(
+        move.topic(),
+        move.partition(),
+        move.adding(),
+        move.removing(),
+        move.state(),
+        move.bytesLeft(),
+        move.bytesPerSecond(),
+        move.waitsFor());
+  }
+
+  static void checkNodeStop(
+      StreamSession session, CheckNodeStop message, ByteBuf frame, ClientAccess access) {
+    NodeId node = ClusterHandlers.node(message.getNodeId());
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            new MaintenanceAdmin(session.loop().admin(), access)
+                .objectionsToStop(node, session.loop().services().settings()),
+        reasons -> new NodeStopChecked(message.getRequestId(), reasons));
+  }
+}
