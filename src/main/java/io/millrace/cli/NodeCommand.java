@@ -12,15 +12,16 @@ import picocli.CommandLine.Spec;
 /** The {@code node} command: repairs the data directory of a stopped node. */
 @Command(
     name = "node",
-    description = "Repair a stopped node: node rejoin.",
-    synopsisSubcommandLabel = "COMMAND")
+    description = "Copy or repair a stopped node: node backup, node rejoin.",
+    subcommands = NodeBackupCommand.class,
+synopsisSubcommandLabel = "COMMAND")
 final class NodeCommand implements Runnable {
 
   @Spec private CommandSpec spec;
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "node needs a command: rejoin");
+    throw new ParameterException(spec.commandLine(), "node needs a command: backup or rejoin");
   }
 
   @Command(
