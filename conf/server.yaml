@@ -468,6 +468,9 @@
 # Maximum number of entries in the trash; each removal from a partition makes one. [int, 1 to 1000000]
 #log.trash.entries.max: 10000
 
+# Size of the journal of removed records; its oldest quarter goes when it is full. [int, bytes, 65536 to 33554432]
+#log.journal.bytes: 8388608
+
 # A partition forgets an idempotent producer that has written nothing for this long. [long, ms, 1 or more]
 #producer.id.expiration.ms: 86400000
 

@@ -1,24 +1,27 @@
 package io.millrace.cli;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.file.FileSystemException;
-import io.millrace.model.ErrorCode;
-import picocli.CommandLine.Model.CommandSpec;
 import io.millrace.log.NioDisk;
-import picocli.CommandLine.Option;
-import io.millrace.node.NodeBackup;
-import picocli.CommandLine.Spec;
-import java.io.IOException;
 import io.millrace.log.inspect.VerifyResult;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import io.millrace.node.StoppedNode;
-import picocli.CommandLine.Command;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-/** The {@code node backup} command: copies the data directory of a stopped node, and verifies it. */
+import io.millrace.node.NodeBackup;
+import io.millrace.node.StoppedNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code node backup} command: copies the data directory of a stopped node, and verifies it.
+ */
 @Command(
     name = "backup",
     description = {
@@ -30,23 +33,33 @@ final class NodeBackupCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private DataOption data;
 
-  @Option(names = "--to", paramLabel = "DIR", required = true, description = "The directory of the copy, which must not exist yet.")
+  @Option(
+      names = "--to",
+      paramLabel = "DIR",
+      required = true,
+      description = "The directory of the copy, which must not exist yet.")
   private Path target;
 
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     List<String> findings = copy();
-    out.println("Copied to " + Escapes.show(target.toString()) + ". The node may start again while the copy is verified.");
+    out.println(
+        "Copied to "
+            + Escapes.show(target.toString())
+            + ". The node may start again while the copy is verified.");
     out.flush();
     VerifyResult logs = VerifyResult.of(new NioDisk(), target);
     logs.damage().forEach(damage -> findings.add(damage.toString()));
     findings.forEach(finding -> out.println(Escapes.show(finding)));
     if (!findings.isEmpty()) {
-      out.println("The node has the same damage. After a crash, start and stop it, and copy it again.");
+      out.println(
+          "The node has the same damage. After a crash, start and stop it, and copy it again.");
       return ExitCode.DAMAGED;
     }
-    out.printf("Read %,d records without damage; the logs and the metadata log reach their recorded ends.%n", logs.records());
+    out.printf(
+        "Read %,d records without damage; the logs and the metadata log reach their recorded ends.%n",
+        logs.records());
     return ExitCode.OK;
   }
 
@@ -56,9 +69,11 @@ final class NodeBackupCommand implements Callable<Integer> {
       data.repair(node -> findings.addAll(copy(node)));
     } catch (StreamException e) {
       throw e.code() == ErrorCode.DATA_DIRECTORY_IN_USE
-          ? new StreamException(e.code(),
+          ? new StreamException(
+              e.code(),
               "the node is running, so a copy would mix files of different times; stop it first, or use an"
-                  + " atomic snapshot of its file system, or an object store (remote.storage.url)", e)
+                  + " atomic snapshot of its file system, or an object store (remote.storage.url)",
+              e)
           : e;
     }
     return findings;
@@ -69,7 +84,8 @@ final class NodeBackupCommand implements Callable<Integer> {
       return NodeBackup.write(node, target);
     } catch (IOException e) {
       String cause = e instanceof FileSystemException ? e.toString() : e.getMessage();
-      throw new StreamException(ErrorCode.STORAGE_ERROR, "no backup in " + target + ": " + cause, e);
+      throw new StreamException(
+          ErrorCode.STORAGE_ERROR, "no backup in " + target + ": " + cause, e);
     }
   }
 }

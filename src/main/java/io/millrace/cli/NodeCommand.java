@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
     name = "node",
     description = "Copy or repair a stopped node: node backup, node rejoin.",
     subcommands = NodeBackupCommand.class,
-synopsisSubcommandLabel = "COMMAND")
+    synopsisSubcommandLabel = "COMMAND")
 final class NodeCommand implements Runnable {
 
   @Spec private CommandSpec spec;

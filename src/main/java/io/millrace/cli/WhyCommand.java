@@ -75,12 +75,11 @@ final class WhyCommand implements Callable<Integer> {
 
   private void print(ProblemDetails problem, PrintWriter out) {
     out.println(Escapes.show(problem.text()));
-    if (problem.level().equals("none")) {
-      return;
-    }
-    out.println("Why: " + Escapes.show(problem.cause()));
     Map<String, String> evidence = new LinkedHashMap<>(problem.evidence());
-    evidence.put("since", since(problem.sinceMs()));
+    if (!problem.level().equals("none")) {
+      out.println("Why: " + Escapes.show(problem.cause()));
+      evidence.put("since", since(problem.sinceMs()));
+    }
     int width = evidence.keySet().stream().mapToInt(String::length).max().orElse(0);
     evidence.forEach(
         (name, value) ->
@@ -89,7 +88,9 @@ final class WhyCommand implements Callable<Integer> {
                     + Escapes.show(name)
                     + " ".repeat(width - name.length() + 2)
                     + Escapes.show(value)));
-    out.println("To do: " + Escapes.show(problem.todo()));
+    if (!problem.todo().isEmpty()) {
+      out.println("To do: " + Escapes.show(problem.todo()));
+    }
     if (!problem.command().isEmpty()) {
       out.println("  " + Escapes.show(client.forCopying(problem.command())));
     }

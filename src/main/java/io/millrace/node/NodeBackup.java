@@ -1,25 +1,25 @@
 package io.millrace.node;
 
-import io.millrace.log.directory.PreviousStop;
-import io.millrace.log.directory.LocalMachine;
-import java.util.Set;
-import io.millrace.log.DiskFile;
-import io.millrace.log.segment.LastStop;
-import java.util.List;
-import java.nio.file.StandardCopyOption;
-import java.io.IOException;
-import io.millrace.model.PartitionId;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.Disk;
-import io.millrace.log.directory.PartitionDirectory;
-import io.millrace.log.segment.LogSurvey;
+import io.millrace.log.DiskFile;
 import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.PartitionCheckpoint;
+import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.directory.PreviousStop;
+import io.millrace.log.segment.LastStop;
+import io.millrace.log.segment.LogSurvey;
+import io.millrace.model.PartitionId;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The copy of a stopped node's data directory on the local file system. It gets its name only when
@@ -30,7 +30,8 @@ import java.nio.file.attribute.PosixFileAttributeView;
  */
 public final class NodeBackup {
   /** Reading the lock file would release the lock. Removed records must not outlive the trash. */
-  private static final Set<String> LEFT_OUT = Set.of(".lock", "trash", "remote-cache", "native", "lost+found");
+  private static final Set<String> LEFT_OUT =
+      Set.of(".lock", "trash", "remote-cache", "native", "lost+found");
 
   private final Disk disk;
   private final Path source;
@@ -83,7 +84,8 @@ public final class NodeBackup {
     if (unfinished.toRealPath().startsWith(from.toRealPath())) {
       throw new IOException("it lies inside the data directory; name one outside");
     }
-    PosixFileAttributeView original = Files.getFileAttributeView(from, PosixFileAttributeView.class);
+    PosixFileAttributeView original =
+        Files.getFileAttributeView(from, PosixFileAttributeView.class);
     PosixFileAttributeView copied = Files.getFileAttributeView(to, PosixFileAttributeView.class);
     if (original != null && copied != null) {
       copied.setPermissions(original.readAttributes().permissions());
@@ -112,13 +114,23 @@ public final class NodeBackup {
   }
 
   private static void surveyLogs(NodeDisk copy, List<String> findings) throws IOException {
-    try (DataDirectory directory = DataDirectory.open(copy.disk(), copy.path(), new LocalMachine())) {
+    try (DataDirectory directory =
+        DataDirectory.open(copy.disk(), copy.path(), new LocalMachine())) {
       directory.checkpointDamage().ifPresent(findings::add);
       findings.addAll(directory.unreadablePartitions().values());
-      LastStop stop = directory.previousStop() == PreviousStop.MACHINE_LOST ? LastStop.MACHINE_DIED : LastStop.PROCESS_DIED;
+      LastStop stop =
+          directory.previousStop() == PreviousStop.MACHINE_LOST
+              ? LastStop.MACHINE_DIED
+              : LastStop.PROCESS_DIED;
       for (PartitionDirectory partition : directory.partitions().values()) {
         PartitionCheckpoint known = directory.checkpointOf(partition.id());
-        LogSurvey.of(copy.disk(), partition.path(), stop, known.recoveryPoint(), known.logStartOffset(), directory.areLogStartsExact())
+        LogSurvey.of(
+                copy.disk(),
+                partition.path(),
+                stop,
+                known.recoveryPoint(),
+                known.logStartOffset(),
+                directory.areLogStartsExact())
             .gaps()
             .forEach(gap -> findings.add(gap.what()));
       }

@@ -35,6 +35,7 @@ final class AccessStep implements StartStep {
 
   private final SettingValues settings;
   private final DataDirectoryStep data;
+  private final JournalStep journal;
   private final VertxStep loops;
   private final MetadataStep metadata;
   private final EventLoopClients clients;
@@ -46,12 +47,14 @@ final class AccessStep implements StartStep {
   AccessStep(
       SettingValues settings,
       DataDirectoryStep data,
+      JournalStep journal,
       VertxStep loops,
       MetadataStep metadata,
       EventLoopClients clients,
       IntSupplier self) {
     this.settings = settings;
     this.data = data;
+    this.journal = journal;
     this.loops = loops;
     this.metadata = metadata;
     this.clients = clients;
@@ -94,7 +97,7 @@ final class AccessStep implements StartStep {
             settings,
             issuers,
             TimeSource.SYSTEM,
-            new AccessJournal(auditTrail()));
+            new AccessJournal(auditTrail(), journal::add));
     quotas =
         new NodeQuotas(() -> metadata.latest().get().quotas(), TimeSource.SYSTEM, loops.metrics());
   }

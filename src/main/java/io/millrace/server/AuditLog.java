@@ -7,16 +7,8 @@ import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -46,23 +38,24 @@ final class AuditLog implements AuditTrail, AutoCloseable {
   private final Path directory;
   private final int nodeId;
   private final TimeSource time;
-  private final long fileBytes;
-  private final int files;
+  private final RotatingFile file;
   private final BlockingQueue<JsonObject> queue;
   private final AtomicLong lost = new AtomicLong();
   private final Metrics.Counter lostEvents;
   private final Thread writer = new Thread(this::run, "audit-log");
   private volatile boolean closed;
-  private @Nullable OutputStream out;
-  private long writtenBytes;
 
   private AuditLog(
       Path dataDirectory, int nodeId, SettingValues settings, Metrics metrics, TimeSource time) {
     this.directory = dataDirectory.resolve("audit");
     this.nodeId = nodeId;
     this.time = time;
-    this.fileBytes = settings.get(SecuritySettings.AUDIT_FILE_BYTES);
-    this.files = settings.get(SecuritySettings.AUDIT_FILES_MAX);
+    this.file =
+        new RotatingFile(
+            directory,
+            "audit.log",
+            settings.get(SecuritySettings.AUDIT_FILE_BYTES),
+            settings.get(SecuritySettings.AUDIT_FILES_MAX));
     this.queue = new ArrayBlockingQueue<>(settings.get(SecuritySettings.AUDIT_QUEUE_EVENTS));
     this.lostEvents =
         metrics.counter("audit.events.lost", "Events that are missing in the audit log.");
@@ -123,9 +116,9 @@ final class AuditLog implements AuditTrail, AutoCloseable {
       try {
         if (next != null) {
           writeLost();
-          write(next);
-        } else if (out != null) {
-          out.flush();
+          file.write(next);
+        } else {
+          file.flush();
         }
       } catch (IOException e) {
         LOG.warn("cannot write the audit log in {}", directory, e);
@@ -147,67 +140,14 @@ final class AuditLog implements AuditTrail, AutoCloseable {
   private void writeLost() throws IOException {
     long missing = lost.get();
     if (missing > 0) {
-      write(line("lost").put("events", missing));
+      file.write(line("lost").put("events", missing));
       lost.addAndGet(-missing);
     }
   }
 
-  private void write(JsonObject line) throws IOException {
-    byte[] bytes = (line.encode() + "\n").getBytes(StandardCharsets.UTF_8);
-    OutputStream to = out;
-    if (to != null && writtenBytes + bytes.length > fileBytes) {
-      to.close();
-      rotate();
-      to = null;
-    }
-    if (to == null) {
-      makeDirectory();
-      Path file = file(0);
-      to =
-          new BufferedOutputStream(
-              Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
-      out = to;
-      writtenBytes = Files.size(file);
-    }
-    to.write(bytes);
-    writtenBytes += bytes.length;
-  }
-
-  private void makeDirectory() throws IOException {
-    if (Files.isDirectory(directory)) {
-      return; // With the permissions that operators have given it.
-    }
-    Files.createDirectory(directory);
-    PosixFileAttributeView permissions =
-        Files.getFileAttributeView(directory, PosixFileAttributeView.class);
-    if (permissions != null) {
-      permissions.setPermissions(PosixFilePermissions.fromString("rwx------"));
-    }
-  }
-
-  /** Gives each file the next number; the last one is overwritten. */
-  private void rotate() throws IOException {
-    for (int number = files - 1; number > 0; number--) {
-      if (Files.exists(file(number - 1))) {
-        Files.move(file(number - 1), file(number), StandardCopyOption.REPLACE_EXISTING);
-      }
-    }
-    if (files == 1) {
-      Files.delete(file(0));
-    }
-  }
-
-  private Path file(int number) {
-    return directory.resolve(number == 0 ? "audit.log" : "audit.log." + number);
-  }
-
   private void closeFile() {
-    OutputStream last = out;
-    out = null;
     try {
-      if (last != null) {
-        last.close();
-      }
+      file.close();
     } catch (IOException e) {
       LOG.warn("cannot finish the audit log in {}", directory, e);
     }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.bus.report.StoreReport;
@@ -81,6 +82,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final NodeState state = new NodeState();
   private final StateMemory memory;
   private final DataDirectoryStep data;
+  private final JournalStep journal;
   private final VertxStep loops;
   private final MetadataLogStep metadataLog;
   private final MetadataStep metadata;
@@ -111,6 +113,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.memory = new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES));
     BusLimits limits = BusLimits.of(settings);
     this.data = new DataDirectoryStep(settings);
+    this.journal = new JournalStep(settings, data);
     this.loops = new VertxStep(settings, data);
     JoinStep joining = new JoinStep(settings, data, loops, limits, this::image);
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
@@ -142,8 +145,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             memory,
             this::metadataFailed);
     this.clients = new EventLoopClients(settings, metadataLog, shards, metadata, limits);
-    this.access =
-        new AccessStep(settings, data, loops, metadata, clients, () -> metadataLog.self().value());
+    this.access = new AccessStep(settings, data, journal, loops, metadata, clients, this::nodeId);
     this.endpoints =
         new Endpoints(
             settings,
@@ -186,6 +188,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     Supplier<NodeEnvironment> node = () -> environment(settings, shards, limits);
     return List.of(
         data,
+        journal,
         loops,
         joining,
         metadataLog,
@@ -289,8 +292,13 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     loops.vertx().runOnContext(now -> clients.current().abandoned().abort());
     endpoints.measure();
     memory.measure(loops.metrics());
+    journal.onReady();
     state.toReady();
     readyMs = (System.nanoTime() - createdNanos) / 1_000_000;
+  }
+
+  private int nodeId() {
+    return metadataLog.self().value();
   }
 
   private ClusterImage image() {
@@ -347,6 +355,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     diagnosis.measure(loops.metrics(), replication().lease());
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
+    reports.put(
+        JournalReport.NAME,
+        topic -> loops.vertx().executeBlocking(() -> journal.report(topic), false));
     reports.put(LinkReport.NAME, links::report);
     reports.put(
         TrashReport.NAME,

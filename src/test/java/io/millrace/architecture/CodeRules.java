@@ -173,14 +173,17 @@ final class CodeRules {
           "log.directory.RunningMarker",
           "log.segment.AbortedFile",
           "log.segment.CheckedFile",
+          "log.segment.CompactionCheckpoint",
           "log.segment.IndexFile",
           "log.segment.LogClosing",
           "log.segment.PartitionFiles",
           "log.segment.PendingSnapshot",
           "node.ForcedRecovery",
+          "node.NodeBackup",
           "node.StoppedNode",
-          "server.AuditLog",
           "server.FirstAdministrator",
+          "server.NativeCodecs",
+          "server.RotatingFile",
           "server.ShardsStep",
           "tier.BlockCache");
 

@@ -24,6 +24,7 @@ enum FileKind {
   STRAY_FOLDER("stray/"),
   STRAY_CHECKPOINT("stray/[^/]+/checkpoints"),
   STRAY_PARTITION("stray/[^/]+/(@.*)?"),
+  REMOVAL_JOURNAL("journal/.*"),
   TRASH_FOLDER("trash/"),
   TRASH_DELAYS("trash/delays"),
   TRASH_NOTE("trash/[^/]+/removal"),

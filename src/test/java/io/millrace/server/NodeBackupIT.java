@@ -1,18 +1,26 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import io.millrace.log.segment.SegmentFiles;
-import org.junit.jupiter.api.Test;
+
 import io.millrace.cli.CommandResult;
-import org.junit.jupiter.api.io.TempDir;
 import io.millrace.cli.TerminalRun;
+import io.millrace.log.segment.SegmentFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class NodeBackupIT {
   @TempDir Path folder;
 
   private CommandResult backup(String from, String to) {
-    return TerminalRun.result("node", "backup", "--data", folder.resolve(from).toString(), "--to", folder.resolve(to).toString());
+    return TerminalRun.result(
+        "node",
+        "backup",
+        "--data",
+        folder.resolve(from).toString(),
+        "--to",
+        folder.resolve(to).toString());
   }
 
   @Test

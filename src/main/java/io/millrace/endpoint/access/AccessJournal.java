@@ -1,5 +1,6 @@
 package io.millrace.endpoint.access;
 
+import io.millrace.diagnosis.JournalEntry;
 import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.access.AuditTrail.AuditEvent;
 import io.millrace.model.TimeSource;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * The journal that access control of this node keeps for operators: events for the audit log, and
@@ -32,12 +34,25 @@ public final class AccessJournal {
   private static final int MAX_USERS_WITH_GROUPS = 1_000;
 
   private final AuditTrail audit;
+  private final Consumer<JournalEntry> orders;
   private final Refusals refusals = new Refusals(TimeSource.SYSTEM);
   private final Set<Acl> missing = ConcurrentHashMap.newKeySet();
   private final Map<Principal, Set<Principal>> groups = new ConcurrentHashMap<>();
 
   public AccessJournal(AuditTrail audit) {
+    this(audit, order -> {});
+  }
+
+  /**
+   * @param orders takes those that can remove records; must not block
+   */
+  public AccessJournal(AuditTrail audit, Consumer<JournalEntry> orders) {
     this.audit = audit;
+    this.orders = orders;
+  }
+
+  void onOrder(JournalEntry order) {
+    orders.accept(order);
   }
 
   /** What clients were refused lately. */

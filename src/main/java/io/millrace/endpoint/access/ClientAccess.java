@@ -435,6 +435,11 @@ public final class ClientAccess {
     return new ControllerAccess(this, control);
   }
 
+  /** The journal's notes on the orders that the client gives now. */
+  public RemovalOrders orders() {
+    return new RemovalOrders(this, control);
+  }
+
   /** Whoever creates partitions also chooses their brokers. */
   boolean createsPartitions() {
     return needs.include(CREATE, TOPIC) || needs.include(ALTER, TOPIC);

@@ -57,7 +57,12 @@ public final class ControllerAccess implements CommandClient {
     } catch (StreamException e) {
       return Future.failedFuture(e);
     }
-    return control.metadata().execute(command).onSuccess(done -> access.auditChange(command, true));
+    RemovalOrders orders = access.orders();
+    return control
+        .metadata()
+        .execute(command)
+        .andThen(done -> orders.note(command, done))
+        .onSuccess(done -> access.auditChange(command, true));
   }
 
   /**

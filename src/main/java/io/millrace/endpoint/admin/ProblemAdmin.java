@@ -8,6 +8,7 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.bus.report.EventReport;
 import io.millrace.bus.report.HistoryReport;
+import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ProblemReport.Entry;
 import io.millrace.bus.report.Reports;
@@ -23,6 +24,7 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -153,6 +155,9 @@ public final class ProblemAdmin {
   public Future<Diagnosis> problems(String subject) {
     // An id is the subject of its problem behind a prefix.
     String about = subject.strip().replaceFirst("^[a-z-]+:", "");
+    if (about.startsWith("topic ") && services.lease().lapsedMs() == 0) {
+      return aboutTopic(about.substring("topic ".length()).strip());
+    }
     // Without a lease it is not known what exists, and no coordinator would answer.
     Future<?> exists =
         services.lease().lapsedMs() > 0
@@ -161,6 +166,28 @@ public final class ProblemAdmin {
     return exists
         .compose(known -> ProblemReport.ask(services.reports(), about))
         .map(reports -> diagnosis(about, reports));
+  }
+
+  /** Adds the topic's removed records to its problems, and also knows a deleted topic. */
+  private Future<Diagnosis> aboutTopic(String name) {
+    access.require(DESCRIBE, TOPIC, name);
+    String about = "topic " + new TopicName(name);
+    Future<Reports<JournalReport>> journals = JournalReport.ask(services.reports(), name);
+    return ProblemReport.ask(services.reports(), about)
+        .map(reports -> diagnosis(about, reports))
+        .compose(found -> journals.map(all -> withRemovals(name, found, all)));
+  }
+
+  private Diagnosis withRemovals(String topic, Diagnosis found, Reports<JournalReport> journals) {
+    TopicRemovals removals = new TopicRemovals(topic, journals, access);
+    Finding answer;
+    if (access.topic(DESCRIBE, topic) == null && removals.knowsFormerTopic()) {
+      answer = removals.deleted(services.time().wallClockMs());
+    } else {
+      ProblemSubject.requireTopic(topic, access);
+      answer = removals.addTo(found.findings().get(0));
+    }
+    return new Diagnosis(found.sentence(), List.of(answer), found.missing());
   }
 
   private Diagnosis diagnosis(String about, Reports<ProblemReport> reports) {

@@ -61,7 +61,7 @@ record ProblemSubject(String about) {
     return Future.succeededFuture();
   }
 
-  private static TopicImage requireTopic(String name, ClientAccess access) {
+  static TopicImage requireTopic(String name, ClientAccess access) {
     try {
       return access.requireTopic(Operation.DESCRIBE, name);
     } catch (StreamException e) {

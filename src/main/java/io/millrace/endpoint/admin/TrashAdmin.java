@@ -9,6 +9,7 @@ import io.millrace.bus.report.Reports;
 import io.millrace.bus.report.TrashReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.access.RemovalOrders;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
@@ -65,7 +66,8 @@ public final class TrashAdmin {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "a purge needs either a topic or all=true");
     }
-    return ask(topic, true);
+    RemovalOrders orders = access.orders();
+    return ask(topic, true).andThen(done -> orders.note(topic, "purged the trash", done));
   }
 
   private Future<TrashListing> ask(String topic, boolean purges) {

@@ -67,7 +67,14 @@ final class RecordDeletions {
     long deadlineNanos = time.monotonicNanos() + timeoutNanos;
     List<Future<Long>> starts =
         ids(topic).stream()
-            .map(id -> partitions.deleteRecords(id, UP_TO_HIGH_WATERMARK, deadlineNanos))
+            .map(
+                id ->
+                    access
+                        .orders()
+                        .noteDeletion(
+                            topic.name(),
+                            id.partition(),
+                            partitions.deleteRecords(id, UP_TO_HIGH_WATERMARK, deadlineNanos)))
             .toList();
     Future.join(starts)
         .recover(cause -> Future.failedFuture(notAll(starts, StreamException.of(cause))))

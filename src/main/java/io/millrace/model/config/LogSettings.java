@@ -72,6 +72,9 @@ public final class LogSettings {
   public static final Setting<Integer> LOG_TRASH_ENTRIES_MAX =
       Setting.integer("log.trash.entries.max", 10_000, 1, 1_000_000)
           .doc("Maximum number of entries in the trash; each removal from a partition makes one.");
+  public static final Setting<Integer> LOG_JOURNAL_BYTES =
+      Setting.integer("log.journal.bytes", 8_388_608, 65_536, 33_554_432)
+          .doc("Size of the journal of removed records; its oldest quarter goes when it is full.");
 
   public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS =
       Setting.longInteger("producer.id.expiration.ms", 86_400_000, 1, Long.MAX_VALUE)

@@ -78,6 +78,11 @@ final class DeleteRecordsHandler extends ApiHandler<DeleteRecordsRequestData> {
     long before = partition.offset();
     return before < UP_TO_HIGH_WATERMARK
         ? Future.failedFuture(new StreamException(ErrorCode.OFFSET_OUT_OF_RANGE))
-        : loop.partitions().deleteRecords(id, before, deadlineNanos);
+        : access
+            .orders()
+            .noteDeletion(
+                image.name(),
+                id.partition(),
+                loop.partitions().deleteRecords(id, before, deadlineNanos));
   }
 }

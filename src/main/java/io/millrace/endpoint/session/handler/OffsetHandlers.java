@@ -82,7 +82,13 @@ final class OffsetHandlers {
         before(loop, partition, message.getBeforeOffset())
             .compose(
                 offset ->
-                    loop.partitions().deleteRecords(partition, offset, loop.requestDeadline())),
+                    access
+                        .orders()
+                        .noteDeletion(
+                            topic.name(),
+                            partition.partition(),
+                            loop.partitions()
+                                .deleteRecords(partition, offset, loop.requestDeadline()))),
         start -> new RecordsDeleted(message.getRequestId(), start));
   }
 

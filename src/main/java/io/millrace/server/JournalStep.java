@@ -1,0 +1,90 @@
+package io.millrace.server;
+
+import io.millrace.bus.report.JournalReport;
+import io.millrace.diagnosis.JournalEntry;
+import io.millrace.log.directory.PreviousStop;
+import io.millrace.log.directory.TrashEntry;
+import io.millrace.model.TimeSource;
+import io.millrace.model.config.LogSettings;
+import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The start step of the journal of removals, which listens before any log is opened. */
+final class JournalStep implements StartStep {
+  private static final long WRITE_INTERVAL_MS = 250;
+
+  private final DataDirectoryStep data;
+  private final RemovalJournal journal;
+  private final ScheduledExecutorService writer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "journal");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  JournalStep(SettingValues settings, DataDirectoryStep data) {
+    this.data = data;
+    this.journal =
+        new RemovalJournal(
+            Path.of(settings.get(ServerSettings.DATA_DIR)),
+            settings.get(LogSettings.LOG_JOURNAL_BYTES),
+            TimeSource.SYSTEM);
+  }
+
+  @Override
+  public String name() {
+    return "journal";
+  }
+
+  @Override
+  public void start() {
+    data.directory().trash().listen(journal);
+    var unused =
+        writer.scheduleWithFixedDelay(
+            () -> journal.write(false),
+            WRITE_INTERVAL_MS,
+            WRITE_INTERVAL_MS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  /** Called when the node has started; a refused start changes no file. */
+  void onReady() {
+    PreviousStop stop = data.directory().previousStop();
+    if (stop == PreviousStop.PROCESS_KILLED || stop == PreviousStop.MACHINE_LOST) {
+      add(
+          JournalEntry.gap(
+              TimeSource.SYSTEM.wallClockMs(), "the last minute before a crash may be missing"));
+    }
+  }
+
+  void add(JournalEntry entry) {
+    journal.add(entry);
+  }
+
+  /** The {@link JournalReport} on a topic. Blocks. */
+  JsonObject report(String topic) {
+    List<String> idsInTrash =
+        data.directory().trash().entries().stream()
+            .map(TrashEntry::origin)
+            .filter(
+                origin ->
+                    origin.name().topic().value().equals(topic) && origin.reason().isRestorable())
+            .map(origin -> origin.id().topicId().toString())
+            .distinct()
+            .toList();
+    return new JournalReport(journal.read(topic), idsInTrash).toJson();
+  }
+
+  @Override
+  public void stop() {
+    writer.shutdown();
+    journal.write(true);
+  }
+}
