@@ -142,6 +142,11 @@ final class PartitionAppender {
   /** Why the leader does not append a batch now; null if it does. */
   private @Nullable BatchResult refuse(
       Acks acks, AppendOrigin origin, Optional<AppendCondition> condition, LeaderReplica current) {
+    Optional<String> ofStore = partition.tier().writeRefusal();
+    if (ofStore.isPresent()) {
+      // Every client repeats a write after this error, and knows that nothing was written.
+      return BatchResult.failed(ErrorCode.NOT_ENOUGH_REPLICAS, ofStore.get());
+    }
     if (condition.isPresent() && !isMet(condition.get())) {
       return unmet(condition.get());
     }

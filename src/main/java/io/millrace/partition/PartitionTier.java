@@ -47,6 +47,7 @@ public final class PartitionTier {
   private final PartitionLog log;
   private @Nullable TierPointer pointer;
   private boolean awaitsTakeover;
+  private Optional<String> writeRefusal = Optional.empty();
   private OptionalInt storeOwner = OptionalInt.empty();
 
   /**
@@ -101,6 +102,7 @@ public final class PartitionTier {
     }
     storeOwner = image.tierOwner();
     follow(image.tier(partition.id()));
+    writeRefusal = image.tiers().owner().writeRefusal(partition.name().topic(), pointer != null);
     if (wasHeld) {
       partition.changed();
     }
@@ -249,6 +251,11 @@ public final class PartitionTier {
    */
   boolean isHeld() {
     return awaitsTakeover && pointer != null;
+  }
+
+  /** The reason why nothing is appended while the cluster is behind its store. */
+  Optional<String> writeRefusal() {
+    return writeRefusal;
   }
 
   /** Whether the log has the last uploaded record, or begins behind it: only then may it lead. */

@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.millrace.log.NioDisk;
 import io.millrace.testing.Await;
 import io.millrace.tier.ObjectStore;
@@ -9,7 +11,12 @@ import io.millrace.tier.directory.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Brokers that upload to a directory ten times a second. */
 final class BackedUpBrokers {
@@ -57,5 +64,16 @@ final class BackedUpBrokers {
           Await.require(read.out().equals(expected), read.out() + read.err());
           return read;
         });
+  }
+
+  /** Sends one record once, and expects an error after which clients try again. */
+  static void assertWriteRefused(CommandBroker broker, String topic, String reason) {
+    Map<String, Object> settings = Map.of("bootstrap.servers", broker.kafka(), "retries", 0);
+    try (KafkaProducer<String, String> producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      assertThatThrownBy(() -> producer.send(new ProducerRecord<>(topic, 0, "k", "refused")).get())
+          .hasCauseInstanceOf(RetriableException.class)
+          .hasMessageContaining(reason);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import static io.millrace.cli.BackedUpBrokers.assertWriteRefused;
 import static io.millrace.cli.BackedUpBrokers.awaitBackup;
 import static io.millrace.cli.BackedUpBrokers.awaitValues;
 import static io.millrace.cli.BackedUpBrokers.broker;
@@ -85,6 +86,11 @@ class HistoryAfterLossIT {
 
   /** Leaves a recovered directory with two records, and a store with six. */
   private void recoverOlderCopy(String setting, Consumer<CommandBroker> later) throws IOException {
+    copyAndGoOn(setting, later);
+    recover();
+  }
+
+  private void copyAndGoOn(String setting, Consumer<CommandBroker> later) throws IOException {
     Path data = folder.resolve("lost");
     try (CommandBroker broker = start("lost")) {
       create(broker, setting);
@@ -98,6 +104,9 @@ class HistoryAfterLossIT {
       later.accept(broker);
       writeAndUpload(broker, 2, 6);
     }
+  }
+
+  private void recover() {
     TerminalRun.result(
             "cluster", "recover", "--data", folder.resolve("older").toString(), "--force")
         .succeeded();
@@ -174,18 +183,28 @@ class HistoryAfterLossIT {
   }
 
   @Test
-  void shouldWaitForAFailingStoreAfterARecoveryButNotForAnEmptyOne() throws Exception {
+  void shouldRefuseWritesToAnOlderCopyUntilItIsRecoveredWithTheRightStore() throws Exception {
     // given
-    recoverOlderCopy("cleanup.policy=delete", broker -> {});
-    Files.writeString(bucket().resolve("owners/1"), "?");
+    copyAndGoOn("cleanup.policy=delete", broker -> {});
+    String owner = Files.readString(bucket().resolve("owners/1"));
 
     // when // then
+    try (CommandBroker older = start("older")) {
+      assertWriteRefused(older, "t", "the object store is newer");
+      awaitValues(older, "t", numbers(0, 2));
+    }
+    recover();
+    Files.writeString(bucket().resolve("owners/1"), "?");
     try (CommandBroker recovered = start("older")) {
       awaitWhy(recovered, "neither read nor written", "the recovered metadata");
     }
     try (CommandBroker recovered = broker(folder.resolve("older"), folder.resolve("another"))) {
-      write(recovered, 2, 3);
-      awaitValues(recovered, "t", numbers(0, 3));
+      awaitWhy(recovered, "neither read nor written", "lacks the object owners/1");
+    }
+    Files.writeString(bucket().resolve("owners/1"), owner);
+    try (CommandBroker recovered = start("older")) {
+      write(recovered, 6, 7);
+      awaitValues(recovered, "t", numbers(0, 7));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import static io.millrace.cli.BackedUpBrokers.assertWriteRefused;
 import static io.millrace.cli.BackedUpBrokers.awaitBackup;
 import static io.millrace.cli.BackedUpBrokers.awaitValues;
 import static io.millrace.cli.BackedUpBrokers.broker;
@@ -197,11 +198,15 @@ class RestoreIT {
       small
           .talk("cluster", "restore", "--read-only")
           .assertFailed(ExitCode.FAILED, "without --read-only is unfinished");
+      awaitValues(small, "accounts", "1\n2\n");
+      assertWriteRefused(small, "accounts", "is being restored");
     }
 
     try (CommandBroker next = broker(folder.resolve("new"), bucket)) {
       // when
       next.done("cluster", "restore");
+      next.pass(utf8("eve:3\n"), "produce", "accounts", "--key-separator", ":");
+      next.pass(utf8(numbers(0, 1)), "produce", "plain");
       next.pass(utf8(numbers(10, 12)), "produce", "orders", "--partition", "1");
       awaitBackup(bucket);
       next.talk("topic", "restore", "orders")
