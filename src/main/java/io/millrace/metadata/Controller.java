@@ -56,18 +56,20 @@ public final class Controller {
    * @param random generates topic ids and keys; must be secure, since ids must never repeat
    */
   public Controller(SettingValues start, RandomGenerator random) {
-    this(start, random, new StateMemory(start.get(ServerSettings.STATE_MEMORY_BYTES)));
+    this(start, random, new StateMemory(start.get(ServerSettings.STATE_MEMORY_BYTES)), false);
   }
 
   /**
    * As above, sharing a budget with other state.
    *
    * @param memory the node's, in which it counts the metadata whether it leads or not
+   * @param ignoresCase whether the node's disk takes names that differ in case for the same
    */
-  public Controller(SettingValues start, RandomGenerator random, StateMemory memory) {
+  public Controller(
+      SettingValues start, RandomGenerator random, StateMemory memory, boolean ignoresCase) {
     this.memory = memory;
     this.settings = new NodeSettings(start, () -> latest.cluster());
-    this.topics = new TopicRules(settings, random);
+    this.topics = new TopicRules(settings, random, ignoresCase);
     this.groups = new GroupSettingRules(settings);
     this.brokerSettings = new BrokerSettingRules(settings);
     this.access = new AccessRules(settings, random);

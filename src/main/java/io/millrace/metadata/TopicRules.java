@@ -35,8 +35,10 @@ final class TopicRules {
   private final RandomGenerator random;
   private final ReplicaPlacement placement;
   private final TopicSettingRules settingRules;
+  private final boolean ignoresCase;
 
-  TopicRules(NodeSettings settings, RandomGenerator random) {
+  TopicRules(NodeSettings settings, RandomGenerator random, boolean ignoresCase) {
+    this.ignoresCase = ignoresCase;
     this.settings = settings;
     this.random = random;
     this.placement = new ReplicaPlacement(random);
@@ -69,7 +71,8 @@ final class TopicRules {
                 : Math.max(1, Math.min(Balancer.DEFAULT_REPLICAS, brokers.size()));
     Optional<Deny<TopicImage>> denied =
         partitionsDenied(image, name, 0, partitions)
-            .or(() -> replicationDenied(brokers, replicationFactor));
+            .or(() -> replicationDenied(brokers, replicationFactor))
+            .or(() -> nameDenied(image, name));
     if (denied.isPresent()) {
       return denied.get();
     }
@@ -207,6 +210,22 @@ final class TopicRules {
 
   private static Function<MetadataState, TopicImage> topicOf(TopicId id) {
     return state -> state.cluster().topic(id).orElseThrow();
+  }
+
+  /** Refuses a name whose directories would be those of another topic. */
+  private Optional<Deny<TopicImage>> nameDenied(ClusterImage image, TopicName name) {
+    if (!ignoresCase) {
+      return Optional.empty();
+    }
+    return image.topics().stream()
+        .filter(other -> other.name().value().equalsIgnoreCase(name.value()))
+        .findFirst()
+        .map(
+            other ->
+                new Deny<>(
+                    ErrorCode.INVALID_TOPIC,
+                    "topic '%s' collides with '%s', because the broker's disk ignores case; choose another name"
+                        .formatted(name, other.name())));
   }
 
   private Optional<Deny<TopicImage>> partitionsDenied(

@@ -14,7 +14,9 @@ import io.millrace.node.NodeDisk;
 import io.millrace.node.NodeFiles;
 import io.millrace.partition.storage.StoredPartitions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +73,11 @@ final class DataDirectoryStep implements StartStep {
 
   Disk disk() {
     return directory().disk();
+  }
+
+  /** Whether the disk takes names that differ in case for the same, as on macOS. */
+  boolean ignoresCase() {
+    return Files.exists(place.path().resolve(LocalMachine.LOCK_FILE.toUpperCase(Locale.ROOT)));
   }
 
   /** The manifest and what depends on it; available once this step is started. */

@@ -90,7 +90,8 @@ class RestoreRulesTest {
     // when
     List.of(BEGIN, part(FLIGHTS, 0, POINTER))
         .forEach(
-            new RestoreRules(draft, new TopicRules(settings, new SplittableRandom(1)))::change);
+            new RestoreRules(draft, new TopicRules(settings, new SplittableRandom(1), false))
+                ::change);
 
     // then
     TopicImage topic = draft.image().topic(FLIGHTS).orElseThrow();

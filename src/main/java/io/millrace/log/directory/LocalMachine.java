@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * file contains the process id of its owner, for operators.
  */
 public final class LocalMachine implements HostMachine {
-  static final String LOCK_FILE = ".lock";
+  public static final String LOCK_FILE = ".lock";
   private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
   private final Path bootIdFile;

@@ -21,6 +21,7 @@ import io.millrace.model.RecoveryEpochs;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Folder;
 import io.millrace.model.StrayDirectory.Reason;
+import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
@@ -309,6 +310,13 @@ public final class StoredPartitions {
     }
     PartitionDirectory occupant = directory.readPartition(name).orElse(null);
     if (occupant != null && !occupant.id().equals(id)) {
+      TopicName owner = image.topic(occupant.id().topicId()).map(TopicImage::name).orElse(null);
+      if (owner != null) {
+        // Nobody will close that log, so waiting for the name would hold up all metadata.
+        throw new IOException(
+            "%s is the directory of topic '%s'; if this disk ignores case, delete '%s' and use another name"
+                .formatted(occupant.path(), owner, name.topic()));
+      }
       Long heldSince = assigned.get(occupant.id());
       if (heldSince != null) {
         throw heldSince > image.version()

@@ -103,7 +103,11 @@ public final class ClusterMetadataVerticle extends VerticleBase {
         new ControllerDriver(
             self,
             environment.log(),
-            new Controller(environment.settings(), environment.random(), environment.memory()),
+            new Controller(
+                environment.settings(),
+                environment.random(),
+                environment.memory(),
+                environment.ignoresCase()),
             state -> onCommitted(state.cluster(), publications),
             environment.onFailure());
     BrokerSupervisor supervisor = createSupervisor(driver);

@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
  * @param random the source of topic ids and of the placement of replicas
  * @param onOwner receives the verticle's context before the log is used
  * @param onFailure called once if the metadata log failed permanently, so that the node must stop
+ * @param ignoresCase whether the node's disk takes names that differ in case for the same
  */
 public record MetadataEnvironment(
     MetadataLog log,
@@ -37,7 +38,8 @@ public record MetadataEnvironment(
     RandomGenerator random,
     Consumer<Context> onOwner,
     Consumer<Throwable> onFailure,
-    StateMemory memory) {
+    StateMemory memory,
+    boolean ignoresCase) {
   /** For a node whose metadata shares its budget with no other state. */
   public MetadataEnvironment(
       MetadataLog log,
@@ -63,6 +65,7 @@ public record MetadataEnvironment(
         random,
         onOwner,
         onFailure,
-        new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)));
+        new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)),
+        false);
   }
 }

@@ -54,7 +54,8 @@ public final class MetadataVerticle extends VerticleBase {
         new ControllerDriver(
             environment.membership().nodeId(),
             environment.log(),
-            new Controller(settings, environment.random(), environment.memory()),
+            new Controller(
+                settings, environment.random(), environment.memory(), environment.ignoresCase()),
             state -> publications.committed(state.cluster()),
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);
