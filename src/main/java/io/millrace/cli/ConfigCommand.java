@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +30,8 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     sortOptions = false)
 final class ConfigCommand implements Runnable {
-  private static final String DRY_RUN = "Only check the change.";
+  /** The settings, by their names here and in Kafka, that decide which records topics keep. */
+  private static final Pattern DELETING = Pattern.compile("retention|cleanup|compaction|remote");
 
   @Spec private CommandSpec spec;
 
@@ -136,7 +138,7 @@ final class ConfigCommand implements Runnable {
   int set(
       @Mixin ClientOptions client,
       @Mixin NodeOption node,
-      @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun,
+      @Mixin DeletionOptions deletion,
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME=VALUE",
@@ -150,7 +152,7 @@ final class ConfigCommand implements Runnable {
                 spec.commandLine(), name + " has no value; to remove one, use 'config unset'");
           }
         });
-    return alter(client, node, values, dryRun, "set", "already set");
+    return alter(client, node, values, deletion, "set", "already set");
   }
 
   @Command(
@@ -161,13 +163,13 @@ final class ConfigCommand implements Runnable {
   int unset(
       @Mixin ClientOptions client,
       @Mixin NodeOption node,
-      @Option(names = "--dry-run", description = DRY_RUN) boolean dryRun,
+      @Mixin DeletionOptions deletion,
       @Parameters(arity = "1..*", paramLabel = "NAME", description = "The settings.")
           List<String> names)
       throws InterruptedException {
     Map<String, String> changes = new HashMap<>();
     names.forEach(name -> changes.put(name, ""));
-    return alter(client, node, changes, dryRun, "unset", "not set");
+    return alter(client, node, changes, deletion, "unset", "not set");
   }
 
   /** Shows the values afterwards, since those of single nodes still win over the cluster's. */
@@ -175,13 +177,18 @@ final class ConfigCommand implements Runnable {
       ClientOptions client,
       NodeOption node,
       Map<String, String> changes,
-      boolean dryRun,
+      DeletionOptions deletion,
       String done,
       String unchanged)
       throws InterruptedException {
     int id = node.id();
     try (AdminSession session = new AdminSession(client)) {
       SettingsAdmin settings = session.admin().settings();
+      boolean dryRun = deletion.isDryRun();
+      if (id == SettingsAdmin.CLUSTER
+          && changes.keySet().stream().anyMatch(DELETING.asPredicate())) {
+        deletion.confirm(session.admin().previews().ofClusterSettings(changes));
+      }
       int changed = AdminSession.await(settings.alter(id, changes, dryRun));
       print((changed == 0 ? unchanged : dryRun ? "would be " + done : done) + " for " + node);
       if (!dryRun) {

@@ -1,8 +1,10 @@
 package io.millrace.cli;
 
+import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Detection of terminals: whether a standard stream is connected to one, by the name that {@code
@@ -20,6 +22,28 @@ final class Terminal {
 
   static boolean showsErrors() {
     return isTerminal(STANDARD_ERROR);
+  }
+
+  /** Asks a question if input and output are a terminal; true if the answer is not yes. */
+  static boolean declines(String question) {
+    return Optional.ofNullable(System.console())
+        .filter(Terminal::isTerminal)
+        .map(
+            console ->
+                !String.valueOf(console.readLine("%s [y/N] ", question))
+                    .strip()
+                    .matches("(?i)y|yes"))
+        .orElse(false);
+  }
+
+  /** From Java 22 on, redirected streams may have a console too. */
+  private static boolean isTerminal(Console console) {
+    try {
+      return Runtime.version().feature() < 22
+          || (Boolean) Console.class.getMethod("isTerminal").invoke(console);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this Java lacks Console.isTerminal", e);
+    }
   }
 
   private static boolean isTerminal(int stream) {

@@ -7,6 +7,7 @@ import io.millrace.client.TopicDetails;
 import io.millrace.client.TopicDetails.PartitionDetails;
 import io.millrace.model.TopicName;
 import io.millrace.model.link.MirrorOrigin;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
@@ -204,7 +205,8 @@ final class TopicCommand implements Runnable {
               paramLabel = "N",
               description =
                   "How many nodes shall have each partition; copies beyond that are deleted.")
-          Optional<Integer> replicationFactor)
+          Optional<Integer> replicationFactor,
+      @Mixin DeletionOptions deletion)
       throws InterruptedException {
     Map<String, String> changes = settings == null ? Map.of() : new LinkedHashMap<>(settings);
     if (changes.isEmpty() && partitions == 0 && replicationFactor.isEmpty()) {
@@ -214,6 +216,12 @@ final class TopicCommand implements Runnable {
     }
     try (AdminSession session = new AdminSession(client)) {
       TopicName name = new TopicName(topic);
+      if (!deletion.confirm(
+          changes.isEmpty()
+              ? Future.succeededFuture(List.of())
+              : session.admin().previews().ofTopicSettings(name, changes))) {
+        return ExitCode.OK;
+      }
       if (!changes.isEmpty()) {
         AdminSession.await(session.admin().alterTopic(name, changes));
         print("changed: " + topic + " " + changes);
@@ -236,17 +244,17 @@ final class TopicCommand implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(
-      name = "delete",
-      description = "Delete a topic and its records, for good.",
-      sortOptions = false)
+  @Command(name = "delete", description = "Delete a topic and its records.", sortOptions = false)
   int delete(
       @Mixin ClientOptions client,
+      @Mixin DeletionOptions deletion,
       @Parameters(paramLabel = "TOPIC", description = "Which.") String topic)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
-      AdminSession.await(session.admin().deleteTopic(new TopicName(topic)));
-      print("deleted: " + topic);
+      if (deletion.confirm(session.admin().previews().ofRecords(new TopicName(topic), Map.of()))) {
+        AdminSession.await(session.admin().deleteTopic(new TopicName(topic)));
+        print("deleted: " + topic);
+      }
     }
     return ExitCode.OK;
   }

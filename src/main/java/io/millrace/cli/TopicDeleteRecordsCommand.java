@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
   @Mixin private OutputOption output;
+  @Mixin private DeletionOptions deletion;
 
   @Parameters(paramLabel = "TOPIC", description = "Which.")
   private String topic;
@@ -53,6 +55,12 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
       List<TopicPartition> chosen =
           TopicPartitionsOption.chosen(session.admin(), new TopicName(topic), partitions);
       Map<TopicPartition, Long> ends = ends(session.admin(), chosen);
+      Map<Integer, Long> previewed = new HashMap<>();
+      chosen.forEach(each -> previewed.put(each.partition(), ends.getOrDefault(each, -1L)));
+      if (!deletion.confirm(
+          session.admin().previews().ofRecords(new TopicName(topic), previewed))) {
+        return ExitCode.OK;
+      }
       for (TopicPartition each : chosen) {
         long end = ends.getOrDefault(each, -1L);
         starts.put(each, AdminSession.await(session.admin().deleteRecords(each, end)));

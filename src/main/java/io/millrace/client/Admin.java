@@ -282,6 +282,11 @@ public final class Admin {
     return new TrashAdmin(requests);
   }
 
+  /** The requests that estimate what a change would delete. */
+  public PreviewsAdmin previews() {
+    return new PreviewsAdmin(requests);
+  }
+
   /** The requests about links to other clusters. */
   public LinksAdmin links() {
     return new LinksAdmin(requests);

@@ -65,6 +65,8 @@ final class BrokerSettingRules {
     ClusterImage next = image.withStoredSettings(image.storedSettings().with(node, changes));
     checkLogLevels(next.storedSettings().of(node));
     checkTogether(next, changes);
+    NodeSettings changed = settings.at(next);
+    image.topics().forEach(topic -> settings.checkRetention(topic, changed.ofTopic(topic)));
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new BrokerSettingsChanged(node, changes));
     if (changes.containsKey(TopicDefaults.brokerWide(TopicSettings.MIN_INSYNC_REPLICAS))) {

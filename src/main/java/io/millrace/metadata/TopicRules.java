@@ -110,6 +110,9 @@ final class TopicRules {
       return new Deny<>(
           ErrorCode.POLICY_VIOLATION, "topic deletion is disabled (delete.topic.enable=false)");
     }
+    if (topic.get().settings().get(TopicSettings.DELETION_PROTECTION)) {
+      return new Deny<>(ErrorCode.POLICY_VIOLATION, TopicSettings.protectedFromDeletion(name));
+    }
     if (topic.get().isInternal()) {
       return new Deny<>(
           ErrorCode.POLICY_VIOLATION,
@@ -135,6 +138,7 @@ final class TopicRules {
     Map<String, String> changes;
     try {
       changes = settingRules.changes(state, name, topic.settings(), requested);
+      settings.checkRetention(topic, settings.ofTopic(name, topic.settings().with(changes)));
     } catch (StreamException e) {
       return new Deny<>(e.code(), String.valueOf(e.getMessage()));
     }

@@ -101,6 +101,10 @@ final class TopicSettingRules {
     if (indexesKeys != null && !state.cluster().supports(Feature.KEY_INDEX)) {
       throw unreadable(TopicSettings.KEY_INDEX_ENABLE.name(), indexesKeys);
     }
+    String protects = changes.get(TopicSettings.DELETION_PROTECTION.name());
+    if (protects != null && !state.cluster().supports(Feature.SAFE_REMOVAL)) {
+      throw unreadable(TopicSettings.DELETION_PROTECTION.name(), protects);
+    }
     if (!state.cluster().supports(Feature.SCHEMA_REGISTRY)) {
       changes.forEach(
           (changed, value) -> {

@@ -45,6 +45,10 @@ public sealed interface RecordDeletion {
               ErrorCode.POLICY_VIOLATION,
               StateTopics.describe(topic) + "; its records cannot be deleted"));
     }
+    if (settings.get(TopicSettings.DELETION_PROTECTION)) {
+      return Optional.of(
+          new Refused(ErrorCode.POLICY_VIOLATION, TopicSettings.protectedFromDeletion(topic)));
+    }
     List<CleanupPolicy> policy = settings.get(TopicSettings.CLEANUP_POLICY);
     if (policy.contains(CleanupPolicy.COMPACT) && !policy.contains(CleanupPolicy.DELETE)) {
       return Optional.of(new Refused(ErrorCode.POLICY_VIOLATION, COMPACTED));

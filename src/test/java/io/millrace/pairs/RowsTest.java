@@ -51,6 +51,8 @@ class RowsTest {
               TopicSettings.UNCLEAN_LEADER_ELECTION_ENABLE,
               Feature.ELIGIBLE_LEADERS,
               Feature.SAFE_OPERATIONS),
+          "it only refuses or undoes an operator's orders",
+          List.of(TopicSettings.DELETION_PROTECTION, Feature.SAFE_REMOVAL),
           "it replaces the timestamps by which the cases steer retention",
           List.of(TopicSettings.MESSAGE_TIMESTAMP_TYPE),
           "it has no effect on the records of users' topics",

@@ -154,15 +154,13 @@ public final class HttpEndpoint extends ListenerVerticle {
     }
     routes.add(new HealthRoutes(vertx, services.state(), shared, services.scrape()));
     routes.add(new ClusterRoutes(shared, loop.admin(), services.state()));
-    RecordDeletions deletions =
-        new RecordDeletions(
-            partitions, () -> metadata.image().version(), listener.time(), loop.settings());
-    routes.add(new TopicRoutes(loop.admin(), descriptions, listing, deletions, bodies));
+    RecordDeletions deletions = new RecordDeletions(partitions, listener.time(), loop.settings());
+    routes.add(new TopicRoutes(loop.admin(), descriptions, listing, loop.settings(), bodies));
     routes.add(new GroupRoutes(loop.admin(), bodies));
     routes.add(new QueueAdminRoutes(loop.admin(), bodies));
     routes.add(new TransactionRoutes(loop.admin(), bodies));
     routes.add(new DiagnosisRoutes(loop.admin()));
-    routes.add(new SettingsRoutes(loop.admin(), bodies));
+    routes.add(new SettingsRoutes(loop.admin(), loop.settings(), bodies));
     routes.add(new TrashRoutes(loop.admin()));
     routes.add(new LinkRoutes(loop.admin(), bodies));
     routes.add(new RestoreRoutes(loop.admin(), bodies));

@@ -9,10 +9,15 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.AdminServices;
+import io.millrace.endpoint.admin.PreviewAdmin;
 import io.millrace.endpoint.admin.SettingsAdmin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.image.NodeSettings;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -25,9 +30,11 @@ final class SettingsRoutes implements HttpRoutes {
   private static final BodyLimit LIMIT = new BodyLimit(256 * 1024, "of broker settings");
 
   private final AdminServices admin;
+  private final NodeSettings broker;
   private final RequestBodies bodies;
 
-  SettingsRoutes(AdminServices admin, RequestBodies bodies) {
+  SettingsRoutes(AdminServices admin, NodeSettings broker, RequestBodies bodies) {
+    this.broker = broker;
     this.admin = admin;
     this.bodies = bodies;
   }
@@ -40,7 +47,7 @@ final class SettingsRoutes implements HttpRoutes {
           .on(HttpMethod.GET, Needs.to(DESCRIBE_CONFIGS, CLUSTER), this::describe)
           .on(
               HttpMethod.PATCH,
-              Needs.to(ALTER_CONFIGS, CLUSTER),
+              Needs.to(ALTER_CONFIGS, CLUSTER).and(Operation.DESCRIBE, ResourceType.TOPIC),
               bodies.reader(List.of(MediaTypes.JSON), LIMIT),
               this::alter)
           .end();
@@ -69,7 +76,14 @@ final class SettingsRoutes implements HttpRoutes {
         context,
         new SettingsAdmin(admin, access)
             .alter(node(context), settings, validateOnly)
-            .map(changed -> new JsonObject().put("changed", changed)));
+            .map(changed -> new JsonObject().put("changed", changed))
+            .compose(
+                reply ->
+                    validateOnly
+                        ? new PreviewAdmin(admin, broker, access)
+                            .ofClusterSettings(node(context).isEmpty() ? settings : Map.of())
+                            .map(previews -> reply.mergeIn(PreviewJson.of(previews)))
+                        : Future.succeededFuture(reply)));
   }
 
   private static Optional<NodeId> node(RoutingContext context) {

@@ -16,6 +16,8 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.LinkAdmin;
+import io.millrace.endpoint.admin.PreviewAdmin;
+import io.millrace.model.DeletionPreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.LossReport;
 import io.millrace.model.StreamException;
@@ -23,6 +25,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.access.Operation;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.MirrorOrigin;
 import io.vertx.core.Future;
@@ -45,18 +48,18 @@ final class TopicRoutes implements HttpRoutes {
   private final AdminServices admin;
   private final TopicDescriptions descriptions;
   private final TopicListing listing;
-  private final RecordDeletions deletions;
+  private final NodeSettings broker;
   private final RequestBodies bodies;
 
   TopicRoutes(
       AdminServices admin,
       TopicDescriptions descriptions,
       TopicListing listing,
-      RecordDeletions deletions,
+      NodeSettings broker,
       RequestBodies bodies) {
     this.admin = admin;
     this.listing = listing;
-    this.deletions = deletions;
+    this.broker = broker;
     this.bodies = bodies;
     this.descriptions = descriptions;
   }
@@ -96,6 +99,10 @@ final class TopicRoutes implements HttpRoutes {
             bodies.reader(List.of(MediaTypes.JSON), LIMIT),
             this::alter)
         .on(HttpMethod.DELETE, Needs.to(DELETE, TOPIC), this::delete)
+        .end();
+    resources
+        .at("/v1/topics/:topic/deletion-preview")
+        .on(HttpMethod.GET, Needs.to(DELETE, TOPIC), this::previewDeletion)
         .end();
     resources
         .at("/v1/topics/:topic/accept-loss")
@@ -203,7 +210,7 @@ final class TopicRoutes implements HttpRoutes {
       if (factor != -1) {
         access.controller().checkReplicationFactor(name, factor);
       }
-      validate(context, topic(context, DESCRIBE, access), settings, partitions);
+      validate(context, access, topic(context, DESCRIBE, access), settings, partitions);
       return;
     }
     // Settings first: unlike new partitions they can be reverted if the second step is refused.
@@ -225,7 +232,11 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void validate(
-      RoutingContext context, TopicImage topic, Map<String, String> settings, int partitions) {
+      RoutingContext context,
+      ClientAccess access,
+      TopicImage topic,
+      Map<String, String> settings,
+      int partitions) {
     int now = topic.partitions().size();
     if (partitions >= 0 && partitions <= now) {
       throw new StreamException(
@@ -233,13 +244,20 @@ final class TopicRoutes implements HttpRoutes {
           "the topic has %s partitions; expected a higher number than that, not %s"
               .formatted(now, partitions));
     }
-    deletions
-        .bytesDeletedBy(topic, topic.settings().with(settings))
-        .onSuccess(
-            bytes ->
-                JsonReply.send(
-                    context, 200, new JsonObject().put("deletesBytes", JsonReply.number(bytes))))
-        .onFailure(context::fail);
+    Future<List<DeletionPreview>> previews =
+        settings.isEmpty()
+            ? Future.succeededFuture(List.of())
+            : new PreviewAdmin(admin, broker, access)
+                .ofTopicSettings(topic.name().value(), settings);
+    JsonReply.answer(context, previews.map(PreviewJson::of));
+  }
+
+  private void previewDeletion(RoutingContext context, ClientAccess access) {
+    JsonReply.answer(
+        context,
+        new PreviewAdmin(admin, broker, access)
+            .ofRecords(topicName(context).value(), Map.of())
+            .map(PreviewJson::of));
   }
 
   private void delete(RoutingContext context, ClientAccess access) {

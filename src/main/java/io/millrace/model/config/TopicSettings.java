@@ -181,6 +181,12 @@ public final class TopicSettings {
               "Whether the latest offset of each key is kept in memory, for lookups, tables and"
                   + " conditional appends.");
 
+  public static final Setting<Boolean> DELETION_PROTECTION =
+      Setting.bool("deletion.protection", false)
+          .in(SAFETY)
+          .doc(
+              "Whether deleting the topic or its records, and settings that keep less, are refused.");
+
   public static final Setting<Boolean> KEY_SCHEMA_VALIDATION =
       Setting.bool("confluent.key.schema.validation", false)
           .in(RECORDS)
@@ -209,7 +215,8 @@ public final class TopicSettings {
 
   private static final List<Setting<?>> WITHOUT_DEFAULTS =
       Stream.concat(
-              Stream.of(INTERNAL_SEGMENT_BYTES, DEAD_LETTERS, KEY_INDEX_ENABLE),
+              Stream.of(
+                  INTERNAL_SEGMENT_BYTES, DEAD_LETTERS, KEY_INDEX_ENABLE, DELETION_PROTECTION),
               OF_SCHEMAS.stream())
           .toList();
 
@@ -256,6 +263,12 @@ public final class TopicSettings {
         .formatted(topic, topic, KEY_INDEX_ENABLE);
   }
 
+  /** The sentence for a request that would delete from a protected topic. */
+  public static String protectedFromDeletion(TopicName topic) {
+    return "topic '%s' is protected against deletion; to allow it, first run 'millrace topic alter %s --config %s=false'"
+        .formatted(topic, topic, DELETION_PROTECTION);
+  }
+
   /** All topic settings: Kafka's, and some that only this server has. */
   public static List<Setting<?>> all() {
     return ALL;
@@ -299,6 +312,7 @@ public final class TopicSettings {
     return setting == FLUSH_MODE
         || setting == VALIDATE_RECORDS
         || setting == KEY_INDEX_ENABLE
+        || setting == DELETION_PROTECTION
         || OF_SCHEMAS.contains(setting);
   }
 

@@ -1,11 +1,13 @@
 package io.millrace.model.image;
 
 import io.millrace.model.NodeId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.LiveSettings;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.LoggerSettings.LogLevel;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingLevel;
@@ -99,9 +101,27 @@ public final class NodeSettings {
   }
 
   public SettingValues ofTopic(TopicImage topic) {
-    boolean holdsState = StateTopics.holdsState(topic.name(), topic.settings());
+    return ofTopic(topic.name(), topic.settings());
+  }
+
+  /** The settings in force for a topic that has these of its own. */
+  public SettingValues ofTopic(TopicName name, SettingValues own) {
     return TieredTopics.inForce(
-        topic.name(), topic.settings(), holdsState ? values().stateTopics() : topicDefaults());
+        name, own, StateTopics.holdsState(name, own) ? values().stateTopics() : topicDefaults());
+  }
+
+  /**
+   * Compares what a topic keeps with what it would keep if other settings were in force.
+   *
+   * @throws StreamException POLICY_VIOLATION if a protected topic would keep less; a mirror follows
+   *     its source regardless
+   */
+  public RetentionChange checkRetention(TopicImage topic, SettingValues next) {
+    RetentionChange change = RetentionChange.between(ofTopic(topic), next);
+    if (change.keepsLess() && topic.readOnlyMirror().isEmpty()) {
+      topic.requireUnprotected();
+    }
+    return change;
   }
 
   public SettingValues ofGroup(GroupImage group) {

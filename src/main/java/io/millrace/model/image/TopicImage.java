@@ -8,6 +8,7 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.StateTopics;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.MirrorImage;
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +102,18 @@ public record TopicImage(
           ErrorCode.INVALID_REPLICATION_FACTOR,
           "the replication factor is %s, expected 1 to %s (the number of brokers that are not drained)"
               .formatted(factor, brokers));
+    }
+  }
+
+  /**
+   * Checks that the topic and its records may be deleted.
+   *
+   * @throws StreamException POLICY_VIOLATION
+   */
+  public void requireUnprotected() {
+    if (settings.get(TopicSettings.DELETION_PROTECTION)) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION, TopicSettings.protectedFromDeletion(name));
     }
   }
 

@@ -73,6 +73,9 @@ public final class Features {
   /** The server lists and purges the trash. */
   public static final String TRASH = "trash";
 
+  /** The server estimates what a change would delete. */
+  public static final String PREVIEWS = "previews";
+
   /** The client logs in before it is welcomed. */
   public static final String AUTH = "auth";
 

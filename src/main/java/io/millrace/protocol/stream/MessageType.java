@@ -84,6 +84,9 @@ import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.PositionReply;
+import io.millrace.protocol.stream.message.PreviewDeletion;
+import io.millrace.protocol.stream.message.PreviewSettings;
+import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.ProblemsDescribed;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceIf;
@@ -236,6 +239,9 @@ public enum MessageType {
   MOVES_DESCRIBED(MovesDescribed::new),
   CHECK_NODE_STOP(CheckNodeStop::new),
   NODE_STOP_CHECKED(NodeStopChecked::new),
+  PREVIEW_DELETION(PreviewDeletion::new),
+  PREVIEW_SETTINGS(PreviewSettings::new),
+  PREVIEWED(Previewed::new),
   REBALANCE_CLUSTER(RebalanceCluster::new),
   CLUSTER_REBALANCED(ClusterRebalanced::new),
   DESCRIBE_SETTINGS(DescribeSettings::new),

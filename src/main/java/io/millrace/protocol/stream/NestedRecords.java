@@ -14,6 +14,7 @@ import io.millrace.protocol.stream.message.MirrorEntry;
 import io.millrace.protocol.stream.message.MirrorGapEntry;
 import io.millrace.protocol.stream.message.MirrorPartitionEntry;
 import io.millrace.protocol.stream.message.MoveDescription;
+import io.millrace.protocol.stream.message.NewStart;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.PartitionDescription;
 import io.millrace.protocol.stream.message.PartitionLoss;
@@ -35,6 +36,7 @@ import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.StreamPartition;
 import io.millrace.protocol.stream.message.TopicDescription;
 import io.millrace.protocol.stream.message.TopicLoadEntry;
+import io.millrace.protocol.stream.message.TopicPreview;
 import io.millrace.protocol.stream.message.TopicProduced;
 import io.millrace.protocol.stream.message.TopicRecords;
 import io.millrace.protocol.stream.message.TrashedRecords;
@@ -56,6 +58,8 @@ final class NestedRecords {
               AcknowledgeItem::new,
               RestoredRange::new,
               AclEntry::new,
+              NewStart::new,
+              TopicPreview::new,
               AcquiredRange::new,
               BlockedPartition::new,
               CommitPosition::new,

@@ -39,6 +39,8 @@ class AccessControlTest {
           "'type':'changeQuotas','quotas':[]",
           "'type':'copyLinkAcls','name':'old'",
           "'type':'restoreCluster'",
+          "'type':'previewDeletion','topic':'t'",
+          "'type':'previewSettings','settings':{}",
           "'type':'restoreTopic','topic':'no name'",
           "'type':'restoreRecords','topic':'no name'",
           "'type':'listTrash','topic':'?'",

@@ -76,6 +76,8 @@ import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
+import io.millrace.protocol.stream.message.PreviewDeletion;
+import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Produce;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
@@ -206,6 +208,11 @@ public final class MessageHandlers implements MessageDispatcher {
     add(RestoreTopic.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreTopic);
     add(RestoreRecords.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::restoreRecords);
     add(RebalanceCluster.class, Needs.to(ALTER, CLUSTER), ClusterHandlers::rebalanceCluster);
+    add(PreviewDeletion.class, Needs.to(DELETE, TOPIC), PreviewHandlers::deletion);
+    add(
+        PreviewSettings.class,
+        Needs.to(ALTER_CONFIGS, TOPIC).and(ALTER_CONFIGS, CLUSTER).and(DESCRIBE, TOPIC),
+        PreviewHandlers::settings);
     add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
     add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);
     add(DescribeLinks.class, LinkAdmin.TO_DESCRIBE, LinkHandlers::describe);

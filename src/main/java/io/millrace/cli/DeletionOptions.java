@@ -1,0 +1,111 @@
+package io.millrace.cli;
+
+import io.millrace.model.DeletionPreview;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The options of commands that may delete records. Such a command says what goes, and asks first at
+ * a terminal. A script is never asked.
+ */
+final class DeletionOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(names = "--dry-run", description = "Only say what would be deleted; change nothing.")
+  private boolean dryRun;
+
+  @Option(
+      names = {"--yes", "-y"},
+      description = "Do not ask before records are deleted.")
+  private boolean yes;
+
+  boolean isDryRun() {
+    return dryRun;
+  }
+
+  /**
+   * Shows a preview, and tells whether to make its change: always, unless this is a dry run.
+   *
+   * @throws StreamException if the user declines
+   */
+  boolean confirm(Future<List<DeletionPreview>> preview) throws InterruptedException {
+    List<String> lines;
+    try {
+      lines = lines(dryRun ? "would delete" : "deletes", AdminSession.await(preview));
+    } catch (StreamException e) {
+      if (isRefusal(e.code())) {
+        throw e;
+      }
+      lines = List.of("what this deletes is not known: " + e.getMessage());
+    }
+    if (dryRun) {
+      (lines.isEmpty() ? List.of("would delete no records now") : lines)
+          .forEach(command.commandLine().getOut()::println);
+      return false;
+    }
+    lines.forEach(command.commandLine().getErr()::println);
+    command.commandLine().getErr().flush();
+    if (!lines.isEmpty() && !yes && Terminal.declines("Go on?")) {
+      throw new StreamException(ErrorCode.POLICY_VIOLATION, "not confirmed; nothing was changed");
+    }
+    return true;
+  }
+
+  /** Whether the change itself would fail in the same way. */
+  private static boolean isRefusal(ErrorCode code) {
+    return switch (code) {
+      case INVALID_CONFIG,
+          POLICY_VIOLATION,
+          UNKNOWN_TOPIC_OR_PARTITION,
+          TOPIC_AUTHORIZATION_FAILED,
+          CLUSTER_AUTHORIZATION_FAILED ->
+          true;
+      default -> false;
+    };
+  }
+
+  private static List<String> lines(String verb, List<DeletionPreview> previews) {
+    return previews.stream()
+        .map(
+            each ->
+                "%s from %s: %s"
+                    .formatted(
+                        verb,
+                        each.topic().isEmpty() ? "a topic that you may not describe" : each.topic(),
+                        amounts(each)))
+        .toList();
+  }
+
+  private static String amounts(DeletionPreview preview) {
+    List<String> parts = new ArrayList<>();
+    if (preview.records() > 0 || preview.storedBytes() > 0) {
+      parts.add(
+          String.format(
+              Locale.ROOT,
+              "about %,d %s, %,d bytes on the nodes",
+              preview.records(),
+              preview.records() == 1 ? "record" : "records",
+              preview.localBytes()));
+    }
+    if (preview.storedBytes() > 0) {
+      parts.add(String.format(Locale.ROOT, "%,d bytes in the object store", preview.storedBytes()));
+    }
+    if (preview.compacts()) {
+      parts.add("older records of each key by compaction");
+    }
+    if (preview.uncountedPartitions() > 0) {
+      parts.add(
+          "an unknown amount in %s of its partitions, which did not answer"
+              .formatted(preview.uncountedPartitions()));
+    }
+    return String.join(", ", parts);
+  }
+}

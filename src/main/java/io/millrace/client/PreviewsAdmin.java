@@ -1,0 +1,78 @@
+package io.millrace.client;
+
+import io.millrace.model.DeletionPreview;
+import io.millrace.model.TopicName;
+import io.millrace.protocol.stream.Features;
+import io.millrace.protocol.stream.message.NewStart;
+import io.millrace.protocol.stream.message.PreviewDeletion;
+import io.millrace.protocol.stream.message.PreviewSettings;
+import io.millrace.protocol.stream.message.Previewed;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The requests of an {@link Admin} that estimate what a change would delete, and change nothing.
+ * Each lists the topics that would lose something. They fail with POLICY_VIOLATION for a protected
+ * topic, and with UNSUPPORTED_VERSION if the broker runs an earlier release.
+ *
+ * <p>Threading: as the admin client.
+ */
+public final class PreviewsAdmin {
+  private final AdminRequests.OfFeature requests;
+
+  PreviewsAdmin(AdminRequests requests) {
+    this.requests = requests.requiring(Features.PREVIEWS, "previews of deletions");
+  }
+
+  /**
+   * Previews the deletion of records, or of their topic.
+   *
+   * @param beforeOffsets the new start by partition, or -1 for its end; empty for all records
+   */
+  public Future<List<DeletionPreview>> ofRecords(
+      TopicName topic, Map<Integer, Long> beforeOffsets) {
+    List<NewStart> starts =
+        beforeOffsets.entrySet().stream()
+            .map(each -> new NewStart(each.getKey(), each.getValue()))
+            .toList();
+    return requests.ask(
+        id -> new PreviewDeletion(id, topic.value(), starts),
+        true,
+        Previewed.class,
+        PreviewsAdmin::previews);
+  }
+
+  /** Previews {@link Admin#alterTopic}. */
+  public Future<List<DeletionPreview>> ofTopicSettings(
+      TopicName topic, Map<String, String> changes) {
+    return ofSettings(topic.value(), Map.copyOf(changes));
+  }
+
+  /** Previews {@link SettingsAdmin#alter} for the whole cluster. */
+  public Future<List<DeletionPreview>> ofClusterSettings(Map<String, String> changes) {
+    return ofSettings("", Map.copyOf(changes));
+  }
+
+  private Future<List<DeletionPreview>> ofSettings(String topic, Map<String, String> changes) {
+    return requests.ask(
+        id -> new PreviewSettings(id, topic, changes),
+        true,
+        Previewed.class,
+        PreviewsAdmin::previews);
+  }
+
+  private static List<DeletionPreview> previews(Previewed reply) {
+    return reply.getTopics().stream()
+        .map(
+            each ->
+                new DeletionPreview(
+                    each.getTopic(),
+                    each.getRecords(),
+                    each.getLocalBytes(),
+                    each.getStoredBytes(),
+                    each.getCompacts(),
+                    each.getUncountedPartitions()))
+        .toList();
+  }
+}
