@@ -14,13 +14,37 @@ import java.util.function.Supplier;
  * would upload where nobody reads, or where the next owner sweeps, and all replicas would then
  * delete those records.
  *
- * @param owner the cluster's right as it is now; thread-safe
+ * <p>A round counts only with its manifest, which it uploads last. So the owner is checked before
+ * each manifest, and before other objects only until a check has succeeded.
+ *
+ * <p>Threading: thread-safe.
  */
-public record OwnedStore(ObjectStore store, Supplier<TierOwner> owner) implements ObjectStore {
-  private void requireClaim() throws IOException {
+public final class OwnedStore implements ObjectStore {
+  private final ObjectStore store;
+  private final Supplier<TierOwner> owner;
+  private volatile Optional<Owner> lastFound = Optional.empty();
+
+  /**
+   * @param owner the cluster's right as it is now; thread-safe
+   */
+  public OwnedStore(ObjectStore store, Supplier<TierOwner> owner) {
+    this.store = store;
+    this.owner = owner;
+  }
+
+  private boolean isOurs(Optional<Owner> found) {
     TierOwner own = owner.get();
-    Optional<Owner> found = Owners.newest(store);
-    if (!found.equals(Optional.of(new Owner(own.number(), own.claimedAs())))) {
+    return found.equals(Optional.of(new Owner(own.number(), own.claimedAs())));
+  }
+
+  private void requireClaim() throws IOException {
+    Optional<Owner> found = Optional.empty();
+    try {
+      found = Owners.newest(store);
+    } finally {
+      lastFound = found;
+    }
+    if (!isOurs(found)) {
       throw new NotOwnerException(
           found
                   .map(other -> "this node's store belongs to cluster " + other.clusterId())
@@ -31,8 +55,8 @@ public record OwnedStore(ObjectStore store, Supplier<TierOwner> owner) implement
 
   @Override
   public void put(String name, Content content) throws IOException {
-    requireClaim();
-    store.put(name, content);
+    if (name.endsWith(".manifest") || !isOurs(lastFound)) { requireClaim(); }
+ store.put(name, content);
   }
 
   @Override

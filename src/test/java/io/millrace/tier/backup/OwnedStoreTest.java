@@ -48,4 +48,40 @@ final class OwnedStoreTest {
     assertThatThrownBy(this::upload).isInstanceOf(NotOwnerException.class);
     assertThat(store.objects()).containsOnlyKeys("owners/1");
   }
+
+  private void round() throws IOException {
+    upload();
+    owned.put("partitions/p/1-a.producers", ObjectStore.Content.of(new byte[1]));
+    owned.put("partitions/p/1-a.manifest", ObjectStore.Content.of(new byte[1]));
+  }
+
+  @Test
+  void shouldCheckTheOwnerOnceForARound() throws IOException {
+    // given
+    Owners.claim(store, 1, "us");
+    round();
+    int before = store.requests().size();
+
+    // when
+    round();
+
+    // then
+    assertThat(store.requests().stream().skip(before).map(each -> each.kind().name()))
+        .containsExactly("PUT", "PUT", "LIST", "GET", "PUT");
+  }
+
+  @Test
+  void shouldEndNoRoundAndBeginNoMoreOnceTheStoreIsAnother() throws IOException {
+    // given
+    Owners.claim(store, 1, "us");
+    round();
+
+    // when
+    store.objects().clear();
+
+    // then
+    assertThatThrownBy(this::round).isInstanceOf(NotOwnerException.class);
+    assertThatThrownBy(this::upload).isInstanceOf(NotOwnerException.class);
+    assertThat(store.objects()).doesNotContainKey("partitions/p/1-a.manifest");
+  }
 }
