@@ -154,10 +154,9 @@ final class TierRules {
   private static void setOwner(RecordDraft draft, int number) {
     TierOwner now = draft.image().tiers().owner();
     String clusterId = draft.image().clusterId();
-    boolean isRecovered = !now.isReadOnly() && !now.claimedAs().equals(clusterId);
     if (number >= 0 && number == now.number()) {
       changeOwner(draft, now.with(false, now.backupIndex()));
-    } else if (number > now.number() && (now.isUnclaimed() || isRecovered)) {
+    } else if (number > now.number() && !now.isReadOnly() && !now.isRestoring()) {
       changeOwner(draft, new TierOwner(number, now.restoredFrom(), now.isRestoring(), clusterId));
     } else {
       throw refused(

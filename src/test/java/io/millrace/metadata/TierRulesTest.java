@@ -169,13 +169,13 @@ class TierRulesTest {
   }
 
   @Test
-  void shouldKeepItsOwnerNumber() {
+  void shouldNeverLowerItsOwnerNumber() {
     // when
     fixture.change(new TierChange.SetOwner(3));
 
     // then
     assertThat(fixture.change(new TierChange.SetOwner(3))).isZero();
-    assertThat(refusal(fixture.controller.changeTier(new TierChange.SetOwner(4))))
+    assertThat(refusal(fixture.controller.changeTier(new TierChange.SetOwner(2))))
         .contains("is owner 3");
     assertThat(fixture.image().tierOwner()).hasValue(3);
   }

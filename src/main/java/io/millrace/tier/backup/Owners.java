@@ -1,5 +1,8 @@
 package io.millrace.tier.backup;
 
+import java.util.NavigableSet;
+import java.util.ArrayList;
+import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.millrace.tier.ObjectStore;
@@ -34,7 +37,21 @@ public final class Owners {
 
   /** The present owner; empty if no cluster has used the store. */
   public static Optional<Owner> newest(ObjectStore store) throws IOException {
-    TreeSet<Integer> numbers = new TreeSet<>();
+    NavigableSet<Integer> numbers = numbers(store);
+    return numbers.isEmpty() ? Optional.empty() : Optional.of(read(store, numbers.last())) ;
+  }
+
+  /** All owners that the store has had, the present one first. */
+  static List<Owner> all(ObjectStore store) throws IOException {
+    List<Owner> owners = new ArrayList<>();
+    for (int number : numbers(store).descendingSet()) {
+      owners.add(read(store, number));
+    }
+    return owners;
+  }
+
+  private static NavigableSet<Integer> numbers(ObjectStore store) throws IOException {
+    NavigableSet<Integer> numbers = new TreeSet<>();
     store.forEach(
         FOLDER,
         name -> {
@@ -43,7 +60,7 @@ public final class Owners {
             numbers.add(Integer.valueOf(number.group(1)));
           }
         });
-    return numbers.isEmpty() ? Optional.empty() : Optional.of(read(store, numbers.last()));
+    return numbers;
   }
 
   /**

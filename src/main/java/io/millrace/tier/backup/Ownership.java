@@ -63,6 +63,10 @@ public final class Ownership {
     } else if (owner.equals(Optional.of(new Owner(own.number(), own.claimedAs())))
         && !own.claimedAs().equals(image.clusterId())) {
       requireNoOlderStore(store, image);
+      if (OwnerProbe.isAnswered(store, image.clusterId(), cluster::pause)) {
+        throw new NotOwnerException(
+            "cluster %s, from which this one was recovered, still runs and owns the store".formatted(own.claimedAs()));
+      }
       return Optional.of(Owners.claim(store, own.number() + 1, image.clusterId()));
     }
     return owner;

@@ -1,5 +1,6 @@
 package io.millrace.verticle.backup;
 
+import io.millrace.tier.backup.OwnerProbe;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -22,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loops of backups and of sweeps, from the moment this node has to run them until it no longer
+ * The loops of backups, of sweeps and of answers to probes, from the moment this node has to run them until it no longer
  * has. They are apart, because a sweep of a large store takes hours.
  *
  * <p>Threading: each loop has its thread; the rest is thread-safe.
@@ -74,6 +75,20 @@ final class BackupTerm {
     node.threads()
         .start(
             "sweep", () -> repeat(intervalMs, this::sweep, sweepIntervalMs(), this::onSweepFailed));
+    node.threads().start("probes", () -> repeat(1, this::answerProbes, probeIntervalMs(),
+        // The backup meets the same store, and reports what is wrong with it.
+        failure -> LOG.debug("probes are not answered: {}", failure.getMessage())));
+  }
+
+  private long answerProbes() throws IOException {
+    if (cluster.image().tierOwner().isPresent()) {
+      OwnerProbe.answer(node.store(), cluster);
+    }
+    return probeIntervalMs();
+  }
+
+  private long probeIntervalMs() {
+    return Math.min(intervalMs, OwnerProbe.MAX_INTERVAL_MS);
   }
 
   private void repeat(
