@@ -64,6 +64,7 @@ public record Problem(
     NODE_AWAY("a node is away", "nodes are away"),
     DISK_FAILED("a disk failed", "disks failed"),
     DISK_FULL("a disk fills up", "disks fill up"),
+    RESTORE_UNFINISHED("a restore is unfinished", "nodes find a restore unfinished"),
     STORE_NOT_OWNED("the object store is not this cluster's", "nodes find another cluster's store"),
     STORE_FAILS("a node cannot use the object store", "nodes cannot use the object store"),
     OBJECT_NEEDED("a partition needs a lost object", "partitions need lost objects"),
@@ -87,6 +88,7 @@ public record Problem(
     STRAY_FOLDERS("a node has set records aside", "nodes have set records aside"),
     SWEEP_FAILS("the object store is not swept", "nodes cannot sweep the object store"),
     UNNAMED_FOLDERS("the object store has unnamed folders", "nodes find unnamed folders"),
+    NO_BACKUP("there is no backup", "nodes find no backup"),
     NODE_UNKNOWN("a node was not examined", "nodes were not examined"),
     OPEN_TRANSACTION("a transaction hangs", "transactions hang"),
     REBALANCES_OFTEN("a group rebalances again and again", "groups rebalance again and again"),
@@ -136,6 +138,7 @@ public record Problem(
               || this == NO_WORKERS
               || this == GROUP_MISSED_RECORDS
               || this == UNNAMED_FOLDERS
+              || this == NO_BACKUP
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK

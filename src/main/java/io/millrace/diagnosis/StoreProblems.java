@@ -8,6 +8,7 @@ import static io.millrace.diagnosis.Sentences.sentence;
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.diagnosis.StoreStatus.Upload;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.StoreStall;
 import io.millrace.model.TimeSource;
@@ -15,6 +16,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TierOwner;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,16 +47,26 @@ public final class StoreProblems implements ProblemSource {
     StoreStatus status = statuses.get();
     List<Problem> problems = new ArrayList<>();
     status.failure().ifPresent(failure -> problems.add(failing(failure, status)));
+    Optional<Problem> wrongStore =
+        status
+            .backup()
+            .filter(BackupStatus::isRefused)
+            .map(backup -> refused(backup, status, image));
     status.uploads().stream()
         .filter(upload -> upload.stall() != StoreStall.NONE)
-        .forEach(upload -> problems.add(stalled(upload)));
+        .forEach(upload -> problems.add(stalled(upload, wrongStore)));
     if (!status.late().isEmpty()) {
       problems.add(late(status, image));
     }
     if (!status.damaged().isEmpty()) {
       problems.add(damaged(status.damaged()));
     }
-    status.backup().ifPresent(backup -> addOfBackup(backup, status, problems));
+    status.backup().ifPresent(backup -> addOfBackup(backup, status, image, problems));
+    // Earlier releases take a note of an unknown kind for a warning, which would hold an upgrade
+    // up.
+    if (image.controller().equals(Optional.of(self)) && image.supports(Feature.SAFE_REMOVAL)) {
+      withoutBackup(status, image).ifPresent(problems::add);
+    }
     return problems;
   }
 
@@ -69,7 +81,10 @@ public final class StoreProblems implements ProblemSource {
         .since(failure.sinceMs());
   }
 
-  private Problem stalled(Upload upload) {
+  /**
+   * @param wrongStore gives the cause and the advice, since no records should be given up for it
+   */
+  private Problem stalled(Upload upload, Optional<Problem> wrongStore) {
     String name = nameOf(upload.partition());
     String text;
     String todo;
@@ -100,9 +115,9 @@ public final class StoreProblems implements ProblemSource {
         List.of("partition " + name, "topic " + upload.partition().topic(), "node " + self),
         Problem.SINCE_SEEN,
         "Partition %s %s".formatted(name, text.formatted(self)),
-        sentence(upload.problem()),
+        wrongStore.map(Problem::cause).orElse(sentence(upload.problem())),
         List.of(),
-        todo,
+        wrongStore.map(Problem::todo).orElse(todo),
         "",
         List.of(Resource.CLUSTER));
   }
@@ -152,10 +167,11 @@ public final class StoreProblems implements ProblemSource {
         "Put the objects back from the bucket's versions or a copy, or move readers past them. No lifecycle rule may delete or archive the current versions of objects.");
   }
 
-  private void addOfBackup(BackupStatus backup, StoreStatus status, List<Problem> problems) {
+  private void addOfBackup(
+      BackupStatus backup, StoreStatus status, ClusterImage image, List<Problem> problems) {
     long ageMs = backup.ageMs(time.wallClockMs());
     if (backup.isRefused()) {
-      problems.add(refused(backup, status));
+      problems.add(refused(backup, status, image));
     } else if (ageMs
         > RemoteSettings.lateAfterMs(settings) + settings.get(RemoteSettings.UPLOAD_INTERVAL_MS)) {
       problems.add(old(backup, ageMs));
@@ -177,14 +193,61 @@ public final class StoreProblems implements ProblemSource {
     }
   }
 
-  private Problem refused(BackupStatus backup, StoreStatus status) {
+  private Problem refused(BackupStatus backup, StoreStatus status, ClusterImage image) {
+    String text = "This cluster neither uploads nor writes backups.";
+    String todo =
+        "Mount the store, or correct remote.storage.url; each cluster needs its own prefix. If the store is lost for good, start all nodes with an empty one, and run 'millrace cluster claim-store'. With --force, that command takes back a store that this cluster has owned. To continue from the store's backup instead, run 'millrace cluster restore' on empty nodes.";
+    if (image.awaitsStoreTakeover()) {
+      text = "The tiered topics of this recovered cluster wait for their object store.";
+    } else if (image.tiers().owner().isBehind()) {
+      text = "This cluster takes no writes to tiered topics, and writes no backups.";
+      todo =
+          "Start with the newest data directories if they exist. Otherwise stop all nodes, and run 'millrace cluster recover --force' on one: it then takes the store's later records over. To go on without those, start all nodes with an empty store, and run 'millrace cluster claim-store'.";
+    }
     return problem(
         Kind.STORE_NOT_OWNED,
         status.uploads(),
-        "This cluster neither uploads nor writes backups.",
+        text,
         backup.problem(),
         List.of(new Evidence(RemoteSettings.STORAGE_URL.name(), RemoteSettings.urlOf(settings))),
-        "Correct remote.storage.url; each cluster needs its own prefix. To continue from the store's backup instead, run 'millrace cluster restore' on empty nodes.");
+        todo);
+  }
+
+  /** The reason why there is no backup, where a store or a tiered topic suggests that there is. */
+  private Optional<Problem> withoutBackup(StoreStatus status, ClusterImage image) {
+    TierOwner owner = image.tiers().owner();
+    boolean hasUrl = !settings.get(RemoteSettings.STORAGE_URL).isEmpty();
+    if (owner.isRestoring()) {
+      return Optional.of(
+          problem(
+              Kind.RESTORE_UNFINISHED,
+              status.uploads(),
+              owner.isBehind()
+                  ? "This cluster takes no writes."
+                  : "This cluster writes no backups.",
+              "its restore has not ended",
+              List.of(new Evidence("backup", owner.restoredFrom())),
+              "Wait for 'millrace cluster restore', or repeat the command if it has failed."));
+    } else if (owner.isReadOnly()) {
+      return noBackup("it was restored with --read-only", "Use it only to rehearse or to read.");
+    } else if (hasUrl && status.backup().isEmpty()) {
+      return noBackup(
+          "no topic is tiered, so nothing is written to the object store",
+          "Set remote.storage.enable=true for the topics that a restore must bring back.");
+    } else if (!hasUrl
+        && status.backup().isPresent()
+        && !RemoteSettings.urlOf(settings).isEmpty()) {
+      return noBackup(
+          "its object store is inside the data directory, and would be lost with it",
+          "Stop the node, copy %s to another disk or a bucket, and set remote.storage.url to that."
+              .formatted(RemoteSettings.urlOf(settings)));
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Problem> noBackup(String cause, String todo) {
+    return Optional.of(
+        problem(Kind.NO_BACKUP, List.of(), "This cluster has no backup.", cause, List.of(), todo));
   }
 
   private Problem old(BackupStatus backup, long ageMs) {

@@ -55,8 +55,10 @@ public final class OwnedStore implements ObjectStore {
 
   @Override
   public void put(String name, Content content) throws IOException {
-    if (name.endsWith(".manifest") || !isOurs(lastFound)) { requireClaim(); }
- store.put(name, content);
+    if (name.endsWith(".manifest") || !isOurs(lastFound)) {
+      requireClaim();
+    }
+    store.put(name, content);
   }
 
   @Override

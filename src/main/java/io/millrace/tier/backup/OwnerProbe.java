@@ -1,14 +1,14 @@
 package io.millrace.tier.backup;
 
-import java.util.stream.IntStream;
-import java.util.List;
-import java.io.IOException;
 import io.millrace.tier.ObjectStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The test whether a store's owner still runs, before another cluster takes the store. The asking
- * cluster puts an object into {@code probes/}, and a running owner deletes it. So a lost cluster can
- * be restored within seconds, however young its last backup is, and no clocks are compared.
+ * cluster puts an object into {@code probes/}, and a running owner deletes it. So a lost cluster
+ * can be restored within seconds, however young its last backup is, and no clocks are compared.
  *
  * <p>Threading: one thread, which it blocks.
  */
@@ -34,7 +34,8 @@ public final class OwnerProbe {
    * Whether the owner answers or writes a backup, within 15 s at most. A probe without an answer is
    * left for the next owner to delete.
    */
-  public static boolean isAnswered(ObjectStore store, String askingCluster, Pause pause) throws IOException {
+  public static boolean isAnswered(ObjectStore store, String askingCluster, Pause pause)
+      throws IOException {
     List<Catalog.Id> catalogs = Catalogs.list(store);
     Catalog.Id newest = catalogs.isEmpty() ? new Catalog.Id(0, 0, 0) : catalogs.get(0);
     long intervalMs = ownersIntervalMs(catalogs);
@@ -42,7 +43,8 @@ public final class OwnerProbe {
     store.put(probe, ObjectStore.Content.of(new byte[] {'\n'}));
     for (int look = 0; look < LOOKS; look++) {
       pause.of((intervalMs + Math.min(2 * intervalMs, MAX_MARGIN_MS)) / LOOKS);
-      if (!store.list(probe, "").names().contains(probe) || !Catalogs.after(store, newest).isEmpty()) {
+      if (!store.list(probe, "").names().contains(probe)
+          || !Catalogs.after(store, newest).isEmpty()) {
         return true;
       }
     }
@@ -51,10 +53,15 @@ public final class OwnerProbe {
 
   /** The median time between the last backups, since the owner's settings may differ from these. */
   private static long ownersIntervalMs(List<Catalog.Id> newestFirst) {
-    long[] gapsMs = IntStream.range(1, newestFirst.size()).limit(GAPS)
-        .mapToLong(i -> Math.abs(newestFirst.get(i - 1).timeMs() - newestFirst.get(i).timeMs()))
-        .sorted().toArray();
-    return gapsMs.length == 0 ? MAX_INTERVAL_MS : Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, gapsMs[gapsMs.length / 2]));
+    long[] gapsMs =
+        IntStream.range(1, newestFirst.size())
+            .limit(GAPS)
+            .mapToLong(i -> Math.abs(newestFirst.get(i - 1).timeMs() - newestFirst.get(i).timeMs()))
+            .sorted()
+            .toArray();
+    return gapsMs.length == 0
+        ? MAX_INTERVAL_MS
+        : Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, gapsMs[gapsMs.length / 2]));
   }
 
   /**

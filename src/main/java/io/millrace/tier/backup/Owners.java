@@ -1,13 +1,13 @@
 package io.millrace.tier.backup;
 
-import java.util.NavigableSet;
-import java.util.ArrayList;
-import java.util.List;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.millrace.tier.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -38,7 +38,7 @@ public final class Owners {
   /** The present owner; empty if no cluster has used the store. */
   public static Optional<Owner> newest(ObjectStore store) throws IOException {
     NavigableSet<Integer> numbers = numbers(store);
-    return numbers.isEmpty() ? Optional.empty() : Optional.of(read(store, numbers.last())) ;
+    return numbers.isEmpty() ? Optional.empty() : Optional.of(read(store, numbers.last()));
   }
 
   /** All owners that the store has had, the present one first. */

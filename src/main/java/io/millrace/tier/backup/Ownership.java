@@ -65,7 +65,8 @@ public final class Ownership {
       requireNoOlderStore(store, image);
       if (OwnerProbe.isAnswered(store, image.clusterId(), cluster::pause)) {
         throw new NotOwnerException(
-            "cluster %s, from which this one was recovered, still runs and owns the store".formatted(own.claimedAs()));
+            "cluster %s, from which this one was recovered, still runs and owns the store"
+                .formatted(own.claimedAs()));
       }
       return Optional.of(Owners.claim(store, own.number() + 1, image.clusterId()));
     }

@@ -1,17 +1,17 @@
 package io.millrace.tier.backup;
 
-import java.util.function.Supplier;
-import java.util.function.Consumer;
-import java.util.List;
-import java.io.IOException;
-import io.millrace.tier.backup.Owners.Owner;
-import io.millrace.tier.ObjectStore;
-import io.millrace.model.image.TierOwner;
-import io.millrace.model.image.ClusterImage;
-import io.millrace.model.control.TierChange;
-import io.millrace.model.StreamException;
-import io.millrace.model.Feature;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.StreamException;
+import io.millrace.model.control.TierChange;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TierOwner;
+import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.Owners.Owner;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * An operator's claim of a store that the cluster would not take by itself: an empty one, which may
@@ -30,7 +30,12 @@ public final class StoreClaim {
    * @return the cluster's owner number
    * @throws StreamException POLICY_VIOLATION
    */
-  public static int run(ObjectStore store, Supplier<ClusterImage> images, Consumer<TierChange> controller, boolean isForced) throws IOException {
+  public static int run(
+      ObjectStore store,
+      Supplier<ClusterImage> images,
+      Consumer<TierChange> controller,
+      boolean isForced)
+      throws IOException {
     List<Owner> owners = Owners.all(store);
     List<Catalog.Id> catalogs = Catalogs.list(store);
     // The image comes last, so that it knows all listed catalogs that this cluster has written.
@@ -56,7 +61,8 @@ public final class StoreClaim {
     return number;
   }
 
-  private static void requireFit(ClusterImage image, List<Owner> owners, List<Catalog.Id> catalogs) {
+  private static void requireFit(
+      ClusterImage image, List<Owner> owners, List<Catalog.Id> catalogs) {
     image.require(Feature.SAFE_REMOVAL, "claim an object store");
     TierOwner own = image.tiers().owner();
     Catalog.Id known = new Catalog.Id(own.number(), own.backupIndex(), Catalog.Id.MAX_TIME_MS);
@@ -64,18 +70,26 @@ public final class StoreClaim {
       throw refused("this cluster was restored with --read-only, and never writes to a store");
     } else if (own.isRestoring()) {
       throw refused("the restore of this cluster is unfinished; repeat 'cluster restore' first");
-    } else if (catalogs.stream().anyMatch(id -> id.compareTo(known) > 0 && owners.contains(new Owner(id.owner(), image.clusterId())))) {
-      throw refused("the object store is newer than this cluster's data, and its later records would be lost; 'cluster recover' takes them over");
+    } else if (catalogs.stream()
+        .anyMatch(
+            id ->
+                id.compareTo(known) > 0
+                    && owners.contains(new Owner(id.owner(), image.clusterId())))) {
+      throw refused(
+          "the object store is newer than this cluster's data, and its later records would be lost; 'cluster recover' takes them over");
     }
   }
 
   private static void requireFormerOwner(ClusterImage image, List<Owner> owners, boolean isForced) {
     List<String> ownIds = List.of(image.clusterId(), image.tiers().owner().claimedAs());
     if (!owners.isEmpty() && owners.stream().map(Owner::clusterId).noneMatch(ownIds::contains)) {
-      throw refused("the object store belongs to cluster %s, and has never been this cluster's; start all nodes with the remote.storage.url of an empty store".formatted(owners.get(0).clusterId()));
+      throw refused(
+          "the object store belongs to cluster %s, and has never been this cluster's; start all nodes with the remote.storage.url of an empty store"
+              .formatted(owners.get(0).clusterId()));
     } else if (!isForced) {
-      throw refused("the object store is not empty, and its owner is %s; --force takes it, and what this cluster does not know of is then deleted in time"
-          .formatted(owners.isEmpty() ? "unknown" : "cluster " + owners.get(0).clusterId()));
+      throw refused(
+          "the object store is not empty, and its owner is %s; --force takes it, and what this cluster does not know of is then deleted in time"
+              .formatted(owners.isEmpty() ? "unknown" : "cluster " + owners.get(0).clusterId()));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.verticle.backup;
 
-import io.millrace.tier.backup.OwnerProbe;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -10,6 +9,7 @@ import io.millrace.tier.backup.Backup;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
 import io.millrace.tier.backup.NotOwnerException;
+import io.millrace.tier.backup.OwnerProbe;
 import io.millrace.tier.backup.Sweep;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loops of backups, of sweeps and of answers to probes, from the moment this node has to run them until it no longer
- * has. They are apart, because a sweep of a large store takes hours.
+ * The loops of backups, of sweeps and of answers to probes, from the moment this node has to run
+ * them until it no longer has. They are apart, because a sweep of a large store takes hours.
  *
  * <p>Threading: each loop has its thread; the rest is thread-safe.
  */
@@ -75,9 +75,16 @@ final class BackupTerm {
     node.threads()
         .start(
             "sweep", () -> repeat(intervalMs, this::sweep, sweepIntervalMs(), this::onSweepFailed));
-    node.threads().start("probes", () -> repeat(1, this::answerProbes, probeIntervalMs(),
-        // The backup meets the same store, and reports what is wrong with it.
-        failure -> LOG.debug("probes are not answered: {}", failure.getMessage())));
+    node.threads()
+        .start(
+            "probes",
+            () ->
+                repeat(
+                    1,
+                    this::answerProbes,
+                    probeIntervalMs(),
+                    // The backup meets the same store, and reports what is wrong with it.
+                    failure -> LOG.debug("probes are not answered: {}", failure.getMessage())));
   }
 
   private long answerProbes() throws IOException {

@@ -1,11 +1,12 @@
 package io.millrace.tier.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.millrace.tier.InMemoryStore;
+import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class OwnerProbeTest {
   private final InMemoryStore store = new InMemoryStore();
@@ -27,7 +28,8 @@ class OwnerProbeTest {
 
   @Test
   void shouldFindAnOwnerBetweenTwoOfItsBackups() throws IOException {
-    assertThat(OwnerProbe.isAnswered(store, "second", ms -> OwnerProbe.answer(store, owner))).isTrue();
+    assertThat(OwnerProbe.isAnswered(store, "second", ms -> OwnerProbe.answer(store, owner)))
+        .isTrue();
   }
 
   @Test
@@ -40,12 +42,14 @@ class OwnerProbeTest {
     // given
     TestCluster copy = new TestCluster(store, "recovered");
     copy.image = owner.image.withClusterId("recovered");
-    store.after(request -> {
-      if (request.kind() == InMemoryStore.Kind.PUT) {
-        assertThatThrownBy(() -> OwnerProbe.answer(store, copy)).isInstanceOf(NotOwnerException.class);
-        OwnerProbe.answer(store, owner);
-      }
-    });
+    store.after(
+        request -> {
+          if (request.kind() == InMemoryStore.Kind.PUT) {
+            assertThatThrownBy(() -> OwnerProbe.answer(store, copy))
+                .isInstanceOf(NotOwnerException.class);
+            OwnerProbe.answer(store, owner);
+          }
+        });
 
     // when // then
     assertThatThrownBy(copy::backUp).hasMessageContaining("still runs");

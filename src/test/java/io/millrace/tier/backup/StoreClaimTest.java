@@ -1,11 +1,12 @@
 package io.millrace.tier.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.millrace.tier.InMemoryStore;
+import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class StoreClaimTest {
   private final InMemoryStore store = new InMemoryStore();
@@ -40,7 +41,8 @@ class StoreClaimTest {
 
   @Test
   void shouldNeverTakeTheStoreOfAStranger() {
-    assertThatThrownBy(() -> claim(new TestCluster(store, "second"), true)).hasMessageContaining("never been this cluster's");
+    assertThatThrownBy(() -> claim(new TestCluster(store, "second"), true))
+        .hasMessageContaining("never been this cluster's");
   }
 
   @Test
