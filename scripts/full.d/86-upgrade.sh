@@ -17,7 +17,7 @@ source scripts/lib/local-run.sh
 source scripts/lib/queue-run.sh
 
 readonly TOPIC=upgrade
-# The name of the topic with the state of queues, which these releases let a user take.
+# The name of the topic with the state of queues, which releases without queues let a user take.
 readonly TAKEN=__share_group_state
 current=$PWD/target/millrace.jar
 
@@ -56,13 +56,15 @@ answers_transactions() {
   [[ $answer == "$1" ]]
 }
 
-# answers_factor WHAT: whether node 1 answers a change of a replication factor by this error, or "changed".
-answers_factor() {
-  local answer
-  answer=$(ask 1 /v1/topics/notices -X PATCH -H 'Content-Type: application/json' --data '{"replicationFactor":2}' |
-    jq -r '.error.name // "changed"')
-  [[ $answer == "$1" ]]
+# answers_change JSON WHAT: whether node 1 answers this change of a topic by this error, or "changed".
+answers_change() {
+  [[ $(ask 1 /v1/topics/notices -X PATCH -H 'Content-Type: application/json' --data "$1" | jq -r '.error.name // "changed"') == "$2" ]]
 }
+
+answers_factor() { answers_change '{"replicationFactor":2}' "$1"; }
+answers_protection() { answers_change '{"settings":{"deletion.protection":"true"}}' "$1"; }
+
+lacks_queues() { [[ $RELEASE == 190c16c || $RELEASE == 95cca10 ]]; }
 
 # transfers TOPIC: transactions for some seconds, which must stay whole.
 transfers() {
@@ -82,13 +84,18 @@ for i in 1 2 3; do await_node "$i" 90; done
 TOPICS=("$TOPIC")
 start_load "$TOPIC" "$(bootstrap 1 2 3)"
 await_that 60 'everything whole' is_joined 1
-post /v1/topics/$TAKEN '{"partitions":1}' >/dev/null
-post /v1/topics/$TAKEN/records '[{"value":"before"}]' >/dev/null
+if lacks_queues; then
+  post /v1/topics/$TAKEN '{"partitions":1}' >/dev/null
+  post /v1/topics/$TAKEN/records '[{"value":"before"}]' >/dev/null
+fi
 
 for i in 1 2; do run_as "$current" "$i"; done
 post /v1/topics/notices '{"partitions":1}' >"$NODES_DIR/notices.json"
-await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
-offers_queues no
+if lacks_queues; then
+  await_that 10 'a change of the replication factor is refused' answers_factor UNSUPPORTED_VERSION
+  offers_queues no
+fi
+await_that 10 'protection is refused' answers_protection INVALID_CONFIG
 if [[ $RELEASE == 190c16c ]]; then
   await_that 10 'transactions are refused' answers_transactions UNSUPPORTED_VERSION
 else
@@ -101,13 +108,16 @@ say "$(shares 1)"
 # What the release does not know yet is offered now, while the load goes on.
 await_that 60 'transactions are offered' answers_transactions written
 await_that 10 'the replication factor can be changed' answers_factor changed
+await_that 10 'a topic can be protected' answers_protection changed
 transfers transfers
 
-offers_queues blocked
-post /v1/topics/$TAKEN/records '[{"value":"after"}]' >/dev/null
-[[ $(scripts/millrace consume -b "$(bootstrap 1 2 3)" $TAKEN --max 2 --format raw | xargs) == 'before after' ]]
-say "a user's topic $TAKEN is kept, and queues are refused for it"
-ask 1 /v1/topics/$TAKEN -X DELETE --fail >/dev/null
+if lacks_queues; then
+  offers_queues blocked
+  post /v1/topics/$TAKEN/records '[{"value":"after"}]' >/dev/null
+  [[ $(scripts/millrace consume -b "$(bootstrap 1 2 3)" $TAKEN --max 2 --format raw | xargs) == 'before after' ]]
+  say "a user's topic $TAKEN is kept, and queues are refused for it"
+  ask 1 /v1/topics/$TAKEN -X DELETE --fail >/dev/null
+fi
 offers_queues yes
 say 'queues are offered'
 

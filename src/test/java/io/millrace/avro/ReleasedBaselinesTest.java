@@ -36,7 +36,8 @@ class ReleasedBaselinesTest {
   @Test
   void shouldKeepEveryReleasedBaseline() throws IOException {
     // when
-    for (String kind : List.of("metadata-schemas", "group-schemas", "transaction-schemas")) {
+    for (String kind :
+        List.of("metadata-schemas", "group-schemas", "transaction-schemas", "share-schemas")) {
       for (Path version : list(STORED.resolve(kind))) {
         today.add(name(STORED, version) + " has " + list(version).size() + " schemas");
         addSchemas(STORED, version);

@@ -30,9 +30,14 @@ class ReleasedClientTest {
     // given
     Map<String, List<Setting<?>>> settings =
         Map.of(
-            "client", ClientSettings.all(),
-            "producer", ProducerSettings.all(),
-            "consumer", ConsumerSettings.all());
+            "client",
+            ClientSettings.all(),
+            "producer",
+            ProducerSettings.all(),
+            "consumer",
+            ConsumerSettings.all(),
+            "worker",
+            QueueWorkerSettings.all());
 
     // when
     List<String> today =

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data directories that a release wrote open, and clients see in them what they saw then. */
 class ReleasedDataIT {
@@ -66,16 +67,17 @@ class ReleasedDataIT {
     }
   }
 
-  @Test
-  void shouldShowTheDataOfThreeNodes() {
+  @ParameterizedTest
+  @ValueSource(strings = {"95cca10", "fc5fe88"})
+  void shouldShowTheDataOfThreeNodes(String commit) {
     // given
-    Released.unpack("95cca10", "three-nodes/", folder);
+    Released.unpack(commit, "three-nodes/", folder);
 
     // when
     try (KafkaCluster cluster = new KafkaCluster(folder, 3, SETTINGS)) {
 
       // then
-      awaitFacts("95cca10", cluster);
+      awaitFacts(commit, cluster);
     }
   }
 
