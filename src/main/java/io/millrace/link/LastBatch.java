@@ -47,6 +47,12 @@ final class LastBatch {
     header = ByteBuffer.allocate(BatchHeader.SIZE_BYTES).put(0, batch, 0, BatchHeader.SIZE_BYTES);
   }
 
+  /** Whether the log is known to end with offsets that have no records. */
+  boolean isHole() {
+    return header != null
+        && (BatchHeader.nextOffset(header, 0) < log.endOffset() || MirrorBatches.isHole(header));
+  }
+
   /** Whether the log ends with a batch that is as the source has sent it. */
   boolean isComparable() {
     return header != null

@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Under each leader epoch of the source it first asks where its own last epoch ends there. If
  * that is before its own end, it fetches from there: any record that the source has in between
- * differs from this log, and the mirror stops, since this may be the only copy. It never cuts.
+ * differs from this log, and the mirror stops, since this may be the only copy. It never cuts. It
+ * also stops if the source has deleted the offsets in doubt, since it would delete them too.
  *
  * <p>After each break it also fetches its {@link LastBatch} again, and appends nothing before the
  * source is known to have the same.
@@ -38,6 +39,9 @@ public final class MirrorPartition {
 
   /** Longer than a source holds a fetch, and shorter than it takes to restore one. */
   private static final long BREAK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** Half of the rise of the leader epoch when a mirror ends, and far more than elections cause. */
+  private static final int PROMOTION_EPOCHS = 32_768;
 
   private final Partition partition;
   private final PartitionLog log;
@@ -52,6 +56,12 @@ public final class MirrorPartition {
   private long repliedNanos;
   private int checkedEpoch = SourceRequest.UNCHECKED;
   private long doubtedFrom = NONE;
+  
+  /** The unproved end of the last epoch here at a source that was promoted since. */
+  private long promotedAt = NONE;
+
+  private boolean hasFetched;
+  private long filledEnd = NONE;
   private long sourceStart;
   private long gapFrom = NONE;
   private long deletableBefore;
@@ -116,7 +126,7 @@ public final class MirrorPartition {
             new TopicPartition(mirror.source(), partition.name().partition()),
             mirror.sourceId(),
             fetchOffset(),
-            log.latestEpoch(),
+ partition.tier().latestEpoch(),
             checkedEpoch));
   }
 
@@ -188,7 +198,7 @@ public final class MirrorPartition {
   }
 
   private boolean onEpochEnded(SourceReply.EpochEnded reply) {
-    int last = log.latestEpoch();
+    int last = partition.tier().latestEpoch();
     if (reply.leaderEpoch() >= 0 && reply.leaderEpoch() < last) {
       // A deposed leader would deny records that its successor has.
       setCause(
@@ -205,9 +215,42 @@ public final class MirrorPartition {
                 theirs.endOffset(),
                 log.endOfEpoch(theirs.leaderEpoch() < 0 ? last : theirs.leaderEpoch()).endOffset());
     checkedEpoch = reply.leaderEpoch();
+ // A source that has forgotten an epoch tells the start of its log in place of the end.
+ boolean mayBeStart = theirs.endOffset() >= Math.min(sourceStart, log.endOffset() + 1);
+ promotedAt = mayBeStart && !hasFetched && checkedEpoch - last >= PROMOTION_EPOCHS ? theirs.endOffset() : NONE;
     sourceStart = reply.logStartOffset(); // Another leader may have more.
     doubtedFrom = common < log.endOffset() ? common : NONE;
+    
     return true;
+  }
+
+  /** Stops if following the source's start could delete records that the source never had. */
+  private void requireComparable(long start) {
+    if (!mayEndWithRecord()) {
+      return;
+    } else if (doubtedFrom != NONE && doubtedFrom < start) {
+      throw notAtSource();
+    } else if (start >= log.endOffset() && (promotedAt >= start || promotedAt > log.endOffset())) {
+      throw MirrorWriter.stop(
+          "offsets %s to %s here cannot be compared: the source starts at %s, and does not tell how far it had copied before its promotion; only this cluster may have them"
+              .formatted(partition.tier().startOffset(), log.endOffset() - 1, start));
+    }
+  }
+
+  /** False if the log is empty or ends with filled offsets, whose epoch is not the source's. */
+  private boolean mayEndWithRecord() {
+    long end = log.endOffset();
+    int index = partition.name().partition();
+    return partition.tier().startOffset() < end
+        && filledEnd != end
+        && !lastBatch.isHole()
+        && mirror.gaps().stream().noneMatch(gap -> gap.partition() == index && gap.endOffset() == end);
+  }
+
+  private StreamException notAtSource() {
+    return MirrorWriter.stop(
+        "offsets %s to %s here are not in the source's log, which has lost them or has another history; only this cluster may have them"
+            .formatted(doubtedFrom, log.endOffset() - 1));
   }
 
   private void onOutOfRange(long logStartOffset) {
@@ -222,7 +265,11 @@ public final class MirrorPartition {
               .formatted(fetchOffset()));
     }
     sourceStart = logStartOffset;
-    if (sourceStart >= log.endOffset()) {
+    requireComparable(sourceStart);
+ if (promotedAt != NONE && promotedAt < sourceStart) {
+ checkedEpoch = SourceRequest.UNCHECKED; // The same end again cannot be a former start.
+ }
+ if (sourceStart >= log.endOffset()) {
       doubtedFrom = NONE;
     }
   }
@@ -235,12 +282,15 @@ public final class MirrorPartition {
               .formatted(reply.logStartOffset(), reply.highWatermark()));
     }
     long asked = fetchOffset();
+ requireComparable(Math.max(sourceStart, reply.logStartOffset()));
     List<ByteBuffer> batches = MirrorBatches.split(reply, asked, checkedEpoch);
     if (doubtedFrom != NONE && !resolveDoubt(batches, reply.highWatermark())) {
       return;
     }
     isCompared = !needsComparison() || compare(batches, reply.highWatermark());
-    boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
+    hasFetched = true;
+ promotedAt = NONE;
+ boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
     boolean hadRecords = log.endOffset() > log.startOffset() && !losesAll;
     if (!hadRecords) {
       progress.onEmpty();
@@ -284,9 +334,7 @@ public final class MirrorPartition {
       reached = BatchHeader.nextOffset(batch, 0);
     }
     if (differs) {
-      throw MirrorWriter.stop(
-          "offsets %s to %s here are not in the source's log, which has lost them or has another history; only this cluster may have them"
-              .formatted(doubtedFrom, log.endOffset() - 1));
+ throw notAtSource();
     }
     doubtedFrom = reached >= log.endOffset() ? NONE : reached;
     return doubtedFrom == NONE;
@@ -306,11 +354,10 @@ public final class MirrorPartition {
       return true; // The source's start is within a batch, all of which is kept here.
     }
     gapFrom = gapFrom == NONE ? log.endOffset() : gapFrom;
-    if (end > log.endOffset()
-        && !writer.fillDeletedTo(
-            end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0))) {
-      return false;
-    }
+    if (end > log.endOffset()) {
+ boolean isFilled = writer.fillDeletedTo(end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0));
+ filledEnd = log.endOffset();
+ if (!isFilled) { return false; } }
     progress.onGap(partition.name().partition(), gapFrom, sourceStart);
     if (gapFrom == 0) {
       deletableBefore = sourceStart;

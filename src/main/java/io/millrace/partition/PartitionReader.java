@@ -258,7 +258,7 @@ public final class PartitionReader {
    * The largest epoch that is not above the given one, and one more than its last offset (KIP-320).
    * If the given epoch is older than all in the log, its records were deleted, not truncated: the
    * result is that epoch, ending where the first known one begins, so that the reader's position
-   * stays valid.
+   * stays valid. An epoch of a former source ends no later than the copying did.
    */
   public OffsetResult endOfEpoch(int leaderEpoch) {
     return refuse(-1, false)
@@ -266,8 +266,11 @@ public final class PartitionReader {
         .orElseGet(
             () -> {
               EpochEnd end = log.endOfEpoch(leaderEpoch);
-              int epoch = end.leaderEpoch() < 0 ? leaderEpoch : end.leaderEpoch();
-              return found(ErrorCode.NONE, "", end.endOffset(), -1, epoch);
+              if (end.leaderEpoch() < 0) {
+ long offset = partition.mirror().endOfDeletedEpoch(leaderEpoch, end.endOffset());
+ end = new EpochEnd(leaderEpoch, offset);
+ }
+ return found(ErrorCode.NONE, "", end.endOffset(), -1, end.leaderEpoch());
             });
   }
 

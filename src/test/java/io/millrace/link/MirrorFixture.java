@@ -11,7 +11,9 @@ import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.EpochEnd;
 import io.millrace.model.NodeId;
+import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
@@ -19,6 +21,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
 import io.millrace.partition.Partition;
@@ -127,12 +130,35 @@ final class MirrorFixture {
   }
 
   void failOver() {
+ failOver(List.of());
+ }
+
+ /** Ends the mirror, with the ends that the controller has heard of. */
+ void failOver(List<MirrorImage.PartitionEnd> ends) {
     image =
         image.ended(
             MirrorState.FAILED_OVER,
-            new MirrorImage.Ending(FIRST_OWN_EPOCH, time.wallClockMs(), List.of()));
+            new MirrorImage.Ending(FIRST_OWN_EPOCH, time.wallClockMs(), ends));
     leaderEpoch = FIRST_OWN_EPOCH;
     lead();
+  }
+
+  /** Raises the leader epoch above that of a source that has failed over. */
+  void linkBack() {
+    leaderEpoch = FIRST_OWN_EPOCH + 1_000;
+    restart();
+  }
+
+  /** Answers as the source of another mirror, with one batch at a time. */
+  SourceReply answer(SourceRequest request) {
+    if (request.checkedEpoch() != leaderEpoch) {
+      OffsetResult end = partition.reader().endOfEpoch(Math.max(0, request.lastEpoch()));
+      return new SourceReply.EpochEnded(leaderEpoch, new EpochEnd(end.leaderEpoch(), end.offset()));
+    } else if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
+      return new SourceReply.OutOfRange(log.startOffset());
+    }
+    ByteBuffer batch = request.offset() == log.endOffset() ? ByteBuffer.allocate(0) : batches().floorEntry(request.offset()).getValue();
+    return new SourceReply.Fetched(batch, log.endOffset(), log.startOffset(), LagCause.NONE);
   }
 
   /** Makes one request, if the mirror has one. */

@@ -1,19 +1,23 @@
 package io.millrace.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorStatus;
+import io.millrace.mutation.Mutant;
 import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.PromotionMarker;
 import io.millrace.record.TransactionMarker;
 import io.millrace.testing.Seeds;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,6 +46,29 @@ class MirrorSimulationTest {
 
     // then
     assertThat(stopped).as("mirrors that stopped").isBetween(1, seeds / 2);
+  }
+
+  @Test
+  void shouldKeepWhatOnlyTheOldSiteHasWhenItLinksBack() {
+    for (long seed = 0; seed < Seeds.count(100); seed++) {
+      // given
+      GoingBackWorld world = new GoingBackWorld(seed);
+
+      // when // then
+      assertThatCode(world::run).as("seed %s", seed).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void shouldFindAMirrorThatDeletesWhatItCannotCompare() throws IOException {
+    // given
+    Mutant mistake = new Mutant("a deleted offset ends the doubt", "link/MirrorPartition", "!mayEndWithRecord()", "true");
+
+    // when
+    OptionalLong found = Mutant.firstSeedThatFails(Mutant.loadEverything(List.of(mistake)), GoingBackWorld.class, 100);
+
+    // then
+    assertThat(found).isPresent();
   }
 
   private static final class World {
