@@ -56,7 +56,7 @@ public final class MirrorPartition {
   private long repliedNanos;
   private int checkedEpoch = SourceRequest.UNCHECKED;
   private long doubtedFrom = NONE;
-  
+
   /** The unproved end of the last epoch here at a source that was promoted since. */
   private long promotedAt = NONE;
 
@@ -126,7 +126,7 @@ public final class MirrorPartition {
             new TopicPartition(mirror.source(), partition.name().partition()),
             mirror.sourceId(),
             fetchOffset(),
- partition.tier().latestEpoch(),
+            partition.tier().latestEpoch(),
             checkedEpoch));
   }
 
@@ -215,12 +215,15 @@ public final class MirrorPartition {
                 theirs.endOffset(),
                 log.endOfEpoch(theirs.leaderEpoch() < 0 ? last : theirs.leaderEpoch()).endOffset());
     checkedEpoch = reply.leaderEpoch();
- // A source that has forgotten an epoch tells the start of its log in place of the end.
- boolean mayBeStart = theirs.endOffset() >= Math.min(sourceStart, log.endOffset() + 1);
- promotedAt = mayBeStart && !hasFetched && checkedEpoch - last >= PROMOTION_EPOCHS ? theirs.endOffset() : NONE;
+    // A source that has forgotten an epoch tells the start of its log in place of the end.
+    boolean mayBeStart = theirs.endOffset() >= Math.min(sourceStart, log.endOffset() + 1);
+    promotedAt =
+        mayBeStart && !hasFetched && checkedEpoch - last >= PROMOTION_EPOCHS
+            ? theirs.endOffset()
+            : NONE;
     sourceStart = reply.logStartOffset(); // Another leader may have more.
     doubtedFrom = common < log.endOffset() ? common : NONE;
-    
+
     return true;
   }
 
@@ -244,7 +247,8 @@ public final class MirrorPartition {
     return partition.tier().startOffset() < end
         && filledEnd != end
         && !lastBatch.isHole()
-        && mirror.gaps().stream().noneMatch(gap -> gap.partition() == index && gap.endOffset() == end);
+        && mirror.gaps().stream()
+            .noneMatch(gap -> gap.partition() == index && gap.endOffset() == end);
   }
 
   private StreamException notAtSource() {
@@ -266,10 +270,10 @@ public final class MirrorPartition {
     }
     sourceStart = logStartOffset;
     requireComparable(sourceStart);
- if (promotedAt != NONE && promotedAt < sourceStart) {
- checkedEpoch = SourceRequest.UNCHECKED; // The same end again cannot be a former start.
- }
- if (sourceStart >= log.endOffset()) {
+    if (promotedAt != NONE && promotedAt < sourceStart) {
+      checkedEpoch = SourceRequest.UNCHECKED; // The same end again cannot be a former start.
+    }
+    if (sourceStart >= log.endOffset()) {
       doubtedFrom = NONE;
     }
   }
@@ -282,15 +286,15 @@ public final class MirrorPartition {
               .formatted(reply.logStartOffset(), reply.highWatermark()));
     }
     long asked = fetchOffset();
- requireComparable(Math.max(sourceStart, reply.logStartOffset()));
+    requireComparable(Math.max(sourceStart, reply.logStartOffset()));
     List<ByteBuffer> batches = MirrorBatches.split(reply, asked, checkedEpoch);
     if (doubtedFrom != NONE && !resolveDoubt(batches, reply.highWatermark())) {
       return;
     }
     isCompared = !needsComparison() || compare(batches, reply.highWatermark());
     hasFetched = true;
- promotedAt = NONE;
- boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
+    promotedAt = NONE;
+    boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
     boolean hadRecords = log.endOffset() > log.startOffset() && !losesAll;
     if (!hadRecords) {
       progress.onEmpty();
@@ -334,7 +338,7 @@ public final class MirrorPartition {
       reached = BatchHeader.nextOffset(batch, 0);
     }
     if (differs) {
- throw notAtSource();
+      throw notAtSource();
     }
     doubtedFrom = reached >= log.endOffset() ? NONE : reached;
     return doubtedFrom == NONE;
@@ -355,9 +359,14 @@ public final class MirrorPartition {
     }
     gapFrom = gapFrom == NONE ? log.endOffset() : gapFrom;
     if (end > log.endOffset()) {
- boolean isFilled = writer.fillDeletedTo(end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0));
- filledEnd = log.endOffset();
- if (!isFilled) { return false; } }
+      boolean isFilled =
+          writer.fillDeletedTo(
+              end, first == null ? time.wallClockMs() : BatchHeader.maxTimestampMs(first, 0));
+      filledEnd = log.endOffset();
+      if (!isFilled) {
+        return false;
+      }
+    }
     progress.onGap(partition.name().partition(), gapFrom, sourceStart);
     if (gapFrom == 0) {
       deletableBefore = sourceStart;

@@ -56,21 +56,23 @@ public final class PartitionMirror {
 
   /**
    * The end of an epoch that the log has deleted. One of a former source ends no later than the
- * copying did. If that is not known, it ends at the log start, which a link takes for no proof.
- *
- * @param firstKnown the offset at which the log's first epoch begins
- */
- long endOfDeletedEpoch(int leaderEpoch, long firstKnown) {
- int index = partition.name().partition();
- MirrorImage.Ending ending = image == null ? null : image.ending().orElse(null);
- if (ending == null || leaderEpoch >= ending.firstEpoch() || index >= ending.ends().size()) {
- return firstKnown;
- }
- long copiedEnd = ending.ends().get(index).endOffset();
- return copiedEnd < 0 ? Math.max(firstKnown, partition.tier().startOffset()) : Math.min(firstKnown, copiedEnd);
- }
+   * copying did. If that is not known, it ends at the log start, which a link takes for no proof.
+   *
+   * @param firstKnown the offset at which the log's first epoch begins
+   */
+  long endOfDeletedEpoch(int leaderEpoch, long firstKnown) {
+    int index = partition.name().partition();
+    MirrorImage.Ending ending = image == null ? null : image.ending().orElse(null);
+    if (ending == null || leaderEpoch >= ending.firstEpoch() || index >= ending.ends().size()) {
+      return firstKnown;
+    }
+    long copiedEnd = ending.ends().get(index).endOffset();
+    return copiedEnd < 0
+        ? Math.max(firstKnown, partition.tier().startOffset())
+        : Math.min(firstKnown, copiedEnd);
+  }
 
- public int leaderEpoch() {
+  public int leaderEpoch() {
     return partition.leaderEpoch();
   }
 

@@ -267,10 +267,10 @@ public final class PartitionReader {
             () -> {
               EpochEnd end = log.endOfEpoch(leaderEpoch);
               if (end.leaderEpoch() < 0) {
- long offset = partition.mirror().endOfDeletedEpoch(leaderEpoch, end.endOffset());
- end = new EpochEnd(leaderEpoch, offset);
- }
- return found(ErrorCode.NONE, "", end.endOffset(), -1, end.leaderEpoch());
+                long offset = partition.mirror().endOfDeletedEpoch(leaderEpoch, end.endOffset());
+                end = new EpochEnd(leaderEpoch, offset);
+              }
+              return found(ErrorCode.NONE, "", end.endOffset(), -1, end.leaderEpoch());
             });
   }
 

@@ -27,7 +27,8 @@ final class GoingBackWorld {
   GoingBackWorld(long seed) {
     random = Seeds.random(seed);
     Map<String, String> settings = Map.of("segment.bytes", "1024");
-    oldSite = new MirrorFixture(settings, random.nextInt(3) == 0 ? Set.of("retention.ms") : Set.of());
+    oldSite =
+        new MirrorFixture(settings, random.nextInt(3) == 0 ? Set.of("retention.ms") : Set.of());
     newSite = new MirrorFixture(settings, Set.of());
   }
 
@@ -50,11 +51,13 @@ final class GoingBackWorld {
       assertThat(oldSite.batches()).isEqualTo(history.batches());
       assertThat(status.cause()).isEqualTo(LagCause.STOPPED);
       if (isEndKnown) {
-        assertThat(status.reason()).contains("offsets %s to %s".formatted(copiedEnd, history.end() - 1));
+        assertThat(status.reason())
+            .contains("offsets %s to %s".formatted(copiedEnd, history.end() - 1));
       }
     } else if (status.cause() == LagCause.STOPPED) {
       assertThat(status.reason()).contains("cannot be compared");
-      assertThat(newSite.log.startOffset()).isBetween(copiedEnd, isEndKnown ? copiedEnd : Long.MAX_VALUE);
+      assertThat(newSite.log.startOffset())
+          .isBetween(copiedEnd, isEndKnown ? copiedEnd : Long.MAX_VALUE);
     } else {
       assertThat(oldSite.log.endOffset()).as(status.reason()).isEqualTo(newSite.log.endOffset());
     }

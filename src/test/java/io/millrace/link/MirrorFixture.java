@@ -130,11 +130,11 @@ final class MirrorFixture {
   }
 
   void failOver() {
- failOver(List.of());
- }
+    failOver(List.of());
+  }
 
- /** Ends the mirror, with the ends that the controller has heard of. */
- void failOver(List<MirrorImage.PartitionEnd> ends) {
+  /** Ends the mirror, with the ends that the controller has heard of. */
+  void failOver(List<MirrorImage.PartitionEnd> ends) {
     image =
         image.ended(
             MirrorState.FAILED_OVER,
@@ -157,7 +157,10 @@ final class MirrorFixture {
     } else if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
       return new SourceReply.OutOfRange(log.startOffset());
     }
-    ByteBuffer batch = request.offset() == log.endOffset() ? ByteBuffer.allocate(0) : batches().floorEntry(request.offset()).getValue();
+    ByteBuffer batch =
+        request.offset() == log.endOffset()
+            ? ByteBuffer.allocate(0)
+            : batches().floorEntry(request.offset()).getValue();
     return new SourceReply.Fetched(batch, log.endOffset(), log.startOffset(), LagCause.NONE);
   }
 

@@ -62,10 +62,17 @@ class MirrorSimulationTest {
   @Test
   void shouldFindAMirrorThatDeletesWhatItCannotCompare() throws IOException {
     // given
-    Mutant mistake = new Mutant("a deleted offset ends the doubt", "link/MirrorPartition", "!mayEndWithRecord()", "true");
+    Mutant mistake =
+        new Mutant(
+            "a deleted offset ends the doubt",
+            "link/MirrorPartition",
+            "!mayEndWithRecord()",
+            "true");
 
     // when
-    OptionalLong found = Mutant.firstSeedThatFails(Mutant.loadEverything(List.of(mistake)), GoingBackWorld.class, 100);
+    OptionalLong found =
+        Mutant.firstSeedThatFails(
+            Mutant.loadEverything(List.of(mistake)), GoingBackWorld.class, 100);
 
     // then
     assertThat(found).isPresent();

@@ -45,11 +45,12 @@ final class Accidents {
     switch (accident) {
       case REPLACE_DISK -> strike(this::replaceDisk);
       case RESTORE_BACKUP -> restoreBackup();
+      case RESTORE_UNNOTICED -> restoreUnnoticed();
       case LOSE_MACHINE -> loseMachine();
-      case LOSE_MAJORITY -> loseMajority();
+      case LOSE_MAJORITY -> loseMajority(survivor -> {}, () -> {});
       case LOSE_FOLDER, LOSE_SEGMENT, LOSE_CHECKPOINTS ->
           strike(node -> damagePartition(node, accident));
-      case ROT -> rot();
+      case ROT -> operator.somePartition().forEach(this::rot);
       case CUT_METADATA, LOSE_METADATA -> strike(node -> damageMetadata(node, accident));
       default -> throw new IllegalArgumentException(accident + " is no accident");
     }
@@ -122,6 +123,47 @@ final class Accidents {
     strike(this::restoreBackup);
   }
 
+  /**
+   * Restores a snapshot of one of three voters, from a time since which the second was stopped.
+   * Only the third knows what was acknowledged since, and it returns last: while the others wait
+   * for it, or too late.
+   */
+  private void restoreUnnoticed() {
+    List<OperatedNode> nodes = operator.shuffled(world.nodes());
+    if (nodes.size() != 3
+        || operator.serving().size() != 3
+        || world.history().voters().size() != 3
+        || !nodes.stream().allMatch(world.history()::canLose)) {
+      return;
+    }
+    OperatedNode restored = nodes.get(0);
+    OperatedNode absent = nodes.get(1);
+    NodeProcess copied = restored.serving().orElseThrow();
+    SimulatedDisk snapshot = copy(restored.disk());
+    operator.stop(absent);
+    world.partitions().forEach(id -> world.clients().burst(id, 10));
+    world.pass(1_500 + random.nextInt(3_000));
+    if (!copied.loop().hasEnded()) {
+      nodes.forEach(OperatedNode::disable);
+      nodes.forEach(world.outages()::kill);
+      world.note(
+          "accident: node %s is restored, which only node %s can tell",
+          restored.id(), nodes.get(2).id());
+      nodes.forEach(OperatedNode::onAccident);
+      world.ledger().harm(restored, Ledger.Cause.SILENT, () -> restored.mount(snapshot));
+      boolean isInTime = world.outages().areOver() && random.nextInt(3) > 0;
+      if (!isInTime) {
+        world.ledger().onForgotten();
+        world.history().onForgotten(nodes.get(2));
+      }
+      restored.enable();
+      absent.enable();
+      world.pass(isInTime ? 4_000 : 20_000);
+    }
+    nodes.forEach(OperatedNode::enable);
+    world.await(() -> operator.serving().size() == 3, 15_000);
+  }
+
   private void replaceDisk(OperatedNode node) {
     if (world.history().canLose(node)) {
       world.note("accident: node %s gets an empty disk", node.id());
@@ -151,7 +193,7 @@ final class Accidents {
   }
 
   /** Loses the disks of most other nodes, and goes on from one voter. */
-  private void loseMajority() {
+  void loseMajority(Consumer<OperatedNode> beforeLoss, Runnable beforeStart) {
     List<OperatedNode> voters =
         operator.serving().stream()
             .filter(
@@ -168,6 +210,7 @@ final class Accidents {
     }
     OperatedNode survivor = world.pick(voters);
     world.note("accident: only node %s is sure to survive", survivor.id());
+    beforeLoss.accept(survivor);
     List<OperatedNode> others = world.others(survivor);
     others.forEach(OperatedNode::disable);
     others.forEach(OperatedNode::kill);
@@ -185,6 +228,7 @@ final class Accidents {
         operator.remedies().recover(survivor),
         "Heals: voter %s cannot be recovered",
         survivor.id());
+    beforeStart.run();
     operator.startAll();
   }
 
@@ -280,26 +324,24 @@ final class Accidents {
   }
 
   /** Changes a bit of an old record on some replicas, whether their nodes run or not. */
-  private void rot() {
-    for (PartitionId id : operator.somePartition()) {
-      for (OperatedNode node : world.nodes()) {
-        List<Path> segments = segments(node, id);
-        // Beyond the recovery point, nobody could tell rot from a write that a power loss has torn.
-        long synced =
-            segments.isEmpty() || node.undamaged().isPresent()
-                ? 0
-                : node.checkpointOf(id).recoveryPoint();
-        int old =
-            (int)
-                    segments.stream()
-                        .filter(segment -> StoredRecords.baseOffset(segment) <= synced)
-                        .count()
-                - 1;
-        if (old > 0 && random.nextInt(3) > 0) {
-          rot(node, world.pick(segments.subList(0, old)));
-          if (!node.settings().get("log.hot.bytes").equals("0")) {
-            node.kill(); // Nobody reads the disk while the records are in memory.
-          }
+  void rot(PartitionId id) {
+    for (OperatedNode node : world.nodes()) {
+      List<Path> segments = segments(node, id);
+      // Beyond the recovery point, nobody could tell rot from a write that a power loss has torn.
+      long synced =
+          segments.isEmpty() || node.undamaged().isPresent()
+              ? 0
+              : node.checkpointOf(id).recoveryPoint();
+      int old =
+          (int)
+                  segments.stream()
+                      .filter(segment -> StoredRecords.baseOffset(segment) <= synced)
+                      .count()
+              - 1;
+      if (old > 0 && random.nextInt(3) > 0) {
+        rot(node, world.pick(segments.subList(0, old)));
+        if (!node.settings().get("log.hot.bytes").equals("0")) {
+          node.kill(); // Nobody reads the disk while the records are in memory.
         }
       }
     }

@@ -1,5 +1,8 @@
 package io.millrace.server;
 
+import static io.millrace.server.Bits.only;
+import static io.millrace.server.Bits.without;
+
 import io.millrace.group.SimulatedOffsets;
 import io.millrace.log.simulation.Loss;
 import io.millrace.model.NodeId;
@@ -8,6 +11,8 @@ import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
+import io.millrace.model.image.TierPointer;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -59,6 +64,12 @@ final class Ledger {
     /** Records that a leader may lack without anybody knowing. */
     final BitSet unknowable = new BitSet();
 
+    /** Unknowable records that a leader has gone on without. */
+    final BitSet orphaned = new BitSet();
+
+    /** The unknowable records of which each node has had a copy, and the world has taken none. */
+    final Map<NodeId, BitSet> witnessed = new HashMap<>();
+
     /** Records that an operator has given up. */
     final BitSet accepted = new BitSet();
 
@@ -66,6 +77,9 @@ final class Ledger {
      * The value that each tombstone deletes. Compaction may remove a tombstone once that is gone.
      */
     final Map<Integer, Integer> tombstones = new HashMap<>();
+
+    /** Records that are read from the object store, so that no replica needs them. */
+    BitSet history = new BitSet();
 
     final Set<NodeId> harmedNodes = new HashSet<>();
     final Map<NodeId, BitSet> possiblyLost = new HashMap<>();
@@ -77,14 +91,16 @@ final class Ledger {
 
     /** The records that a log with these records lacks. */
     BitSet missingFrom(BitSet held) {
-      BitSet missing = without(owed, held);
+      BitSet missing = without(owed, held, history);
       tombstones.forEach(
           (tombstone, value) -> missing.set(tombstone, missing.get(tombstone) && held.get(value)));
       return missing;
     }
 
     BitSet owedValues() {
-      return missingFrom(new BitSet());
+      BitSet values = without(owed);
+      tombstones.keySet().forEach(values::clear);
+      return values;
     }
   }
 
@@ -97,6 +113,12 @@ final class Ledger {
 
   /** The same, also after those recoveries. */
   private final Map<NodeId, BitSet> everTorn = new HashMap<>();
+
+  /** Records that the operator's orders may delete, also before they are acknowledged. */
+  private final BitSet expired = new BitSet();
+
+  /** Records that have gone with the object store, until it is put back. */
+  private final BitSet unmounted = new BitSet();
 
   private final SimulatedOffsets offsets = new SimulatedOffsets();
   private int acknowledged;
@@ -119,7 +141,8 @@ final class Ledger {
     if (!deleted.contains(id.topicId())) {
       Account account = accounts.computeIfAbsent(id, none -> new Account(name));
       account.entries.put(entry.number(), entry);
-      account.owed.set(entry.number());
+      account.owed.set(entry.number(), !expired.get(entry.number()));
+      account.history = history(world.image(), id);
       noteEarlierLosses(account, entry.number());
       acknowledged++;
       newest = Math.max(newest, entry.number());
@@ -153,11 +176,62 @@ final class Ledger {
     }
   }
 
-  /** Notes that the source of a mirror deletes these records, which the mirror then does too. */
+  /** Notes that an operator deletes these records, or the source of their mirror. */
   void onExpiring(PartitionId id, long beforeOffset) {
     owed(id).stream()
         .filter(entry -> entry.offset() < beforeOffset)
         .forEach(entry -> accounts.get(id).owed.clear(entry.number()));
+  }
+
+  /** Notes that a retention which the operator has set may delete these records. */
+  void onExpiring(PartitionId id, List<Integer> numbers) {
+    numbers.forEach(expired::set);
+    if (accounts.containsKey(id)) {
+      accounts.get(id).owed.andNot(expired);
+    }
+  }
+
+  /** Follows the uploads. The end of tiering takes the records that only the store has. */
+  void onPointers(ClusterImage before, ClusterImage now) {
+    accounts.forEach(
+        (id, account) -> {
+          if (!before
+              .tier(id)
+              .map(TierPointer::folder)
+              .equals(now.tier(id).map(TierPointer::folder))) {
+            onExpiring(
+                id, without(account.history, staying(id, account)).stream().boxed().toList());
+          }
+          account.history = history(now, id);
+        });
+  }
+
+  private BitSet history(ClusterImage image, PartitionId id) {
+    return image
+        .tier(id)
+        .filter(pointer -> !SimulatedClients.isCompacted(image.topic(id.topicId()).orElseThrow()))
+        .map(world.store()::records)
+        .orElseGet(BitSet::new);
+  }
+
+  /**
+   * The records that replicas have on their disks, and that no local retention is about to take.
+   */
+  private BitSet staying(PartitionId id, Account account) {
+    BitSet local = new BitSet();
+    if (!world.deletions().hasShortLocalRetention(id)) {
+      world.image().partition(id).stream()
+          .flatMap(partition -> partition.targetReplicas().stream().filter(partition::mayLead))
+          .forEach(node -> local.or(localCopies(world.node(node), account)));
+    }
+    return local;
+  }
+
+  /** Notes which records the object store lacks from now on. */
+  void onStoreLost(BitSet lost) {
+    unmounted.clear();
+    unmounted.or(lost);
+    accounts.forEach((id, account) -> unmounted.andNot(staying(id, account)));
   }
 
   /** The records that the partition must serve, in the order of their offsets. */
@@ -176,6 +250,7 @@ final class Ledger {
   /** Changes the disk of a stopped node, and notes which records it loses by that. */
   void harm(OperatedNode node, Cause cause, Runnable change) {
     harm(node, (id, lost) -> cause, change);
+    node.removals().onHarmed();
   }
 
   /** The same for a loss that the node can tell only if it begins below this offset. */
@@ -194,6 +269,7 @@ final class Ledger {
             tearBehindGap(node, account, before, knownEndOffset);
           }
         });
+    node.removals().onHarmed();
   }
 
   /** After a power loss, a log ends at its first gap above the known end. */
@@ -220,6 +296,13 @@ final class Ledger {
           account.harmed.or(
               only(without(before.anywhere(), node.stored().anywhere()), account.owed));
           BitSet gone = without(before.intact(account.name), copies(node, account));
+          account.witnessed.computeIfPresent(
+              node.id(),
+              (same, had) ->
+                  without(
+                      had,
+                      without(before.anywhere(), node.stored().anywhere()),
+                      torn.getOrDefault(same, new BitSet())));
           BitSet lost = only(gone, account.owed);
           // An older copy may bring back a value whose tombstone has been compacted away.
           lost.or(
@@ -252,11 +335,26 @@ final class Ledger {
     onImage(world.image());
   }
 
+  /**
+   * Notes that the metadata may forget which replicas fell behind. Any of them may then lead
+   * without the records that it lacks.
+   */
+  void onForgotten() {
+    accounts.forEach(
+        (id, account) ->
+            world.image().partition(id).stream()
+                .flatMap(partition -> partition.replicas().stream())
+                .forEach(
+                    node ->
+                        account.unknowable.or(
+                            without(account.owed, localCopies(world.node(node), account)))));
+  }
+
   /** Cuts the power of a stopped node. */
   void losePower(OperatedNode node, Loss loss) {
     harm(
         node,
-        Cause.POSSIBLE,
+        (id, lost) -> Cause.POSSIBLE,
         () -> {
           StoredRecords synced = new StoredRecords(node.disk().afterPowerLoss(Loss.ALL_DROPPED, 0));
           BitSet unsynced = torn.computeIfAbsent(node.id(), none -> new BitSet());
@@ -275,6 +373,12 @@ final class Ledger {
   }
 
   private BitSet copies(OperatedNode node, Account account) {
+    BitSet all = localCopies(node, account);
+    all.or(account.history);
+    return all;
+  }
+
+  private BitSet localCopies(OperatedNode node, Account account) {
     return without(node.stored().intact(account.name), torn.getOrDefault(node.id(), new BitSet()));
   }
 
@@ -319,16 +423,47 @@ final class Ledger {
             account.unknowable.or(lost);
           }
         });
+    for (NodeId node : partition.replicas()) {
+      account
+          .witnessed
+          .computeIfAbsent(node, none -> new BitSet())
+          .or(only(account.unknowable, localCopies(world.node(node), account)));
+    }
+  }
+
+  /** Checks that the nodes still have the orphans that they had, where {@code why} reports them. */
+  void requireOrphansReported() {
+    BitSet reported = new BitSet();
+    for (OperatedNode node : world.operator().serving()) {
+      reported.or(node.stored().inLogs());
+      node.serving()
+          .orElseThrow()
+          .strays()
+          .forEach(stray -> reported.or(node.stored().intact(Path.of(stray.path()))));
+    }
+    for (Account account : accounts.values()) {
+      account.witnessed.forEach(
+          (node, had) -> {
+            BitSet silent = without(only(had, account.orphaned), reported, expired);
+            world.check(
+                silent.isEmpty(),
+                "OrphansAreReported: node %s had %s, and no node reports them",
+                node,
+                describe(account, silent));
+          });
+    }
   }
 
   void requireLastCopies() {
-    BitSet anywhere = new BitSet();
+    world.nodes().forEach(node -> node.removals().check());
+    BitSet anywhere = world.store().records();
     world.nodes().forEach(node -> anywhere.or(node.stored().anywhere()));
     for (Account account : accounts.values()) {
       BitSet gone =
           without(
               account.owedValues(),
               anywhere,
+              unmounted,
               account.destroyed,
               account.unknowable,
               account.accepted);
@@ -374,12 +509,15 @@ final class Ledger {
   }
 
   /** Checks a node that has just answered as the leader of this epoch. */
-  void onServed(OperatedNode leader, PartitionId id, int leaderEpoch) {
+  void onServed(OperatedNode leader, PartitionId id, int leaderEpoch, long startOffset) {
     Account account = accounts.get(id);
     if (account == null) {
       return;
     }
     BitSet missing = account.missingFrom(leader.stored().present(account.name));
+    account.owedValues().stream()
+        .filter(number -> account.entries.get(number).offset() < startOffset)
+        .forEach(missing::set);
     entries(account, missing).stream()
         .filter(entry -> entry.leaderEpoch() > leaderEpoch)
         .forEach(entry -> missing.clear(entry.number()));
@@ -394,6 +532,7 @@ final class Ledger {
         leaderEpoch,
         describe(account, lost));
     world.note("excused: node %s leads without %s", leader.id(), describe(account, missing));
+    account.orphaned.or(without(only(missing, account.owedValues()), account.accepted));
     account.owed.andNot(missing);
   }
 
@@ -459,17 +598,5 @@ final class Ledger {
         : "%s records of %s, offsets %s to %s"
             .formatted(
                 all.size(), account.name, all.get(0).offset(), all.get(all.size() - 1).offset());
-  }
-
-  private static BitSet without(BitSet all, BitSet... others) {
-    BitSet rest = (BitSet) all.clone();
-    for (BitSet other : others) {
-      rest.andNot(other);
-    }
-    return rest;
-  }
-
-  private static BitSet only(BitSet all, BitSet wanted) {
-    return without(all, without(all, wanted));
   }
 }

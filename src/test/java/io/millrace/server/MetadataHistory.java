@@ -40,6 +40,13 @@ final class MetadataHistory {
 
   private final Set<MemberId> lostMembers = new HashSet<>();
   private final Set<MemberId> olderCopies = new HashSet<>();
+
+  /** The entries that a majority has forgotten, by their indexes; it may write others there. */
+  private final Map<Long, List<Object>> forgotten = new HashMap<>();
+
+  /** The last entry that this majority has kept, until it writes the next. */
+  private long keptIndex = Long.MAX_VALUE;
+
   private ClusterImage committed = ClusterImage.empty();
   private Set<MemberId> voters = Set.of();
   private int voterChanges;
@@ -143,6 +150,9 @@ final class MetadataHistory {
             image.topics().stream()
                 .collect(Collectors.toMap(TopicImage::id, TopicImage::partitions)),
             List.copyOf(image.brokers()));
+    if (content.equals(forgotten.get(state.index()))) {
+      return;
+    }
     List<Object> first =
         statesByCluster
             .computeIfAbsent(image.clusterId(), none -> new HashMap<>())
@@ -154,10 +164,13 @@ final class MetadataHistory {
         content,
         node.id(),
         first);
-    if (image.version() > committed.version()) {
+    if (image.version() > Math.min(keptIndex, committed.version())) {
       ClusterImage before = committed;
       committed = image;
-      compare(before, image);
+      world.deletions().onImage();
+      world.ledger().onPointers(before, image);
+      compare(keptIndex == Long.MAX_VALUE ? before : ClusterImage.empty(), image);
+      keptIndex = Long.MAX_VALUE;
       world.ledger().onImage(image);
       world.ledger().requireOffsets(image);
     }
@@ -253,6 +266,17 @@ final class MetadataHistory {
   /** Notes that a member's directory is of an earlier broker epoch than the cluster knows. */
   void onOlderCopy(MemberId member) {
     olderCopies.add(member);
+  }
+
+  /** Notes that a restored disk has left this voter as the only one with the newest entries. */
+  void onForgotten(OperatedNode witness) {
+    keptIndex = journalsOfOthers(witness).mapToLong(ClusterImage::version).max().orElseThrow();
+    Map<Long, List<Object>> states = statesByCluster.get(committed.clusterId());
+    for (long index = keptIndex + 1; index <= committed.version(); index++) {
+      forgotten.put(index, states.remove(index));
+    }
+    producerIds.clear();
+    newestTerm = 0;
   }
 
   /** Notes that the node may never vote again under its present name. */

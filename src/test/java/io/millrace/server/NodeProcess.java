@@ -20,8 +20,10 @@ import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.TrashLimits;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.TestKeyIndexes;
+import io.millrace.log.retention.RetentionClock;
 import io.millrace.log.segment.LogLimits;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.metadata.LogMembers;
@@ -39,6 +41,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StrayDirectory;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ClusterSettings;
@@ -52,13 +55,23 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.UnservedPartitions;
 import io.millrace.node.ClusterStart;
+import io.millrace.node.DiskMetadataDirectory;
 import io.millrace.node.NodeFiles;
 import io.millrace.partition.PartitionLogs;
 import io.millrace.partition.SimulatedTime;
 import io.millrace.partition.storage.DirectoryLogs;
 import io.millrace.partition.storage.StoredPartitions;
+import io.millrace.tier.Manifests;
+import io.millrace.tier.NodeTier;
+import io.millrace.tier.ObjectStore;
+import io.millrace.tier.TierStatus;
+import io.millrace.tier.backup.OwnedStore;
+import io.millrace.verticle.GatewayEnvironment;
 import io.millrace.verticle.HelloVerticle;
+import io.millrace.verticle.NodeGateway;
 import io.millrace.verticle.NodeReportVerticle;
+import io.millrace.verticle.backup.BackupEnvironment;
+import io.millrace.verticle.backup.BackupVerticle;
 import io.millrace.verticle.controller.ClusterEnvironment;
 import io.millrace.verticle.controller.ClusterMetadataVerticle;
 import io.millrace.verticle.controller.MetadataEnvironment;
@@ -68,16 +81,19 @@ import io.millrace.verticle.link.LinkEnvironment;
 import io.millrace.verticle.link.LinkStatuses;
 import io.millrace.verticle.link.LinkVerticle;
 import io.millrace.verticle.shard.BatchCheck;
+import io.millrace.verticle.shard.BatchedTierCommits;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.NoQueues;
-import io.millrace.verticle.shard.NoTiers;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ReplicationVerticle;
 import io.millrace.verticle.shard.ShardEnvironment;
+import io.millrace.verticle.shard.TierEnvironment;
 import io.millrace.verticle.shard.TopicMeters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,8 +131,10 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   private final ArrayDeque<VerticleBase> deployed = new ArrayDeque<>();
 
   private final Mirrors mirrors;
+  private final SimulatedThreads threads;
   private TypedBus bus;
   private LoopBus calls;
+  private DataDirectory directory;
   private NodeFiles files;
   private StoredPartitions stored;
   private @Nullable SimulatedJoin joining;
@@ -142,6 +160,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             world.time(),
             (address, frame) -> world.send(node, address, frame),
             event -> world.runOn(node, event));
+    this.threads = new SimulatedThreads(loop);
   }
 
   SimulatedVertx loop() {
@@ -183,6 +202,19 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   /** Whether {@code why} reports an unusable replica here, for which it advises a restart. */
   boolean hasOfflineReplica() {
     return unserved.offline().values().stream().anyMatch(reason -> !reason.contains("accept-loss"));
+  }
+
+  DataDirectory directory() {
+    return directory;
+  }
+
+  /** The folders that {@code why} reports as set aside. */
+  List<StrayDirectory> strays() {
+    try {
+      return directory.kept().strays();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   double gauge(String name) {
@@ -240,15 +272,20 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   }
 
   private Future<?> openDirectory() throws IOException {
-    DataDirectory directory = DataDirectory.open(disk, OperatedNode.DATA, node);
-    files = NodeFiles.open(node.place(), directory);
-    stored = StoredPartitions.check(directory, disk, RESERVE_BYTES);
+    directory = DataDirectory.open(disk, OperatedNode.DATA, node);
+    directory.trash().configure(TrashLimits.of(settings), node);
+    directory.trash().listen(node.removals());
+    files =
+        NodeFiles.open(
+            DiskMetadataDirectory.nodeDisk(directory.disk(), OperatedNode.DATA), directory);
+    stored = StoredPartitions.check(directory, directory.disk(), RESERVE_BYTES);
     return Future.succeededFuture();
   }
 
   private void openBus(TypedBus opened) {
     bus = opened;
     calls = LoopBus.open(loop.vertx(), bus, node, limits);
+    metadata = new BusMetadataClient(calls, latest, REQUEST_TIMEOUT_MS, unserved);
     loop.vertx()
         .setPeriodic(MANIFEST_SYNC_MS, timer -> step(this::syncManifest).onFailure(this::giveUp));
   }
@@ -294,13 +331,11 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new SimulatedJoin(
             world, node, start, calls, settings.get(ClusterSettings.CLUSTER_BOOTSTRAP));
     deploy(new HelloVerticle(bus, key, () -> joining.hello(image())));
-    return joining
-        .join()
-        .compose(joined -> step(() -> startAsMember(joined, start.registration(world.random()))));
+    return joining.join().compose(joined -> step(() -> startAsMember(joined, start)));
   }
 
-  private Future<?> startAsMember(ClusterIdentity joined, RegistrationRecord registration)
-      throws IOException {
+  private Future<?> startAsMember(ClusterIdentity joined, ClusterStart start) throws IOException {
+    RegistrationRecord registration = start.registration(world.random());
     stored.inUseBeforeRecovery();
     MetadataLinks links =
         new MetadataLinks(loop.vertx(), bus, limits, node, joined.self(), this::sources);
@@ -309,7 +344,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             files.place().metadataPath(),
             joined.self(),
             new LogMembers(Set.of(joined.founder()), Set.of()),
-            settings);
+            settings,
+            start.history(settings));
     ClusterMetadataLog log =
         SimulatedLogs.open(
             config,
@@ -326,7 +362,13 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     startShards(clusterMetadata.replication());
     return deploy(clusterMetadata)
         .compose(active -> step(this::onRecovered))
-        .compose(recovered -> deploy(new ReplicationVerticle(bus, node.id(), admissions.size())));
+        .compose(
+            recovered ->
+                deploy(
+                    new NodeGateway(
+                        new GatewayEnvironment(
+                            node.id(), bus, limits, admissions, latest, image -> {}, node))))
+        .compose(opened -> deploy(new ReplicationVerticle(bus, node.id(), admissions.size())));
   }
 
   /** The nodes that may have the metadata log, voters first. */
@@ -379,7 +421,26 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         .map(reply -> reply.positions(wanted));
   }
 
-  private void startShards(ReplicationEnvironment replication) {
+  private TierEnvironment openTier() throws IOException {
+    Path cache = OperatedNode.DATA.resolve("remote-cache");
+    disk.delete(cache);
+    ObjectStore store = world.store().client();
+    return new TierEnvironment(
+        new NodeTier(
+            new OwnedStore(store, () -> image().tiers().owner()),
+            store,
+            new Manifests(),
+            directory.disk(),
+            cache,
+            new TierStatus(Metrics.NONE),
+            node,
+            new RetentionClock(node),
+            world.random()::nextLong),
+        new BatchedTierCommits(this::image, metadata::execute, this::after));
+  }
+
+  private void startShards(ReplicationEnvironment replication) throws IOException {
+    TierEnvironment tiers = openTier();
     PartitionLogs logs = new DirectoryLogs(stored, node.id(), LogLimits.of(settings), node);
     TopicMeters meters = new TopicMeters(Metrics.NONE);
     NodeCompaction compaction =
@@ -406,7 +467,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       unserved,
                       mirrors,
                       NoQueues.environment(),
-                      NoTiers.environment())))
+                      tiers)))
           .onFailure(this::giveUp);
     }
   }
@@ -417,14 +478,29 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   }
 
   private void onStarted() {
-    metadata = new BusMetadataClient(calls, latest, REQUEST_TIMEOUT_MS, unserved);
     partitions =
         clustered
             ? BusPartitionClient.ofLeader(calls, admissions, node.id(), latest)
             : new BusPartitionClient(calls, admissions, () -> image().version());
     world.link().ifPresent(linked -> startLinks());
+    startBackup();
     ready = true;
     node.onReady();
+  }
+
+  private void startBackup() {
+    BackupEnvironment environment =
+        new BackupEnvironment(
+            node.id(),
+            settings,
+            metadata,
+            BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
+            null,
+            world.store().client(),
+            1 << 20,
+            threads,
+            node);
+    deploy(new BackupVerticle(() -> environment)).onFailure(this::giveUp);
   }
 
   /** Without group coordinators, since the source has no groups. */
@@ -483,5 +559,6 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   void end() {
     ready = false;
     loop.end();
+    threads.close();
   }
 }

@@ -33,7 +33,9 @@ final class OperatedNode implements HostMachine, TimeSource {
   private final OperatorWorld world;
   private final NodeId id;
   private final Map<String, String> settings;
+  private final Removals removals;
   private SimulatedDisk disk;
+  private boolean isFull;
   private @Nullable StoredRecords stored;
   private @Nullable NodeProcess process;
   private @Nullable SimulatedDisk undamaged;
@@ -53,6 +55,7 @@ final class OperatedNode implements HostMachine, TimeSource {
   OperatedNode(OperatorWorld world, NodeId id, Map<String, String> settings) {
     this.world = world;
     this.id = id;
+    this.removals = new Removals(world, this);
     this.settings = new HashMap<>(settings);
     this.settings.put("node.id", id.toString());
     mount(new SimulatedDisk());
@@ -69,6 +72,15 @@ final class OperatedNode implements HostMachine, TimeSource {
 
   SimulatedDisk disk() {
     return disk;
+  }
+
+  Removals removals() {
+    return removals;
+  }
+
+  /** Whether its disk is full or its date is late. */
+  boolean mayEmptyTrash() {
+    return isFull || clockAheadMs > 0;
   }
 
   NodeDisk place() {
@@ -195,6 +207,7 @@ final class OperatedNode implements HostMachine, TimeSource {
     if (process != null) {
       process.end();
       process = null;
+      removals.onEnded();
       endedNanos = monotonicNanos();
       // The event under way goes on, but with a disk that nobody looks at again.
       mount(disk.afterKill());
@@ -204,6 +217,7 @@ final class OperatedNode implements HostMachine, TimeSource {
 
   /** Restarts the machine, which loses this of what was not synced. */
   void reboot(Loss loss) {
+    removals.onPowerLoss();
     boots++;
     rebooted = true;
     mount(disk.afterPowerLoss(loss, world.random().nextLong()));
@@ -220,11 +234,14 @@ final class OperatedNode implements HostMachine, TimeSource {
 
   /** Lets something else take all free space, until the disk is mounted again. */
   void fillDisk() {
+    isFull = true;
     disk.setCapacityBytes(
         disk.files(DATA).stream().mapToLong(file -> bytes(disk, file).length).sum());
   }
 
   void addSpace() {
+    removals.check();
+    isFull = false;
     disk.setCapacityBytes(Long.MAX_VALUE);
   }
 
@@ -257,6 +274,7 @@ final class OperatedNode implements HostMachine, TimeSource {
   }
 
   void setClockAhead(long ms) {
+    removals.check();
     clockAheadMs = ms;
   }
 

@@ -39,12 +39,14 @@ final class Operator {
 
   private final Accidents accidents;
   private final Remedies remedies;
+  private final Tiering tiering;
   private final Map<PartitionId, Set<Set<NodeId>>> targets = new HashMap<>();
 
   Operator(OperatorWorld world) {
     this.world = world;
     this.random = world.random();
     this.accidents = new Accidents(world, this);
+    this.tiering = new Tiering(world, this);
     this.remedies = new Remedies(world, this);
   }
 
@@ -94,6 +96,15 @@ final class Operator {
       case RESTART_ALL -> restartAll();
       case MISCONFIGURE -> misconfigure();
       case FILL_DISK -> restartOnFullDisk();
+      case DELETE_RECORDS -> deleteRecords();
+      case SHORTEN_RETENTION -> world.deletions().shortenRetention(world.pick(TOPICS));
+      case CHANGE_SETTINGS -> changeSettings();
+      case TIER_ON -> tiering.turnOn(world.pick(TOPICS), random.nextInt(3) > 0);
+      case TIER_OFF -> tiering.turnOff(world.pick(TOPICS), accidents);
+      case EMPTY_STORE -> tiering.replaceStore(world.pick(TOPICS), true);
+      case OLDER_STORE -> tiering.replaceStore(world.pick(TOPICS), false);
+      case RECOVER_BEHIND_STORE -> tiering.recoverBehindStore(world.pick(TOPICS), accidents);
+      case ROT_AND_LOWER_FACTOR -> rotAndLowerFactor();
       default -> accidents.happen(action);
     }
     accidents.takeBackups();
@@ -251,6 +262,55 @@ final class Operator {
   private void alterReplicationFactor() {
     command(
         new ControllerCommand.AlterReplicationFactor(world.pick(TOPICS), 1 + random.nextInt(3)));
+  }
+
+  /** Deletes records. Sometimes they have to be erased, or a disk fills up while they are kept. */
+  private void deleteRecords() {
+    partitionsOf(world.pick(TOPICS)).forEach(world.deletions()::deleteRecords);
+    OperatedNode node = world.pick(world.nodes());
+    if (random.nextInt(3) == 0) {
+      node.serving().ifPresent(node.removals()::purge);
+    } else if (random.nextBoolean()) {
+      restartOnFullDisk();
+    }
+  }
+
+  /** Goes down to one replica while nobody has read the damage of some. */
+  private void rotAndLowerFactor() {
+    TopicName topic = world.pick(TOPICS);
+    partitionsOf(topic).forEach(accidents::rot);
+    command(new ControllerCommand.AlterReplicationFactor(topic, 1));
+  }
+
+  /** Changes a setting that must cost no record, of a topic and of the cluster. */
+  private void changeSettings() {
+    alter(
+        world.pick(TOPICS),
+        world.pick(
+            List.of(
+                Map.of("segment.bytes", "2048"),
+                Map.of("segment.ms", "3"),
+                Map.of("flush.mode", world.pick(List.of("ack", "async"))),
+                Map.of("min.insync.replicas", world.pick(List.of("1", "2", "3"))))));
+    long retentionMs = world.pick(List.of(-1L, TimeUnit.DAYS.toMillis(70)));
+    command(
+        new ControllerCommand.AlterBrokerSettings(
+            Optional.empty(),
+            Map.of("topic.defaults.retention.ms", Long.toString(retentionMs)),
+            false));
+  }
+
+  /** Changes settings of a topic; returns whether that succeeded. */
+  boolean alter(TopicName topic, Map<String, String> changes) {
+    return command(new ControllerCommand.AlterTopic(topic, changes));
+  }
+
+  List<PartitionId> partitionsOf(TopicName topic) {
+    return world.partitions().stream().filter(id -> world.name(id).topic().equals(topic)).toList();
+  }
+
+  Tiering tiering() {
+    return tiering;
   }
 
   Remedies remedies() {

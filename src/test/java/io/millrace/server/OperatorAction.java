@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -29,10 +30,30 @@ enum OperatorAction {
   LOSE_CHECKPOINTS,
   ROT,
   CUT_METADATA,
-  LOSE_METADATA;
+  LOSE_METADATA,
+  DELETE_RECORDS,
+  SHORTEN_RETENTION,
+  CHANGE_SETTINGS,
+  TIER_ON,
+  TIER_OFF,
+  EMPTY_STORE,
+  OLDER_STORE,
+  RECOVER_BEHIND_STORE,
+  ROT_AND_LOWER_FACTOR,
+  RESTORE_UNNOTICED;
 
   static OperatorAction favouredBy(long seed) {
     return values()[Math.floorMod(seed, values().length)];
+  }
+
+  /** The actions that any course may draw. The later ones are long, and happen only if favoured. */
+  static List<OperatorAction> common() {
+    return List.copyOf(EnumSet.range(MOVE_THERE_AND_BACK, TIER_ON));
+  }
+
+  /** The number of actions in a course that favours this one. */
+  int courseLength() {
+    return common().contains(this) ? 6 : 3;
   }
 
   /** The seeds that favour this action, in their order. */
@@ -42,6 +63,9 @@ enum OperatorAction {
 
   /** The numbers of nodes to begin with, of which a world draws one. */
   List<Integer> sizes() {
+    if (this == RESTORE_UNNOTICED) {
+      return List.of(3);
+    }
     return this == CUT_METADATA || this == LOSE_METADATA
         ? List.of(1, 1, 1, 2, 3, 3, 4)
         : List.of(1, 2, 3, 3, 3, 4, 4, 5);

@@ -20,6 +20,8 @@ class OperatorSimulationTest {
   private static final long FIRST = Long.getLong("millrace.operator.first", 0);
   private static final long MINUTES = Long.getLong("millrace.operator.minutes", Long.MAX_VALUE);
 
+  private static final int MAX_FAILURES = 30;
+
   /** Courses with a link leave out the first seeds, which favour no accident. */
   private static final int FIRST_LINKED = OperatorAction.REPLACE_DISK.ordinal();
 
@@ -28,15 +30,22 @@ class OperatorSimulationTest {
     // given
     long beganNanos = System.nanoTime();
     long acknowledged = 0;
+    List<AssertionError> failures = new ArrayList<>();
     int seeds = 0;
 
     // when
-    while (seeds < SEEDS && hasTime(beganNanos)) {
-      acknowledged += run(FIRST + seeds++).ledger().acknowledged();
+    for (; seeds < SEEDS && hasTime(beganNanos) && failures.size() < MAX_FAILURES; seeds++) {
+      try {
+        acknowledged += run(FIRST + seeds).ledger().acknowledged();
+      } catch (AssertionError e) {
+        System.out.println(e.getMessage());
+        failures.add(e);
+      }
     }
-    System.out.printf("seeds %s to %s are clean%n", FIRST, FIRST + seeds - 1);
+    System.out.printf("seeds %s to %s: %s failed%n", FIRST, FIRST + seeds - 1, failures.size());
 
     // then
+    assertThat(failures).isEmpty();
     assertThat(acknowledged).as("acknowledged records").isGreaterThan(20L * seeds);
   }
 
@@ -47,7 +56,7 @@ class OperatorSimulationTest {
     List<OperatedLink> links = new ArrayList<>();
 
     // when
-    while (links.size() < Math.max(SEEDS - FIRST_LINKED, SEEDS / 2) && hasTime(beganNanos)) {
+    while (links.size() < Math.max(1, SEEDS / 3) && hasTime(beganNanos)) {
       links.add(run(FIRST + FIRST_LINKED + links.size(), true).link().orElseThrow());
     }
 

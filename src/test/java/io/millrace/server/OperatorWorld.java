@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OperatorWorld {
   static final int MAX_NODES = 5;
-  private static final int ACTIONS = 6;
+
   private static final long STEP_MS = 50;
 
   private final SimulatedTime time;
@@ -47,6 +47,8 @@ final class OperatorWorld {
   private final MetadataHistory history = new MetadataHistory(this);
   private final Ledger ledger = new Ledger(this);
   private final Claims claims = new Claims(this);
+  private final OperatedStore store = new OperatedStore(this);
+  private final Deletions deletions;
   private final SimulatedClients clients;
   private final Outages outages;
   private final Operator operator;
@@ -67,6 +69,7 @@ final class OperatorWorld {
     random = time.random();
     network = new SimulatedNetwork(time);
     transcript = new Transcript(time, bug -> fail("NoUnexpectedError: %s", bug));
+    deletions = new Deletions(this);
     clients = new SimulatedClients(this);
     outages = new Outages(this, network);
     operator = new Operator(this);
@@ -82,6 +85,9 @@ final class OperatorWorld {
     settings.put("metadata.snapshot.records", pick(List.of("10", "2000")));
     settings.put("metadata.raft.snapshot.entries", pick(List.of("20", "2000")));
     settings.put("metadata.raft.learner.timeout.ms", "5000");
+    settings.put("remote.storage.url", "/store");
+    settings.put("remote.upload.interval.ms", "1000");
+    settings.put("remote.backup.retention.ms", pick(List.of("20000", "86400000")));
     settings.put("cluster.balance.enable", pick(List.of("true", "false")));
     settings.put("topic.defaults.retention.ms", Long.toString(TimeUnit.DAYS.toMillis(100)));
   }
@@ -95,16 +101,18 @@ final class OperatorWorld {
       clients.begin();
       claims.begin();
       every(250, ledger::requireLastCopies);
+      every(5_000, () -> nodes().forEach(node -> node.removals().noteDurable()));
       pass(2_000);
       outages.begin();
-      for (int i = 0; i < ACTIONS; i++) {
+      for (int i = 0; i < favoured.courseLength(); i++) {
         link.ifPresent(OperatedLink::act);
-        operator.act(i % 3 == 1 ? favoured : pick(List.of(OperatorAction.values())));
+        operator.act(i % 3 == 1 ? favoured : pick(OperatorAction.common()));
         pass(random.nextInt(3_000));
       }
       outages.end();
       operator.remedies().restoreService();
     } finally {
+      nodes.forEach(OperatedNode::kill);
       transcript.close();
     }
   }
@@ -131,6 +139,19 @@ final class OperatorWorld {
 
   Ledger ledger() {
     return ledger;
+  }
+
+  OperatedStore store() {
+    return store;
+  }
+
+  Deletions deletions() {
+    return deletions;
+  }
+
+  /** Whether any node has ever lost files, or had them damaged or put back. */
+  boolean hadAccident() {
+    return nodes.stream().anyMatch(OperatedNode::hadAccident);
   }
 
   Claims claims() {

@@ -18,7 +18,7 @@ final class Outages {
   private final SimulatedNetwork network;
   private final Random random;
   private long calmFromMs;
-  private boolean over;
+  private boolean over = true;
 
   Outages(OperatorWorld world, SimulatedNetwork network) {
     this.world = world;
@@ -29,6 +29,7 @@ final class Outages {
   /** A third of the worlds stay calm, since some mistakes need nothing else to go wrong. */
   void begin() {
     if (random.nextInt(3) > 0) {
+      over = false;
       network.quality(random.nextInt(3), 0, 5 + random.nextInt(500));
       later(world.pick(List.of(5_000, 15_000)));
     }
@@ -56,13 +57,18 @@ final class Outages {
     }
   }
 
+  /** Whether no further outage will happen. */
+  boolean areOver() {
+    return over;
+  }
+
   /** Whether no process has stood still and no link was cut in the last seconds. */
   boolean isCalm() {
     return world.elapsedMs() > calmFromMs;
   }
 
   private void strike(OperatedNode node) {
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(9)) {
       case 0 -> kill(node);
       case 1 -> losePower(node);
       case 2 -> node.crashWithin(1 + random.nextInt(40), () -> {});
@@ -70,6 +76,7 @@ final class Outages {
       case 4 -> pause(node, 200 + random.nextInt(6_000));
       case 5 -> cut(node, world.others(node), 500 + random.nextInt(8_000));
       case 6 -> cut(node, List.of(world.pick(world.nodes())), 500 + random.nextInt(8_000));
+      case 7 -> world.store().beDown(random.nextInt(6_000));
       default ->
           node.serving()
               .ifPresent(

@@ -166,6 +166,7 @@ final class Remedies {
     } while (flaw.isPresent() && world.elapsedMs() < endMs);
     flaw.ifPresent(what -> world.fail("Heals: %s; %s", what, world.nodes()));
     world.ledger().requireLastCopies();
+    world.ledger().requireOrphansReported();
     world.pass(1);
   }
 
@@ -173,6 +174,7 @@ final class Remedies {
     return flawOfNodes()
         .or(() -> world.link().flatMap(OperatedLink::flaw))
         .or(() -> firstFlaw(this::flawOfReplicas))
+        .or(() -> firstFlaw(operator.tiering()::flaw))
         .or(() -> firstFlaw(this::flawOfService));
   }
 

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class SimulatedClients {
   private final OperatorWorld world;
   private final Random random;
   private final Map<PartitionId, Integer> bursts = new HashMap<>();
+  private final BitSet compactable = new BitSet();
   private int nextNumber;
 
   SimulatedClients(OperatorWorld world) {
@@ -88,6 +90,8 @@ final class SimulatedClients {
     TopicImage topic = process.image().topic(id.topicId()).orElseThrow();
     TopicPartition name = new TopicPartition(topic.name(), id.partition());
     int number = nextNumber();
+    world.deletions().onSent(id, number);
+    compactable.set(number, isCompacted(topic));
     RecordBatchBuilder batch = batch(id, number, isCompacted(topic));
     ProduceRequest request =
         new ProduceRequest(
@@ -105,6 +109,11 @@ final class SimulatedClients {
                     request,
                     reply -> {
                       BatchResult result = reply.results().get(0);
+                      world.check(
+                          result.error() != ErrorCode.DISK_FULL
+                              || leader.stored().inTrash().isEmpty(),
+                          "TrashCostsNoWrite: node %s has a trash, and no space for a record",
+                          leader.id());
                       if (result.error() == ErrorCode.NONE && !process.loop().hasEnded()) {
                         world.check(!world.isMirror(id), "MirrorIsTrue: %s took a write", name);
                         world
@@ -117,6 +126,11 @@ final class SimulatedClients {
                         onAcknowledged.run();
                       }
                     }));
+  }
+
+  /** The records that were sent to compacted topics. */
+  BitSet compactable() {
+    return compactable;
   }
 
   int nextNumber() {
@@ -153,6 +167,7 @@ final class SimulatedClients {
       for (OperatedNode leader : leaders(id)) {
         NodeProcess process = leader.serving().orElseThrow();
         int epoch = process.image().partition(id).orElseThrow().leaderEpoch();
+        long deletedBefore = world.deletions().confirmedStart(id);
         // Beyond the end, so that only a serving leader answers so, and nobody reads for it.
         fetch(process, id, Long.MAX_VALUE - 1, epoch)
             .onSuccess(
@@ -167,7 +182,13 @@ final class SimulatedClients {
                       && result.error() == ErrorCode.OFFSET_OUT_OF_RANGE
                       && !process.loop().hasEnded()) {
                     world.claims().onServed(id);
-                    world.ledger().onServed(leader, id, epoch);
+                    world.ledger().onServed(leader, id, epoch, result.logStartOffset());
+                    world.check(
+                        result.logStartOffset() >= deletedBefore,
+                        "DeletedStaysDeleted: %s starts at %s again, not %s",
+                        world.name(id),
+                        result.logStartOffset(),
+                        deletedBefore);
                   }
                 });
       }
@@ -213,7 +234,7 @@ final class SimulatedClients {
       return "by one leader";
     }
     Future<String> read =
-        fetch(leaders.get(0).serving().orElseThrow(), id, offset, -1)
+        fetch(leaders.get(0).serving().orElseThrow(), id, offset, -1, 1)
             .map(
                 result -> {
                   result.slice().ifPresent(slice -> collect(slice, served));

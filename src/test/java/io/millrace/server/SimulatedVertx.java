@@ -6,6 +6,7 @@ import io.millrace.partition.SimulatedTime;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.Timer;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -16,6 +17,7 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.MessageProducer;
 import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.FutureInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -152,6 +154,7 @@ final class SimulatedVertx {
       case "setTimer" -> timer((long) arguments[0], 0, last(arguments));
       case "setPeriodic" ->
           timer((long) arguments[0], (long) arguments[arguments.length - 2], last(arguments));
+      case "timer" -> timerFuture((long) arguments[0]);
       case "cancelTimer" -> timers.remove((Long) arguments[0]);
       case "executeBlocking" -> blocking((Callable<?>) arguments[0]);
       default -> only("close", method, Future.succeededFuture());
@@ -166,6 +169,15 @@ final class SimulatedVertx {
     timers.add(id);
     after(delayMs, () -> fire(id, periodMs, handler));
     return id;
+  }
+
+  private Object timerFuture(long delayMs) {
+    Promise<Void> over = Promise.promise();
+    after(delayMs, over::complete);
+    return Proxy.newProxyInstance(
+        Timer.class.getClassLoader(),
+        new Class<?>[] {Timer.class, FutureInternal.class},
+        (proxy, method, arguments) -> method.invoke(over.future(), arguments));
   }
 
   private void fire(long id, long periodMs, Handler<Long> handler) {

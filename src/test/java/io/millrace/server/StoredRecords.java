@@ -21,11 +21,19 @@ final class StoredRecords {
   /** The timestamp of record 0, a month before the simulation's present. */
   static final long FIRST_TIMESTAMP_MS = 1_700_000_000_000L - TimeUnit.DAYS.toMillis(30);
 
+  private static final Path TRASH = OperatedNode.DATA.resolve("trash");
   private static final int MAX_RECORDS = 1 << 20;
 
   private final Map<Path, BitSet> intactByFolder = new HashMap<>();
   private final Map<Path, BitSet> presentByFolder = new HashMap<>();
   private final BitSet anywhere = new BitSet();
+
+  private final BitSet inTrash = new BitSet();
+  private final BitSet inLogs = new BitSet();
+  private final Map<Integer, Place> places = new HashMap<>();
+
+  /** The place of a record in a log. */
+  record Place(Path folder, long offset) {}
 
   StoredRecords(SimulatedDisk disk) {
     for (Path file : disk.files(OperatedNode.DATA)) {
@@ -47,7 +55,8 @@ final class StoredRecords {
   /** Whether an operation can change the records on its disk. */
   static boolean areChangedBy(DiskOperation operation) {
     return switch (operation.kind()) {
-      case WRITE, TRUNCATE, DELETE -> isSegment(operation.path());
+      case WRITE, TRUNCATE -> isSegment(operation.path());
+      case DELETE -> isSegment(operation.path()) || operation.path().startsWith(TRASH);
       case RENAME -> !operation.path().toString().contains("checkpoints");
       default -> false;
     };
@@ -79,13 +88,19 @@ final class StoredRecords {
   private void read(Path folder, ByteBuffer segment) {
     BitSet intact = intactByFolder.computeIfAbsent(folder, none -> new BitSet());
     BitSet present = presentByFolder.computeIfAbsent(folder, none -> new BitSet());
+    BitSet shelf = folder.startsWith(TRASH) ? inTrash : anywhere;
+    boolean isLog = folder.getParent().equals(OperatedNode.DATA);
     for (int at : batches(segment)) {
       int number = number(segment, at);
       if (number >= 0) {
         present.set(number);
         if (BatchHeader.crcMatches(segment, at)) {
           intact.set(number);
-          anywhere.set(number);
+          shelf.set(number);
+          if (isLog) {
+            inLogs.set(number);
+            places.put(number, new Place(folder, BatchHeader.baseOffset(segment, at)));
+          }
         }
       }
     }
@@ -101,9 +116,34 @@ final class StoredRecords {
     return in(presentByFolder, partition);
   }
 
-  /** The intact records in any folder, including those that were set aside. */
+  /** The intact records outside the trash, including those that were set aside. */
   BitSet anywhere() {
     return (BitSet) anywhere.clone();
+  }
+
+  BitSet inTrash() {
+    return (BitSet) inTrash.clone();
+  }
+
+  /** All intact records of the disk. */
+  BitSet withTrash() {
+    BitSet all = anywhere();
+    all.or(inTrash);
+    return all;
+  }
+
+  /** The intact records in the partitions' own folders. */
+  BitSet inLogs() {
+    return (BitSet) inLogs.clone();
+  }
+
+  Place placeInLog(int number) {
+    return places.get(number);
+  }
+
+  /** The intact records of a folder. */
+  BitSet intact(Path folder) {
+    return (BitSet) intactByFolder.getOrDefault(folder, new BitSet()).clone();
   }
 
   private static BitSet in(Map<Path, BitSet> folders, TopicPartition partition) {

@@ -67,7 +67,7 @@ final class Transcript extends TurboFilter implements AutoCloseable {
   @Override
   public FilterReply decide(
       Marker marker, Logger logger, Level level, String format, Object[] values, Throwable cause) {
-    if (Thread.currentThread() != thread) {
+    if (SimulatedThreads.driver() != thread) {
       return FilterReply.NEUTRAL;
     }
     if (format != null
