@@ -87,6 +87,8 @@ public record Problem(
         "a retention default differs between nodes", "retention defaults differ between nodes"),
     STRAY_FOLDERS("a node has set records aside", "nodes have set records aside"),
     SWEEP_FAILS("the object store is not swept", "nodes cannot sweep the object store"),
+    UNCONFIRMED_RECORDS(
+        "a node has cut records off after a crash", "nodes have cut records off after a crash"),
     UNNAMED_FOLDERS("the object store has unnamed folders", "nodes find unnamed folders"),
     NO_BACKUP("there is no backup", "nodes find no backup"),
     NODE_UNKNOWN("a node was not examined", "nodes were not examined"),
@@ -138,6 +140,7 @@ public record Problem(
               || this == NO_WORKERS
               || this == GROUP_MISSED_RECORDS
               || this == UNNAMED_FOLDERS
+              || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
               || this == DRAINING
               || this == MOVING

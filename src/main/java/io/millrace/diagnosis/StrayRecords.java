@@ -9,6 +9,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.image.ClusterImage;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +35,11 @@ public final class StrayRecords implements ProblemSource {
 
   @Override
   public List<Problem> problems(ClusterImage image) throws IOException {
-    List<StrayDirectory> strays = listing.list();
+    List<StrayDirectory> strays =
+        listing.list().stream()
+            .sorted(
+                Comparator.comparing(stray -> stray.reason() == StrayDirectory.Reason.UNCONFIRMED))
+            .toList();
     if (strays.isEmpty()) {
       return List.of();
     }
@@ -43,7 +48,9 @@ public final class StrayRecords implements ProblemSource {
     shown.forEach(stray -> subjects.add("topic " + stray.name().topic()));
     return List.of(
         new Problem(
-            Kind.STRAY_FOLDERS,
+            strays.get(0).reason() == StrayDirectory.Reason.UNCONFIRMED
+                ? Kind.UNCONFIRMED_RECORDS
+                : Kind.STRAY_FOLDERS,
             List.copyOf(subjects),
             Problem.SINCE_SEEN,
             "Node %s has set %s of records aside, in %s."
@@ -61,7 +68,7 @@ public final class StrayRecords implements ProblemSource {
                 .map(stray -> new Evidence(stray.name().toString(), stray.path()))
                 .toList(),
             "They may be the only copy. 'millrace log export' prints them. If they are not needed,"
-                + " delete their folders in stray/, also while the node runs; nothing else does.",
+                + " delete their folders in stray/, also while the node runs.",
             "millrace log export " + shown.get(0).path(),
             List.of(Resource.CLUSTER)));
   }
@@ -72,8 +79,10 @@ public final class StrayRecords implements ProblemSource {
           "The metadata neither assigns a partition to the node nor says that it was deleted or"
               + " moved, so it may be an older copy; with the right metadata the partition returns.";
       case CUT ->
-          "An unclean election, a power loss or an accepted loss has cut records off a log, or"
-              + " the leader lacked them after this node had crashed. They may have been acknowledged.";
+          "An unclean election, a power loss or an accepted loss has cut records off a log.";
+      case UNCONFIRMED ->
+          "The leader lacked the node's last records after it had crashed. They may have been"
+              + " acknowledged if another node has lost data too, as by an older copy of its disk.";
       case REPLACED ->
           "A replica was copied again from a leader that may lack some of its records.";
     };

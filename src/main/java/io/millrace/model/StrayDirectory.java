@@ -13,6 +13,11 @@ public record StrayDirectory(TopicPartition name, String path, Reason reason, lo
     /** An unclean election, a power loss or an accepted loss has cut the records off their log. */
     CUT,
     /** The replica was copied again from its leader, and may lack records of this earlier copy. */
-    REPLACED
+    REPLACED,
+    /**
+     * The leader lacked the records after this node had crashed. An ordinary crash can cause that,
+     * so these alone are limited in number, and go with their topic.
+     */
+    UNCONFIRMED
   }
 }

@@ -17,6 +17,21 @@ final class StrayRecordsTest {
   private final StrayRecords rule = new StrayRecords(new NodeId(2), () -> strays);
 
   @Test
+  void shouldOnlyNoteTheTailThatAnOrdinaryCrashLeaves() throws IOException {
+    // given
+    TopicPartition name = new TopicPartition(new TopicName("orders"), 0);
+    strays.add(new StrayDirectory(name, "/a", StrayDirectory.Reason.UNCONFIRMED, 10));
+    Problem alone = rule.problems(ClusterImage.empty()).get(0);
+
+    // when
+    strays.add(new StrayDirectory(name, "/b", StrayDirectory.Reason.CUT, 10));
+
+    // then
+    assertThat(alone.kind().level()).isEqualTo("note");
+    assertThat(rule.problems(ClusterImage.empty()).get(0).kind().level()).isEqualTo("warn");
+  }
+
+  @Test
   void shouldReportStrayRecordsOnlyWhileThereAreSome() throws IOException {
     // given
     List<Problem> before = rule.problems(ClusterImage.empty());

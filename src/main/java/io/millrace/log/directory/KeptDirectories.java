@@ -13,6 +13,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The records that a data directory keeps beside its partitions. Only an operator deletes those in
- * {@code stray/}. Those in {@code repair/} are the former files of replicas that are being copied
- * again, and go once the replica is whole.
+ * {@code stray/}, except {@link Reason#UNCONFIRMED} ones. Those in {@code repair/} are the former
+ * files of replicas that are being copied again, and go once the replica is whole.
  *
  * <pre>
  * stray/&lt;topicId&gt;-&lt;partition&gt;.&lt;number&gt;.&lt;reason&gt;/
@@ -46,7 +47,7 @@ public final class KeptDirectories {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(KeptDirectories.class);
   private static final Pattern NAME =
-      Pattern.compile("(.+)\\.([0-9]{1,9})\\.(unknown|cut|replaced)");
+      Pattern.compile("(.+)\\.([0-9]{1,9})\\.(unknown|cut|replaced|unconfirmed)");
 
   /**
    * One kept directory.
@@ -167,6 +168,20 @@ public final class KeptDirectories {
     return repairs.getOrDefault(id, List.of());
   }
 
+  /** The {@link Reason#UNCONFIRMED} tails of a partition, the largest first. */
+  public List<Kept> unconfirmed(PartitionId id) throws IOException {
+    Map<Kept, Long> sizes = new LinkedHashMap<>();
+    for (Kept kept : strays.getOrDefault(id, List.of())) {
+      if (kept.reason() == Reason.UNCONFIRMED && disk.exists(kept.holder())) {
+        sizes.put(kept, kept.path().isPresent() ? sizeOfSegments(kept.path().get()) : 0);
+      }
+    }
+    return sizes.entrySet().stream()
+        .sorted(Map.Entry.<Kept, Long>comparingByValue().reversed())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /** The newest directory of this partition that waits in {@code stray/} for the metadata. */
   public Optional<Kept> waiting(PartitionId id) throws IOException {
     List<Kept> waiting = new ArrayList<>();
@@ -199,9 +214,13 @@ public final class KeptDirectories {
 
   /** Creates a directory for segments that are cut off a log. */
   public synchronized Path createForCut(
-      String shelf, PartitionId id, TopicPartition name, PartitionCheckpoint checkpoint)
+      String shelf,
+      PartitionId id,
+      TopicPartition name,
+      Reason reason,
+      PartitionCheckpoint checkpoint)
       throws IOException {
-    Reason reason = shelf.equals(STRAY) ? Reason.CUT : Reason.REPLACED;
+
     Path holder = createHolder(shelf, id, reason, Optional.of(checkpoint), false);
     Path path = holder.resolve(name.toString());
     partitions.createAt(id, path);
@@ -266,6 +285,11 @@ public final class KeptDirectories {
     kept.checkpoint().ifPresent(known -> checkpoints.put(kept.id(), known));
     checkpoints.store();
     partitions.moveIn(kept.id(), name, kept.path().orElseThrow());
+    deleteStray(kept);
+  }
+
+  /** Deletes what is left of a directory in {@code stray/}. */
+  public synchronized void deleteStray(Kept kept) throws IOException {
     strays.computeIfPresent(
         kept.id(), (id, all) -> all.stream().filter(other -> !other.equals(kept)).toList());
     disk.delete(kept.holder());

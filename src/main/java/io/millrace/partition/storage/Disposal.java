@@ -47,6 +47,9 @@ import org.slf4j.LoggerFactory;
 final class Disposal {
   private static final Logger LOG = LoggerFactory.getLogger(Disposal.class);
 
+  /** A partition keeps its newest unconfirmed tail in stray/, and the largest so many before it. */
+  private static final int EARLIER_UNCONFIRMED = 4;
+
   private final DataDirectory directory;
   private final Disk disk;
   private final KeptDirectories kept;
@@ -107,6 +110,9 @@ final class Disposal {
     if (fate == Fate.TRASH) {
       report(records, trash.keep(originOf(records, departure, known), departure.pieces()));
       return;
+    }
+    if (reason == Cut.UNCONFIRMED) {
+      removeUnconfirmed(place.id(), EARLIER_UNCONFIRMED);
     }
     Path path = createForCut(fate, records, known);
     for (Piece piece : departure.pieces()) {
@@ -178,11 +184,13 @@ final class Disposal {
   private Path createForCut(Fate shelf, Records records, PartitionCheckpoint known)
       throws IOException {
     long from = records.fromOffset();
+    Reason inStray = records.reason() == Cut.UNCONFIRMED ? Reason.UNCONFIRMED : Reason.CUT;
     Path path =
         kept.createForCut(
             shelf == Fate.STRAY ? KeptDirectories.STRAY : KeptDirectories.REPAIR,
             records.id(),
             records.name(),
+            shelf == Fate.STRAY ? inStray : Reason.REPLACED,
             new PartitionCheckpoint(known.recoveryPoint(), known.highWatermark(), from));
     LOG.warn(
         "keeping the records of {} from offset {} on in {}: they may have been acknowledged;"
@@ -229,6 +237,9 @@ final class Disposal {
       report(content.records(), isInTrash);
     }
     removeRepairs(id);
+    if (reason == Folder.TOPIC_DELETED) {
+      removeUnconfirmed(id, 0);
+    }
   }
 
   /**
@@ -251,22 +262,33 @@ final class Disposal {
   /** Removes the former files of a replica, which it no longer needs. */
   void removeRepairs(PartitionId id) throws IOException {
     for (Kept former : kept.repairsOf(id)) {
-      Path path = former.path().orElse(null);
-      if (path != null) {
-        TopicPartition name =
-            PartitionDirectory.parseName(path.getFileName().toString()).orElseThrow();
-        Content content =
-            read(
-                new PartitionDirectory(id, name, path),
-                Folder.REPLACED,
-                former.checkpoint().orElse(PartitionCheckpoint.NONE),
-                former.isTorn());
-        report(
-            content.records(),
-            isWanted(content) && trash.keep(content.origin(), path, content.segmentSizes()));
-      }
+      offerToTrash(former, Folder.REPLACED);
     }
     kept.deleteRepairs(id);
+  }
+
+  private void removeUnconfirmed(PartitionId id, int staying) throws IOException {
+    for (Kept tail : kept.unconfirmed(id).stream().skip(staying).toList()) {
+      offerToTrash(tail, Cut.UNCONFIRMED);
+      kept.deleteStray(tail);
+    }
+  }
+
+  private void offerToTrash(Kept former, Removal reason) throws IOException {
+    Path path = former.path().orElse(null);
+    if (path != null) {
+      TopicPartition name =
+          PartitionDirectory.parseName(path.getFileName().toString()).orElseThrow();
+      Content content =
+          read(
+              new PartitionDirectory(former.id(), name, path),
+              reason,
+              former.checkpoint().orElse(PartitionCheckpoint.NONE),
+              former.isTorn());
+      report(
+          content.records(),
+          isWanted(content) && trash.keep(content.origin(), path, content.segmentSizes()));
+    }
   }
 
   private boolean isWanted(Content content) {
@@ -288,7 +310,7 @@ final class Disposal {
 
   /** A directory that cannot be read is described by its checkpoint, so that it can still go. */
   private Content read(
-      PartitionDirectory place, Folder reason, PartitionCheckpoint known, boolean isTorn) {
+      PartitionDirectory place, Removal reason, PartitionCheckpoint known, boolean isTorn) {
     Map<Long, Long> sizes = Map.of();
     long end = Math.max(known.logStartOffset(), known.recoveryPoint());
     int lastEpoch = -1;

@@ -260,6 +260,27 @@ final class TrashTest {
   }
 
   @Test
+  void shouldKeepTheNewestAndTheLargestUnconfirmedTailsUntilTheirTopicIsDeleted()
+      throws IOException {
+    // given
+    for (int records : List.of(9, 2, 3, 4, 5, 1)) {
+      append(node.log(ID), records, EPOCH);
+      node.kill();
+      node.start(ALONE);
+      cut(35);
+    }
+    assertThat(node.strays()).hasSize(5);
+    assertThat(exported()).isEqualTo(offsets(35, 37));
+
+    // when
+    node.remove(DELETED);
+
+    // then
+    assertThat(node.files(STRAY)).isEmpty();
+    assertThat(trash().entries()).hasSize(7);
+  }
+
+  @Test
   void shouldKeepTheRecordsBehindATornWrite() throws IOException {
     // given
     append(node.log(ID), 4, EPOCH);
