@@ -13,6 +13,7 @@ import io.millrace.bus.report.ProblemReport;
 import io.millrace.bus.report.ProblemReport.Entry;
 import io.millrace.bus.report.Reports;
 import io.millrace.diagnosis.ClusterEvent;
+import io.millrace.diagnosis.ClusterNotes;
 import io.millrace.diagnosis.LapsedLease;
 import io.millrace.diagnosis.Omissions;
 import io.millrace.diagnosis.Problem.Evidence;
@@ -163,9 +164,22 @@ public final class ProblemAdmin {
         services.lease().lapsedMs() > 0
             ? Future.succeededFuture()
             : new ProblemSubject(about).require(services, access);
-    return exists
-        .compose(known -> ProblemReport.ask(services.reports(), about))
-        .map(reports -> diagnosis(about, reports));
+    return exists.compose(known -> examine(about));
+  }
+
+  private Future<Diagnosis> examine(String about) {
+    Future<Reports<ProblemReport>> reports = ProblemReport.ask(services.reports(), about);
+    return notes(about).compose(notes -> reports.map(all -> diagnosis(about, all, notes)));
+  }
+
+  private Future<List<Entry>> notes(String about) {
+    return MaintenanceAdmin.pending(services)
+        .map(
+            moves ->
+                ClusterNotes.about(about, services.image(), moves).stream()
+                    .filter(note -> NamedResources.areVisible(note.resources(), access))
+                    .map(note -> Entry.of(note.since(services.time().wallClockMs())))
+                    .toList());
   }
 
   /** Adds the topic's removed records to its problems, and also knows a deleted topic. */
@@ -173,9 +187,7 @@ public final class ProblemAdmin {
     access.require(DESCRIBE, TOPIC, name);
     String about = "topic " + new TopicName(name);
     Future<Reports<JournalReport>> journals = JournalReport.ask(services.reports(), name);
-    return ProblemReport.ask(services.reports(), about)
-        .map(reports -> diagnosis(about, reports))
-        .compose(found -> journals.map(all -> withRemovals(name, found, all)));
+    return examine(about).compose(found -> journals.map(all -> withRemovals(name, found, all)));
   }
 
   private Diagnosis withRemovals(String topic, Diagnosis found, Reports<JournalReport> journals) {
@@ -190,7 +202,7 @@ public final class ProblemAdmin {
     return new Diagnosis(found.sentence(), List.of(answer), found.missing());
   }
 
-  private Diagnosis diagnosis(String about, Reports<ProblemReport> reports) {
+  private Diagnosis diagnosis(String about, Reports<ProblemReport> reports, List<Entry> notes) {
     Optional<Entry> lapse = lapse(reports);
     List<Entry> problems = reported(reports);
     if (lapse.isPresent()) {
@@ -199,6 +211,7 @@ public final class ProblemAdmin {
       problems.add(lapse.get());
     } else {
       problems.addAll(silentNodes(about, reports));
+      problems.addAll(notes);
     }
     problems.sort(Comparator.comparing(Entry::kind).thenComparing(Entry::sinceMs));
     boolean isCut =
