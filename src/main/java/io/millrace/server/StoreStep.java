@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The start step of the object store, which it does not touch: a start never waits for it. */
+/** The start step of the object store, which it does not touch. */
 final class StoreStep implements StartStep {
   /** Each page reads its folders anew. */
   private static final int DIRECTORY_PAGE_SIZE = 10_000;
