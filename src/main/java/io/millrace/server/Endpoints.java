@@ -185,7 +185,11 @@ final class Endpoints {
         own.reports(),
         sourceAcls,
         restores.clientOf(
-            loops.vertx().getOrCreateContext(), own.metadata(), own.partitions(), own.groups()),
+            loops.vertx().getOrCreateContext(),
+            own.metadata(),
+            own.partitions(),
+            own.groups(),
+            own.reports()),
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,

@@ -175,17 +175,13 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   private NodeRestores restores() {
-    Executor daemon =
-        restore -> {
-          Thread thread = new Thread(restore, "restore");
-          thread.setDaemon(true);
-          thread.start();
-        };
+    Executor daemon = restore -> RestoreStep.thread(restore).start();
     return new NodeRestores(settings, () -> store.store().uploads(), daemon, TimeSource.SYSTEM);
   }
 
   private List<StartStep> steps(JoinStep joining, ShardsStep shards, BusLimits limits) {
     Supplier<NodeEnvironment> node = () -> environment(settings, shards, limits);
+    RestoreStep restores = new RestoreStep(loops, data, this::image);
     return List.of(
         data,
         journal,
@@ -201,7 +197,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         CoordinatorStep.ofShares(loops, node, memory),
         CoordinatorStep.ofSchemas(loops, node, schemas, memory),
         access,
-        new NodeReportStep(loops, metadataLog, () -> reports(shards)),
+        restores,
+        new NodeReportStep(loops, metadataLog, () -> reports(shards, restores)),
         links,
         backup,
         tcp,
@@ -318,7 +315,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   /** This node's reports on itself. */
-  private Map<String, NodeReportVerticle.Source> reports(ShardsStep shards) {
+  private Map<String, NodeReportVerticle.Source> reports(ShardsStep shards, RestoreStep restores) {
     EventLoopClients.Clients own = clients.current();
     NodeLoad load =
         new NodeLoad(
@@ -355,6 +352,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     diagnosis.measure(loops.metrics(), replication().lease());
     Map<String, NodeReportVerticle.Source> reports = new HashMap<>(load.reports());
     reports.putAll(diagnosis.reports());
+    reports.putAll(restores.reports());
     reports.put(
         JournalReport.NAME,
         topic -> loops.vertx().executeBlocking(() -> journal.report(topic), false));

@@ -1,5 +1,5 @@
 // The settings of a topic, changed after showing what that deletes; emptying and deleting it.
-import {html, useRef, useState, useAnswer, useSubmit, Confirm, Dialog, Failed, Text, say} from './ui.js';
+import {html, useRef, useState, useAnswer, useSubmit, Confirm, Dialog, Failed, OnDemand, Text, say} from './ui.js';
 import {request} from './api.js';
 import {bytes, duration, milliseconds, plural, short} from './format.js';
 
@@ -14,6 +14,7 @@ export function Settings({topic, groups, again}) {
   const [change, setChange] = useState(null);
   const [remove, setRemove] = useState(null);
   const [replicate, setReplicate] = useState(false);
+  const [restore, setRestore] = useState(false);
   if (!answer) return html`<${Failed} error=${error} />`;
   const settings = answer.settings.filter((s) => topic.settings[s.name]).map((s) => ({...s, value: topic.settings[s.name].value, isDefault: topic.settings[s.name].default}));
   const areas = [...new Set([...AREAS, ...settings.map((s) => s.area)])].filter((area) => settings.some((s) => s.area === area));
@@ -22,9 +23,11 @@ export function Settings({topic, groups, again}) {
       <button class="quiet" aria-label="Change ${s.name}" onClick=${() => setChange(s)}>Change…</button></div>`)}</section>`)}
       <section><h2>Records and topic</h2>
         <div class="setting act"><p>Keeps ${plural(topic.replicationFactor, 'replica')} of each partition.</p><button onClick=${() => setReplicate(true)}>Change the replication factor…</button></div>
+        <div class="setting act"><p>Copies its deleted and its present records into a new topic.</p><button onClick=${() => setRestore(true)}>Restore deleted records…</button></div>
         ${!topic.mirror && html`<div class="setting act"><p>Deletes all records. The topic, its settings and its groups stay.</p><button onClick=${() => setRemove('records')}>Empty the topic…</button></div>`}
         <div class="setting act"><p>Deletes the topic with its records.</p><button onClick=${() => setRemove('topic')}>Delete the topic…</button></div></section></div>
     ${remove && html`<${Remove} topic=${topic} groups=${groups} what=${remove} close=${() => setRemove(null)} />`}
+    ${restore && html`<${OnDemand} file="restore" topic=${topic.name} close=${() => setRestore(false)} />`}
     ${replicate && html`<${Replicate} topic=${topic} close=${() => { setReplicate(false); again(); }} />`}
     ${change && html`<${Change} topic=${topic} setting=${change} close=${() => { setChange(null); again(); }} />`}`;
 }

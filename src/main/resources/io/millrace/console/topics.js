@@ -1,5 +1,5 @@
 // All topics: the server finds and sorts them.
-import {html, useEffect, useState, useSteady, Awaited, Failed, Missing, Table, TopicLink, Warn} from './ui.js';
+import {html, useEffect, useState, useSteady, Awaited, Failed, Missing, OnDemand, Table, TopicLink, Warn} from './ui.js';
 import {kept, useTopics} from './answers.js';
 import {CreateTopic} from './create.js';
 import {bytes, count, plural, short} from './format.js';
@@ -19,12 +19,13 @@ export default function Topics({query}) {
   const [internal, setInternal] = useState(false);
   const [limit, setLimit] = useState(100);
   const [create, setCreate] = useState(false);
+  const [restore, setRestore] = useState(false);
   const {answer, error, stale} = useTopics({search, sort, limit, internal}, 5000);
   useEffect(() => { history.replaceState(null, '', `#/topics${search && `?search=${encodeURIComponent(search)}`}`); }, [search]);
   const rows = useSteady(stale ? undefined : answer?.topics, `${sort} ${search} ${internal}`) || answer?.topics;
   if (!answer && !error) return html`<${Awaited} title="Topics" />`;
   return html`
-    <div class="title"><h1 tabindex="-1">Topics</h1><button class="main" onClick=${() => setCreate(true)}>Create a topic</button></div>
+    <div class="title"><h1 tabindex="-1">Topics</h1><p class="actions"><button onClick=${() => setRestore(true)}>Restore a topic…</button><button class="main" onClick=${() => setCreate(true)}>Create a topic</button></p></div>
     <div class="bar"><label class="grow"><span>Names with</span><input type="search" value=${search} placeholder="airport FRA" onInput=${(e) => { setSearch(e.target.value); setLimit(100); }} /></label>
       <label class="check"><input type="checkbox" checked=${internal} onChange=${(e) => setInternal(e.target.checked)} />Internal ones too</label>
       <span class="found" role="status">${answer ? plural(answer.count, 'topic') : ' '}</span></div>
@@ -32,5 +33,6 @@ export default function Topics({query}) {
     ${answer?.count === 0 ? html`<p class="empty">${search ? html`No topic has “${search}” in its name. <button onClick=${() => setSearch('')}>Show all</button>` : html`There is no topic yet. One can also be made with <code>millrace topic create NAME</code>.`}</p>` : answer && html`
     <${Table} rows=${rows} columns=${COLUMNS} sort=${sort} set=${(value) => { setSort(value); setLimit(100); }} />
     ${answer.count > answer.topics.length && html`<p class="more">${answer.topics.length} of ${count(answer.count)} shown. <button onClick=${() => setLimit(limit + 200)}>Show 200 more</button></p>`}`}
+    ${restore && html`<${OnDemand} file="restore" close=${() => setRestore(false)} />`}
     ${create && html`<${CreateTopic} close=${() => setCreate(false)} />`}`;
 }

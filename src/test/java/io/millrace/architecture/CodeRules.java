@@ -170,6 +170,7 @@ final class CodeRules {
           "cluster.NodeAddressFile",
           "log.directory.LocalMachine",
           "log.directory.ReserveFile",
+          "log.directory.RestoredCopies",
           "log.directory.RunningMarker",
           "log.segment.AbortedFile",
           "log.segment.CheckedFile",

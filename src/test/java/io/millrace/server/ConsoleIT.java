@@ -65,6 +65,8 @@ class ConsoleIT {
             data,
             "console.trace.url",
             "https://traces.example.org/trace/{traceId}",
+            "log.trash.min.free.percent",
+            "0",
             "remote.upload.interval.ms",
             "200");
     broker.post("/v1/topics/flights", "{\"partitions\":2}");
@@ -104,6 +106,33 @@ class ConsoleIT {
       page.press("Tab");
     }
     throw new AssertionError("Tab does not lead to " + selector);
+  }
+
+  @Test
+  void shouldRestoreADeletedTopicAndThenItsDeletedRecords() throws Exception {
+    // given
+    broker.post("/v1/topics/baggage", "{\"partitions\":1}");
+    broker.post("/v1/topics/baggage/records", "[{\"value\":\"a suitcase\"}]");
+    broker.send("DELETE", "/v1/topics/baggage", "");
+    Await.until(() -> broker.get("/v1/trash?topic=baggage").getJsonArray("entries").getValue(0));
+
+    // when
+    console.visit("#/topics");
+    console.click("Restore a topic…");
+    console.click("baggage");
+    console.assertUsable("restore");
+    console.click("Restore");
+    page.awaitText("baggage is restored from the trash");
+    console.assertUsable("restored");
+    broker.send("DELETE", "/v1/topics/baggage/records", "");
+    console.visit("#/topics/baggage/settings");
+    console.click("Restore deleted records…");
+    console.click("Restore");
+
+    // then
+    page.awaitText("ACLs allow reading 'baggage-restored' to: User:admin");
+    console.visit("#/topics/baggage-restored/records?from=earliest");
+    page.awaitText("a suitcase");
   }
 
   @Test

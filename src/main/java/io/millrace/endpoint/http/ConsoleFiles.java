@@ -54,6 +54,7 @@ final class ConsoleFiles {
           "quotas.js",
           "records.js",
           "repair.js",
+          "restore.js",
           "schemas.js",
           "search.js",
           "settings.js",

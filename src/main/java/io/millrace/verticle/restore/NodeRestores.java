@@ -1,5 +1,6 @@
 package io.millrace.verticle.restore;
 
+import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
@@ -8,7 +9,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.RestoreReport;
 import io.millrace.model.RestoreRequest;
-import io.millrace.model.RestoreSource;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicRestoreReport;
@@ -17,6 +17,7 @@ import io.millrace.tier.ObjectStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,8 +58,13 @@ public final class NodeRestores {
 
   /** The client for a context, which the given clients belong to. */
   public RestoreClient clientOf(
-      Context context, MetadataClient metadata, PartitionClient partitions, GroupClient groups) {
+      Context context,
+      MetadataClient metadata,
+      PartitionClient partitions,
+      GroupClient groups,
+      BusNodeReportClient reports) {
     BlockingCalls calls = new BlockingCalls(context, metadata, partitions, groups, time);
+    NodeCalls nodes = new NodeCalls(context, calls, reports, partitions, time);
     return new RestoreClient() {
       @Override
       public Future<RestoreReport> restoreCluster(boolean isReadOnly) {
@@ -70,13 +76,13 @@ public final class NodeRestores {
 
       @Override
       public Future<TopicRestoreReport> restoreTopic(RestoreRequest request) {
-        if (request.source() == RestoreSource.TRASH) {
-          throw new StreamException(ErrorCode.NOT_FOUND, "this node has no trash");
-        }
+        TrashRestore trash = new TrashRestore(calls, nodes, request, new SecureRandom());
         return start(
             context,
             calls,
-            restore -> TopicRestoreReport.ofStore(fromStore(restore, calls, request)));
+            restore ->
+                SourceChoice.restore(
+                    request, calls.image(), trash, () -> fromStore(restore, calls, request)));
       }
     };
   }
