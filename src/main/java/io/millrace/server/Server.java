@@ -5,6 +5,7 @@ import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.LinkReport;
+import io.millrace.bus.report.MoveReport;
 import io.millrace.bus.report.StartReport;
 import io.millrace.bus.report.StoreReport;
 import io.millrace.bus.report.TrashReport;
@@ -357,6 +358,12 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         JournalReport.NAME,
         topic -> loops.vertx().executeBlocking(() -> journal.report(topic), false));
     reports.put(LinkReport.NAME, links::report);
+    reports.put(
+        MoveReport.NAME,
+        any ->
+            loops
+                .vertx()
+                .executeBlocking(() -> MoveReport.of(replication().moves()).toJson(), false));
     reports.put(
         TrashReport.NAME,
         new NodeTrash(loops.vertx(), metadataLog.self(), data.directory(), this::image));
