@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controlled shutdown of a node in a cluster: before any other part stops, the node hands its
- * leaderships over to other nodes. It does nothing at the start.
+ * The step within which a node of a cluster leads. It is unfenced only once its ports are open, and
+ * hands its leaderships over to other nodes before any other part stops.
  */
 final class LeadershipTransferStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransferStep.class);
@@ -30,7 +30,9 @@ final class LeadershipTransferStep implements StartStep {
   }
 
   @Override
-  public void start() {}
+  public void start() throws Exception {
+metadata.lead();
+}
 
   @Override
   public void stop() throws Exception {

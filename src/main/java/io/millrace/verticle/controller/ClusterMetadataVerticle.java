@@ -1,5 +1,6 @@
 package io.millrace.verticle.controller;
 
+import java.util.Objects;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ImagePublisher;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * shards check.
  *
  * <p>Its deployment completes when the node has registered, its shards have opened all its
- * partitions, and the controller has unfenced it.
+ * partitions, and the controller has unfenced it, unless that is {@link #holdLeadership held back}.
  */
 public final class ClusterMetadataVerticle extends VerticleBase {
   private static final int TICK_MS = 100;
@@ -54,6 +55,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private volatile @Nullable BrokerLifecycle lifecycle;
   private volatile @Nullable IsrProposals proposals;
   private long maintenanceDueNanos;
+private volatile boolean holdsLeadership;
 
   public ClusterMetadataVerticle(MetadataEnvironment environment, ClusterEnvironment cluster) {
     this.environment = environment;
@@ -109,7 +111,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
                 environment.memory(),
                 environment.ignoresCase()),
             state -> onCommitted(state.cluster(), publications),
-            environment.onFailure());
+            this::onLogFailed);
     BrokerSupervisor supervisor = createSupervisor(driver);
     brokerSupervisor = supervisor;
     driver.setLeadershipListener(leadership(driver, supervisor));
@@ -133,8 +135,27 @@ public final class ClusterMetadataVerticle extends VerticleBase {
     timers.add(vertx.setPeriodic(TICK_MS, id -> tick(driver, supervisor)));
     timers.add(vertx.setPeriodic(1, heartbeatMs(), id -> broker.onHeartbeatDue()));
     driver.start();
-    return broker.active();
-  }
+    return holdsLeadership ? broker.hold() : broker.active();
+}
+
+/** Keeps the node fenced until {@link #lead}; call this before the deployment. */
+public void holdLeadership() {
+holdsLeadership = true;
+}
+
+/** Lets the deployed node lead; callable on any thread. Completes when it is unfenced. */
+public Future<Void> lead() {
+Promise<Void> done = Promise.promise();
+context.runOnContext(now -> Objects.requireNonNull(lifecycle).release().onComplete(done));
+return done.future();
+}
+
+private void onLogFailed(Throwable cause) {
+BrokerLifecycle broker = lifecycle;
+if (broker == null || !broker.failStart(cause)) {
+environment.onFailure().accept(cause);
+}
+}
 
   private TierRemovals tierRemovals(NodeId self, LoopBus opened) {
     return new TierRemovals(
