@@ -321,8 +321,11 @@
 # host:port of the discovery ports of some or all nodes, with or without this one; empty for a single-node cluster. [list, comma-separated]
 #cluster.seeds: ""
 
-# Whether this node creates a new cluster, without asking the seeds, if its data directory is empty. [boolean, true or false]
+# Whether this node creates a new cluster, without waiting for seeds that are down, if its data directory is empty. [boolean, true or false]
 #cluster.bootstrap: false
+
+# How long an empty node waits to be found by a running cluster before it creates one, if no other seed can tell it of one. [int, ms, 0 to 3600000]
+#cluster.found.wait.ms: 15000
 
 # Address at which other nodes reach this one; both cluster ports listen only there. [string, any text]
 #cluster.host: "127.0.0.1"

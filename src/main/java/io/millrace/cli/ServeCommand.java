@@ -42,7 +42,7 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--bootstrap",
       description =
-          "Found a new cluster if the data directory is empty, without asking the seeds (setting"
+          "Found a new cluster if the data directory is empty, without waiting for absent seeds (setting"
               + " cluster.bootstrap).")
   private boolean bootstrap;
 

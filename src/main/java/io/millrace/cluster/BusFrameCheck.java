@@ -13,6 +13,12 @@ import java.nio.charset.StandardCharsets;
  * <p>Threading: one connection's event loop.
  */
 final class BusFrameCheck {
+  /** The filter of a connection's frames by their origin. */
+  @FunctionalInterface
+  interface Senders {
+    boolean admits(String sender, String address);
+  }
+
   private enum Part {
     LENGTH(4),
     VERSION(1),
@@ -35,18 +41,22 @@ final class BusFrameCheck {
     }
   }
 
-  private static final int WIRE_VERSION = 2;
-  private static final int USER_CODEC = -1;
+  static final int WIRE_VERSION = 2;
+  static final int USER_CODEC = -1;
   private static final int PING_CODEC = 1;
-  private static final int NO_HEADERS = 4;
+  static final int NO_HEADERS = 4;
   private static final int MAX_TEXT_BYTES = 512;
 
   private final int maxFrameBytes;
+private final Senders senders;
   private final ByteBuffer field = ByteBuffer.allocate(MAX_TEXT_BYTES);
   private Part part = Part.LENGTH;
   private int remaining;
+private String address = "";
+private boolean isAdmitted = true;
 
-  BusFrameCheck(int maxFrameBytes) {
+  BusFrameCheck(int maxFrameBytes, Senders senders) {
+this.senders = senders;
     this.maxFrameBytes = maxFrameBytes;
     expect(Part.LENGTH, Part.LENGTH.bytes);
   }
@@ -81,7 +91,12 @@ final class BusFrameCheck {
     }
   }
 
-  private void expect(Part next, int bytes) {
+  /** Whether all frames so far had a sender that is admitted. */
+boolean isAdmitted() {
+return isAdmitted;
+}
+
+private void expect(Part next, int bytes) {
     part = next;
     field.clear();
     field.limit(Math.max(bytes, 0));
@@ -130,7 +145,7 @@ final class BusFrameCheck {
       }
       case ADDRESS_LENGTH -> expectText(Part.ADDRESS, field.getInt(), 1);
       case ADDRESS -> {
-        String address = text();
+        address = text();
         require(address.startsWith("node.") || address.equals("__vertx_ping"), "a foreign address");
         expect(Part.REPLY_LENGTH);
       }
@@ -139,7 +154,10 @@ final class BusFrameCheck {
         expect(Part.SENDER_LENGTH);
       }
       case SENDER_LENGTH -> expectText(Part.SENDER, field.getInt(), 1);
-      case SENDER -> expect(Part.HEADERS);
+      case SENDER -> {
+isAdmitted &= senders.admits(text(), address);
+expect(Part.HEADERS);
+}
       case HEADERS -> {
         require(field.getInt() == NO_HEADERS, "headers");
         expect(Part.BODY, 0);

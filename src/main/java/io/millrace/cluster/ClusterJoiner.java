@@ -1,5 +1,8 @@
 package io.millrace.cluster;
 
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import io.millrace.model.TimeSource;
 import io.millrace.model.control.NodeIdentity;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +22,7 @@ public final class ClusterJoiner {
   private static final int TELL_EVERY = 6;
 
   private final ClusterNode node;
-  private final boolean bootstrap;
+  private final Founding founding;
   private final Function<String, Optional<NodeIdentity>> identify;
   private final Pause pause;
 
@@ -36,11 +39,11 @@ public final class ClusterJoiner {
    */
   public ClusterJoiner(
       ClusterNode node,
-      boolean bootstrap,
+      Founding founding,
       Function<String, Optional<NodeIdentity>> identify,
       Pause pause) {
     this.node = node;
-    this.bootstrap = bootstrap;
+    this.founding = founding;
     this.identify = identify;
     this.pause = pause;
   }
@@ -52,17 +55,21 @@ public final class ClusterJoiner {
    * @throws io.millrace.model.StreamException CLUSTER_ID_MISMATCH if this node must not start
    */
   public JoinDecision decide(boolean rejoins) throws Exception {
-    for (int round = 0; ; round++) {
+    long beganNanos = TimeSource.SYSTEM.monotonicNanos();
+for (int round = 0; ; round++) {
+Map<HostPort, NodeIdentity> answers = answers();
       JoinDecision decision =
           JoinDecision.decide(
-              node.self().clusterId(),
-              bootstrap,
+              node.self().clusterId(), founding.bootstrap(),
               node.config().discovery(),
               node.config().seeds(),
-              answers());
-      if (rejoins) {
-        decision = decision.toRejoin();
-      }
+              answers);
+if (rejoins) {
+decision = decision.toRejoin();
+} else if (decision instanceof JoinDecision.Found) {
+long listenedMs = TimeUnit.NANOSECONDS.toMillis(TimeSource.SYSTEM.monotonicNanos() - beganNanos);
+decision = founding.decide(listenedMs, node.clusters().isAddressed(), mute(answers));
+}
       if (!(decision instanceof JoinDecision.Wait wait)) {
         return decision;
       }
@@ -73,13 +80,27 @@ public final class ClusterJoiner {
     }
   }
 
-  private Map<HostPort, NodeIdentity> answers() {
-    Map<HostPort, NodeIdentity> answers = new HashMap<>();
-    for (HostPort seed : node.config().seeds()) {
-      if (!seed.equals(node.config().discovery())) {
-        node.keyOfMember(seed).flatMap(identify).ifPresent(answer -> answers.put(seed, answer));
-      }
-    }
-    return answers;
-  }
+  /** The answers of the seeds, and if they know no cluster, of members that have found this node. */
+private Map<HostPort, NodeIdentity> answers() {
+Map<HostPort, NodeIdentity> answers = new HashMap<>();
+ask(node.config().seeds(), answers);
+if (node.self().clusterId().isEmpty() && answers.values().stream().allMatch(answer -> answer.clusterId().isEmpty())) {
+ask(node.members(), answers);
+}
+return answers;
+}
+
+private void ask(List<HostPort> addresses, Map<HostPort, NodeIdentity> answers) {
+for (HostPort address : unanswered(addresses, answers)) {
+node.keyOfMember(address).flatMap(identify).ifPresent(answer -> answers.put(address, answer));
+}
+}
+
+private List<HostPort> mute(Map<HostPort, NodeIdentity> answers) {
+return unanswered(node.config().seeds(), answers).stream().filter(HostPort::isListening).toList();
+}
+
+private List<HostPort> unanswered(List<HostPort> addresses, Map<HostPort, NodeIdentity> answers) {
+return addresses.stream().filter(address -> !address.equals(node.config().discovery()) && !answers.containsKey(address)).toList();
+}
 }

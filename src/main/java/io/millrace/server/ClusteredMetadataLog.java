@@ -1,7 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
-import io.millrace.cluster.RouteTable;
+import io.millrace.cluster.ClusterNode;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataLog;
@@ -60,7 +60,7 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
       ClusterIdentity identity,
       Supplier<ClusterImage> latest)
       throws Exception {
-    RouteTable routes = loops.cluster().orElseThrow().routes();
+    ClusterNode node = loops.cluster().orElseThrow();
     RaftConfig config =
         new RaftConfig(
             files.place().metadataPath(),
@@ -81,7 +81,7 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
                                 limits,
                                 TimeSource.SYSTEM,
                                 identity.self(),
-                                () -> others(latest.get(), identity, routes)))),
+                                () -> others(latest.get(), identity, node)))),
                 "opening the connections of the metadata log");
     OwnerContext owner = new OwnerContext();
     ExecutorService worker =
@@ -98,10 +98,11 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
    * known before any of these.
    */
   private static Collection<NodeId> others(
-      ClusterImage image, ClusterIdentity identity, RouteTable routes) {
+      ClusterImage image, ClusterIdentity identity, ClusterNode node) {
     Set<NodeId> some = new LinkedHashSet<>(image.voters());
     image.brokers().stream().map(BrokerImage::id).forEach(some::add);
-    some.addAll(routes.nodes());
+    some.addAll(node.routes().nodes());
+some.removeIf(node::isDoubtful);
     some.remove(identity.self().nodeId());
     return some;
   }

@@ -1,17 +1,17 @@
 package io.millrace.server;
 
 import io.millrace.bus.Peers;
-import io.millrace.cluster.RouteTable;
+import io.millrace.cluster.ClusterNode;
 
 /** The bus's view of the other nodes, backed by the cluster's route table. */
-record RoutedPeers(RouteTable routes) implements Peers {
+record RoutedPeers(ClusterNode node) implements Peers {
   @Override
   public String selfKey() {
-    return routes.selfKey();
+    return node.routes().selfKey();
   }
 
   @Override
   public boolean hasRoute(String key) {
-    return routes.hasRoute(key);
+    return node.reaches(key);
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BusFrameCheckTest {
   private static final int MAX = 10_000;
 
-  private final BusFrameCheck check = new BusFrameCheck(MAX);
+  private final BusFrameCheck check = new BusFrameCheck(MAX, (sender, address) -> true);
 
   private static Buffer text(Buffer out, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

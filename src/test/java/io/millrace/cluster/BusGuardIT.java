@@ -1,5 +1,6 @@
 package io.millrace.cluster;
 
+import io.millrace.bus.request.RaftEnvelope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Sender;
@@ -207,10 +208,12 @@ class BusGuardIT {
   }
 
   @Test
-  void shouldTalkToANodeWithTheOtherEngine() throws Exception {
+  void shouldTalkToANodeWithTheOtherEngineAndNameItsCluster() throws Exception {
     // given
     BusNode one = start(1, withEngine("1", "boringssl"));
     BusNode two = start(2, withEngine("2", "jdk"));
+one.node().clusters().joined("own");
+two.node().clusters().joined("other");
     BusNode.until(() -> one.node().routes().hasRoute("2") && two.node().routes().hasRoute("1"));
 
     // when
@@ -219,6 +222,8 @@ class BusGuardIT {
 
     // then
     assertThat(List.of(two.receive(), one.receive())).containsExactly(5L, 6L);
+two.bus().sender(Addresses.raft(new NodeId(1))).send(new RaftEnvelope("1@dir-1", ByteBuffer.allocate(1)));
+BusNode.until(() -> !one.node().reaches("2"));
   }
 
   @ParameterizedTest
