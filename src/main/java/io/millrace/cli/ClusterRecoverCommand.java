@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.node.RepairGuard;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.node.ForcedRecovery;
@@ -35,6 +36,9 @@ final class ClusterRecoverCommand implements Callable<Integer> {
       description = "Accept the losses, and make this node the only one of a new cluster.")
   private boolean force;
 
+@Option(names = "--ignore-running", description = "With --force: do not check that the other nodes are stopped.")
+private boolean ignoreRunning;
+
   @Override
   public Integer call() {
     data.repair(
@@ -45,7 +49,10 @@ final class ClusterRecoverCommand implements Callable<Integer> {
               "Node %s has the metadata up to entry %s, in %s."
                   .formatted(node.identity().nodeId(), report.lastEntry(), report.source()));
           printLosses(report);
-          if (force) {
+          if (force && !ignoreRunning) {
+new RepairGuard(node, new PeerProbe()).requireOthersStopped();
+}
+if (force) {
             printNextSteps(report, recovery.force(new SecureRandom()));
           } else {
             print(

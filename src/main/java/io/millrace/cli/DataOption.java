@@ -24,6 +24,9 @@ final class DataOption {
       description = "The data directory of the stopped node.")
   private Path path;
 
+@Option(names = "--ignore-owner", description = "Run although the directory belongs to another user.")
+private boolean ignoreOwner;
+
   /** The work on a locked directory. */
   @FunctionalInterface
   interface Repair {
@@ -33,7 +36,9 @@ final class DataOption {
   /** Locks the directory while the repair runs. */
   void repair(Repair repair) {
     try {
-      requireOwner();
+      if (!ignoreOwner) {
+requireOwner(path, user());
+}
       try (StoppedNode node = StoppedNode.open(NodeDisk.local(path), new LocalMachine())) {
         repair.run(node);
       }
@@ -42,15 +47,23 @@ final class DataOption {
     }
   }
 
-  /** Files that root writes here could not be used by the node. */
-  private void requireOwner() throws IOException {
+  /** In a container the user may have only a number, which the property does not give. */
+private static String user() throws IOException {
+String name = System.getProperty("user.name");
+Path process = Path.of("/proc/self");
+return name.equals("?") && Files.exists(process) ? Files.getOwner(process).getName() : name;
+}
+
+/** Files that another user writes here might not be usable by the node. */
+static void requireOwner(Path path, String user) throws IOException {
     for (String name : List.of(Manifest.FILE, DirectoryIdentity.FILE)) {
       Path file = path.resolve(name);
-      String owner = Files.exists(file) ? Files.getOwner(file).getName() : "root";
-      if ("root".equals(System.getProperty("user.name")) && !owner.equals("root")) {
+      boolean hasOwner = Files.exists(file) && file.getFileSystem().supportedFileAttributeViews().contains("posix");
+String owner = hasOwner ? Files.getOwner(file).getName() : user;
+      if (!owner.equals(user)) {
         throw new StreamException(
             ErrorCode.DATA_DIRECTORY_INVALID,
-            "%s belongs to the user %s; run this command as that user: sudo -u %s millrace ..."
+            "%s belongs to the user %s; run this command as that user: sudo -u %s millrace ..., or add --ignore-owner"
                 .formatted(file, owner, owner));
       }
     }

@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import picocli.CommandLine.Option;
+import io.millrace.node.RepairGuard;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -30,11 +32,14 @@ final class NodeCommand implements Runnable {
         "Let a node whose start is refused return to its cluster as a new member.",
         "It keeps its id and its records, and gets the metadata from the other nodes, so a majority of the voters must work without it."
       })
-  int rejoin(@Mixin DataOption data) {
+  int rejoin(@Mixin DataOption data, @Option(names = "--force", description = "Do not check that the other voters work as a majority.") boolean force) {
     PrintWriter out = spec.commandLine().getOut();
     data.repair(
         node -> {
-          Path old = node.rejoin(new SecureRandom());
+          if (!force) {
+new RepairGuard(node, new PeerProbe()).requireMajorityWithout();
+}
+Path old = node.rejoin(new SecureRandom());
           out.println(
               "Node "
                   + node.identity().nodeId()

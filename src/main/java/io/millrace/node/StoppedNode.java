@@ -105,7 +105,18 @@ public final class StoppedNode implements Closeable {
    * @throws StreamException INVALID_REQUEST if this is a single node
    */
   public Path rejoin(RandomGenerator random) throws IOException {
-    boolean wasInCluster =
+requireInCluster();
+    DirectoryIdentity renewed =
+        new DirectoryIdentity(
+            identity.clusterId(), identity.nodeId(), NodeFiles.newDirectoryId(random));
+    Path old = setMetadataAside();
+    become(
+        new Manifest(renewed, "", true, 0, Manifest.Registrations.NONE, Manifest.SyncedEnd.NONE));
+    return old;
+  }
+
+  void requireInCluster() throws IOException {
+boolean wasInCluster =
         manifest.filter(known -> known.rejoins() || !known.founder().isEmpty()).isPresent()
             || place.disk().exists(place.path().resolve(ClusterProperties.FILE))
             || place.newestLog().orElse("").endsWith(SingleNodeLogFiles.CLUSTERED);
@@ -116,14 +127,7 @@ public final class StoppedNode implements Closeable {
               + " belongs to a single node, which has no cluster to rejoin; for damaged metadata"
               + " use 'millrace cluster recover'");
     }
-    DirectoryIdentity renewed =
-        new DirectoryIdentity(
-            identity.clusterId(), identity.nodeId(), NodeFiles.newDirectoryId(random));
-    Path old = setMetadataAside();
-    become(
-        new Manifest(renewed, "", true, 0, Manifest.Registrations.NONE, Manifest.SyncedEnd.NONE));
-    return old;
-  }
+}
 
   /** The folder that the metadata was last set aside in; empty if it never was. */
   Optional<Path> lastOldMetadata() throws IOException {

@@ -36,7 +36,7 @@ class RecoveryPageIT {
       IntStream.range(0, 100).mapToObj(i -> i + "\n").collect(Collectors.joining());
 
   @TempDir private Path folder;
-  private final List<Integer> ports = FreePorts.next(9);
+  private final List<Integer> ports = FreePorts.next(12);
   private final Map<Integer, KafkaBroker> running = new ConcurrentSkipListMap<>();
   private final Map<String, Deque<String>> blocks = new LinkedHashMap<>();
 
@@ -125,12 +125,14 @@ class RecoveryPageIT {
   private void recoverFromOneDisk() throws Exception {
     stopAll();
     Files.move(data(3), folder.resolve("lost disk"));
+assertThat(TerminalRun.result("node", "rejoin", "--data", data(1).toString()).err()).contains("no majority", "--force");
     assertThat(follow("A lost majority", 2)).contains("Nothing was changed");
     follow("A lost majority", 2);
     start(2);
     until("the survivor serves", () -> read("orders").equals(RECORDS));
     assertThatThrownBy(() -> start(1)).hasMessageContaining("millrace node rejoin");
-    TerminalRun.run("node", "rejoin", "--data", data(1).toString());
+    assertThat(TerminalRun.result("cluster", "recover", "--force", "--data", data(1).toString()).err()).contains("node 2 at", "--ignore-running");
+TerminalRun.run("node", "rejoin", "--data", data(1).toString());
     start(1, 3);
     until("the former copies are reported", () -> online("why").out().contains("stray"));
     Files.move(data(1).resolve("stray"), folder.resolve("former copies"));
@@ -230,7 +232,8 @@ class RecoveryPageIT {
                     port(node, 0),
                     "cluster.port",
                     port(node, 1),
-                    "cluster.bus.port",
+                    "http.port", port(node, 3),
+"cluster.bus.port",
                     port(node, 2),
                     "cluster.seeds",
                     "127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s"
@@ -257,6 +260,6 @@ class RecoveryPageIT {
   }
 
   private String port(int node, int number) {
-    return ports.get(3 * (node - 1) + number).toString();
+    return ports.get(4 * (node - 1) + number).toString();
   }
 }
