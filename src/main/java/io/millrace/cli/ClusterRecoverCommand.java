@@ -1,9 +1,9 @@
 package io.millrace.cli;
 
-import io.millrace.node.RepairGuard;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.node.ForcedRecovery;
+import io.millrace.node.RepairGuard;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -36,8 +36,10 @@ final class ClusterRecoverCommand implements Callable<Integer> {
       description = "Accept the losses, and make this node the only one of a new cluster.")
   private boolean force;
 
-@Option(names = "--ignore-running", description = "With --force: do not check that the other nodes are stopped.")
-private boolean ignoreRunning;
+  @Option(
+      names = "--ignore-running",
+      description = "With --force: do not check that the other nodes are stopped.")
+  private boolean ignoreRunning;
 
   @Override
   public Integer call() {
@@ -50,9 +52,9 @@ private boolean ignoreRunning;
                   .formatted(node.identity().nodeId(), report.lastEntry(), report.source()));
           printLosses(report);
           if (force && !ignoreRunning) {
-new RepairGuard(node, new PeerProbe()).requireOthersStopped();
-}
-if (force) {
+            new RepairGuard(node, new PeerProbe()).requireOthersStopped();
+          }
+          if (force) {
             printNextSteps(report, recovery.force(new SecureRandom()));
           } else {
             print(

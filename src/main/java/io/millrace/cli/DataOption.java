@@ -24,8 +24,10 @@ final class DataOption {
       description = "The data directory of the stopped node.")
   private Path path;
 
-@Option(names = "--ignore-owner", description = "Run although the directory belongs to another user.")
-private boolean ignoreOwner;
+  @Option(
+      names = "--ignore-owner",
+      description = "Run although the directory belongs to another user.")
+  private boolean ignoreOwner;
 
   /** The work on a locked directory. */
   @FunctionalInterface
@@ -37,8 +39,8 @@ private boolean ignoreOwner;
   void repair(Repair repair) {
     try {
       if (!ignoreOwner) {
-requireOwner(path, user());
-}
+        requireOwner(path, user());
+      }
       try (StoppedNode node = StoppedNode.open(NodeDisk.local(path), new LocalMachine())) {
         repair.run(node);
       }
@@ -48,18 +50,20 @@ requireOwner(path, user());
   }
 
   /** In a container the user may have only a number, which the property does not give. */
-private static String user() throws IOException {
-String name = System.getProperty("user.name");
-Path process = Path.of("/proc/self");
-return name.equals("?") && Files.exists(process) ? Files.getOwner(process).getName() : name;
-}
+  private static String user() throws IOException {
+    String name = System.getProperty("user.name");
+    Path process = Path.of("/proc/self");
+    return name.equals("?") && Files.exists(process) ? Files.getOwner(process).getName() : name;
+  }
 
-/** Files that another user writes here might not be usable by the node. */
-static void requireOwner(Path path, String user) throws IOException {
+  /** Files that another user writes here might not be usable by the node. */
+  static void requireOwner(Path path, String user) throws IOException {
     for (String name : List.of(Manifest.FILE, DirectoryIdentity.FILE)) {
       Path file = path.resolve(name);
-      boolean hasOwner = Files.exists(file) && file.getFileSystem().supportedFileAttributeViews().contains("posix");
-String owner = hasOwner ? Files.getOwner(file).getName() : user;
+      boolean hasOwner =
+          Files.exists(file)
+              && file.getFileSystem().supportedFileAttributeViews().contains("posix");
+      String owner = hasOwner ? Files.getOwner(file).getName() : user;
       if (!owner.equals(user)) {
         throw new StreamException(
             ErrorCode.DATA_DIRECTORY_INVALID,

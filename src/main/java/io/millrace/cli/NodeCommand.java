@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-import picocli.CommandLine.Option;
 import io.millrace.node.RepairGuard;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.security.SecureRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -32,14 +32,19 @@ final class NodeCommand implements Runnable {
         "Let a node whose start is refused return to its cluster as a new member.",
         "It keeps its id and its records, and gets the metadata from the other nodes, so a majority of the voters must work without it."
       })
-  int rejoin(@Mixin DataOption data, @Option(names = "--force", description = "Do not check that the other voters work as a majority.") boolean force) {
+  int rejoin(
+      @Mixin DataOption data,
+      @Option(
+              names = "--force",
+              description = "Do not check that the other voters work as a majority.")
+          boolean force) {
     PrintWriter out = spec.commandLine().getOut();
     data.repair(
         node -> {
           if (!force) {
-new RepairGuard(node, new PeerProbe()).requireMajorityWithout();
-}
-Path old = node.rejoin(new SecureRandom());
+            new RepairGuard(node, new PeerProbe()).requireMajorityWithout();
+          }
+          Path old = node.rejoin(new SecureRandom());
           out.println(
               "Node "
                   + node.identity().nodeId()

@@ -1,19 +1,19 @@
 package io.millrace.cli;
 
-import java.util.Optional;
-import java.nio.charset.StandardCharsets;
-import java.net.URISyntaxException;
-import java.net.URI;
-import java.net.Socket;
-import java.net.Proxy;
-import java.net.InetSocketAddress;
-import java.net.HttpURLConnection;
-import java.io.InputStream;
-import java.io.IOException;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonObject;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.node.RepairGuard;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** The questions of a repair command to the other nodes, which need no log-in. Blocks. */
 final class PeerProbe implements RepairGuard.Network {
@@ -37,7 +37,9 @@ final class PeerProbe implements RepairGuard.Network {
       return Optional.of(new RepairGuard.Health(false, Optional.empty()));
     }
     return get(http, "/health/ready")
-        .map(ready -> new RepairGuard.Health(
+        .map(
+            ready ->
+                new RepairGuard.Health(
                     "ready".equals(ready.getValue("status")) && !ready.containsKey("leaseLapsedMs"),
                     get(http, "/v1/cluster").map(cluster -> cluster.getString("clusterId"))));
   }

@@ -48,15 +48,15 @@ final class BusFrameCheck {
   private static final int MAX_TEXT_BYTES = 512;
 
   private final int maxFrameBytes;
-private final Senders senders;
+  private final Senders senders;
   private final ByteBuffer field = ByteBuffer.allocate(MAX_TEXT_BYTES);
   private Part part = Part.LENGTH;
   private int remaining;
-private String address = "";
-private boolean isAdmitted = true;
+  private String address = "";
+  private boolean isAdmitted = true;
 
   BusFrameCheck(int maxFrameBytes, Senders senders) {
-this.senders = senders;
+    this.senders = senders;
     this.maxFrameBytes = maxFrameBytes;
     expect(Part.LENGTH, Part.LENGTH.bytes);
   }
@@ -92,11 +92,11 @@ this.senders = senders;
   }
 
   /** Whether all frames so far had a sender that is admitted. */
-boolean isAdmitted() {
-return isAdmitted;
-}
+  boolean isAdmitted() {
+    return isAdmitted;
+  }
 
-private void expect(Part next, int bytes) {
+  private void expect(Part next, int bytes) {
     part = next;
     field.clear();
     field.limit(Math.max(bytes, 0));
@@ -155,9 +155,9 @@ private void expect(Part next, int bytes) {
       }
       case SENDER_LENGTH -> expectText(Part.SENDER, field.getInt(), 1);
       case SENDER -> {
-isAdmitted &= senders.admits(text(), address);
-expect(Part.HEADERS);
-}
+        isAdmitted &= senders.admits(text(), address);
+        expect(Part.HEADERS);
+      }
       case HEADERS -> {
         require(field.getInt() == NO_HEADERS, "headers");
         expect(Part.BODY, 0);

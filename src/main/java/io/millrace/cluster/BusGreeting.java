@@ -1,20 +1,20 @@
 package io.millrace.cluster;
 
-import java.util.function.Predicate;
-import java.util.Optional;
-import java.nio.charset.StandardCharsets;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.Channel;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * The handler that names this node's cluster on a connection to another node, once and ahead of
- * all requests. The greeting is a frame without a body, whose sender is the cluster id. Nobody
- * consumes its address, so earlier releases drop it.
+ * The handler that names this node's cluster on a connection to another node, once and ahead of all
+ * requests. The greeting is a frame without a body, whose sender is the cluster id. Nobody consumes
+ * its address, so earlier releases drop it.
  *
  * <p>Threading: the connection's event loop.
  */

@@ -44,16 +44,16 @@ final class BusGuard extends ChannelInboundHandlerAdapter {
     if (frames != null && message instanceof ByteBuf bytes) {
       try {
         frames.check(bytes);
-closed = !frames.isAdmitted();
+        closed = !frames.isAdmitted();
       } catch (IllegalArgumentException e) {
         LOG.warn(
             "a connection from {} to the port for nodes is closed: it sent {}, as no node does",
             ctx.channel().remoteAddress(),
             e.getMessage());
-closed = true;
-}
-if (closed) {
-ReferenceCountUtil.release(message);
+        closed = true;
+      }
+      if (closed) {
+        ReferenceCountUtil.release(message);
         close(ctx);
         return;
       }

@@ -1,12 +1,12 @@
 package io.millrace.cluster;
 
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.NodeIdentity;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,20 +56,22 @@ public final class ClusterJoiner {
    */
   public JoinDecision decide(boolean rejoins) throws Exception {
     long beganNanos = TimeSource.SYSTEM.monotonicNanos();
-for (int round = 0; ; round++) {
-Map<HostPort, NodeIdentity> answers = answers();
+    for (int round = 0; ; round++) {
+      Map<HostPort, NodeIdentity> answers = answers();
       JoinDecision decision =
           JoinDecision.decide(
-              node.self().clusterId(), founding.bootstrap(),
+              node.self().clusterId(),
+              founding.bootstrap(),
               node.config().discovery(),
               node.config().seeds(),
               answers);
-if (rejoins) {
-decision = decision.toRejoin();
-} else if (decision instanceof JoinDecision.Found) {
-long listenedMs = TimeUnit.NANOSECONDS.toMillis(TimeSource.SYSTEM.monotonicNanos() - beganNanos);
-decision = founding.decide(listenedMs, node.clusters().isAddressed(), mute(answers));
-}
+      if (rejoins) {
+        decision = decision.toRejoin();
+      } else if (decision instanceof JoinDecision.Found) {
+        long listenedMs =
+            TimeUnit.NANOSECONDS.toMillis(TimeSource.SYSTEM.monotonicNanos() - beganNanos);
+        decision = founding.decide(listenedMs, node.clusters().isAddressed(), mute(answers));
+      }
       if (!(decision instanceof JoinDecision.Wait wait)) {
         return decision;
       }
@@ -80,27 +82,35 @@ decision = founding.decide(listenedMs, node.clusters().isAddressed(), mute(answe
     }
   }
 
-  /** The answers of the seeds, and if they know no cluster, of members that have found this node. */
-private Map<HostPort, NodeIdentity> answers() {
-Map<HostPort, NodeIdentity> answers = new HashMap<>();
-ask(node.config().seeds(), answers);
-if (node.self().clusterId().isEmpty() && answers.values().stream().allMatch(answer -> answer.clusterId().isEmpty())) {
-ask(node.members(), answers);
-}
-return answers;
-}
+  /**
+   * The answers of the seeds, and if they know no cluster, of members that have found this node.
+   */
+  private Map<HostPort, NodeIdentity> answers() {
+    Map<HostPort, NodeIdentity> answers = new HashMap<>();
+    ask(node.config().seeds(), answers);
+    if (node.self().clusterId().isEmpty()
+        && answers.values().stream().allMatch(answer -> answer.clusterId().isEmpty())) {
+      ask(node.members(), answers);
+    }
+    return answers;
+  }
 
-private void ask(List<HostPort> addresses, Map<HostPort, NodeIdentity> answers) {
-for (HostPort address : unanswered(addresses, answers)) {
-node.keyOfMember(address).flatMap(identify).ifPresent(answer -> answers.put(address, answer));
-}
-}
+  private void ask(List<HostPort> addresses, Map<HostPort, NodeIdentity> answers) {
+    for (HostPort address : unanswered(addresses, answers)) {
+      node.keyOfMember(address).flatMap(identify).ifPresent(answer -> answers.put(address, answer));
+    }
+  }
 
-private List<HostPort> mute(Map<HostPort, NodeIdentity> answers) {
-return unanswered(node.config().seeds(), answers).stream().filter(HostPort::isListening).toList();
-}
+  private List<HostPort> mute(Map<HostPort, NodeIdentity> answers) {
+    return unanswered(node.config().seeds(), answers).stream()
+        .filter(HostPort::isListening)
+        .toList();
+  }
 
-private List<HostPort> unanswered(List<HostPort> addresses, Map<HostPort, NodeIdentity> answers) {
-return addresses.stream().filter(address -> !address.equals(node.config().discovery()) && !answers.containsKey(address)).toList();
-}
+  private List<HostPort> unanswered(List<HostPort> addresses, Map<HostPort, NodeIdentity> answers) {
+    return addresses.stream()
+        .filter(
+            address -> !address.equals(node.config().discovery()) && !answers.containsKey(address))
+        .toList();
+  }
 }

@@ -1,8 +1,8 @@
 package io.millrace.cluster;
 
-import java.util.List;
-import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ClusterSettings;
+import io.millrace.model.config.SettingValues;
+import java.util.List;
 
 /**
  * The conditions under which a node with an empty data directory founds a cluster. The node may
@@ -24,7 +24,9 @@ public record Founding(boolean bootstrap, boolean isOrdered, long listenMs) {
     boolean bootstrap = settings.get(ClusterSettings.CLUSTER_BOOTSTRAP);
     boolean isOrdered = bootstrap && !isStanding;
     boolean isUnconfirmed = bootstrap || settings.get(ClusterSettings.CLUSTER_SEEDS).size() == 1;
-    return new Founding(bootstrap, isOrdered,
+    return new Founding(
+        bootstrap,
+        isOrdered,
         isUnconfirmed && !isOrdered ? settings.get(ClusterSettings.CLUSTER_FOUND_WAIT_MS) : 0);
   }
 

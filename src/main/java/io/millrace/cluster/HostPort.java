@@ -1,11 +1,11 @@
 package io.millrace.cluster;
 
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.List;
 /** A network address: host name or IP address, and port. */
 public record HostPort(String host, int port) {
   private static final int MAX_PORT = 65_535;
-private static final int CONNECT_MS = 1_000;
+  private static final int CONNECT_MS = 1_000;
 
   /** An IPv6 address may come in brackets, and is kept without. */
   public HostPort {
@@ -63,16 +63,16 @@ private static final int CONNECT_MS = 1_000;
   }
 
   /** Whether a process accepts connections here; blocks for up to a second. */
-boolean isListening() {
-  try (Socket socket = new Socket()) {
-    socket.connect(new InetSocketAddress(host, port), CONNECT_MS);
-    return true;
-  } catch (IOException e) {
-    return false; // Refused, silent or unknown: none of them shows a process.
+  boolean isListening() {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(host, port), CONNECT_MS);
+      return true;
+    } catch (IOException e) {
+      return false; // Refused, silent or unknown: none of them shows a process.
+    }
   }
-}
 
-private static int port(String text) {
+  private static int port(String text) {
     try {
       int port = Integer.parseInt(text);
       return port <= MAX_PORT ? port : -1;

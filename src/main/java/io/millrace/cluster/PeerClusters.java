@@ -1,16 +1,16 @@
 package io.millrace.cluster;
 
-import java.util.Set;
-import io.millrace.model.control.NodeIdentity;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
 import io.millrace.model.TimeSource;
+import io.millrace.model.control.NodeIdentity;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The clusters that other nodes belong to. Discovery and the bus connect nodes by their addresses,
@@ -31,11 +31,11 @@ public final class PeerClusters {
 
   private final TimeSource time;
   private final Map<String, Member> bySender = new ConcurrentHashMap<>();
-  
-/** Members of other clusters that are past their start, where they still need answers. */
-private final Set<String> shunned = ConcurrentHashMap.newKeySet();
 
-private volatile @Nullable String own;
+  /** Members of other clusters that are past their start, where they still need answers. */
+  private final Set<String> shunned = ConcurrentHashMap.newKeySet();
+
+  private volatile @Nullable String own;
   private volatile long addressedUntilNanos;
   private long tellAtNanos;
 
@@ -60,13 +60,14 @@ private volatile @Nullable String own;
    * @param sender its name in the frames of the bus
    */
   void onMember(String sender, MemberAttributes member) {
-    bySender.putIfAbsent(sender, new Member(member.directoryId(), member.bus(), member.clusterId()));
+    bySender.putIfAbsent(
+        sender, new Member(member.directoryId(), member.bus(), member.clusterId()));
     member.clusterId().filter(this::isOther).ifPresent(other -> tell(member.bus(), other));
   }
 
   void onDeparture(String sender) {
     bySender.remove(sender);
-shunned.remove(sender);
+    shunned.remove(sender);
   }
 
   /** The directory ids of the discovered members whose cluster is not known yet. */
@@ -82,29 +83,43 @@ shunned.remove(sender);
     bySender.forEach(
         (sender, member) -> {
           if (member.clusterId().isEmpty() && member.directoryId().equals(answer.directoryId())) {
-            bySender.replace(sender, member, new Member(member.directoryId(), member.bus(), answer.clusterId()));
-            answer.clusterId().filter(this::isOther).ifPresent(other -> shun(sender, member.bus(), other));
+            bySender.replace(
+                sender, member, new Member(member.directoryId(), member.bus(), answer.clusterId()));
+            answer
+                .clusterId()
+                .filter(this::isOther)
+                .ifPresent(other -> shun(sender, member.bus(), other));
           }
         });
   }
 
-  /** Whether a member is discovered at this bus address, and none there is known to be of this cluster. */
+  /**
+   * Whether a member is discovered at this bus address, and none there is known to be of this
+   * cluster.
+   */
   boolean isDoubtful(HostPort bus) {
-    List<Member> there = bySender.values().stream().filter(member -> member.bus().equals(bus)).toList();
+    List<Member> there =
+        bySender.values().stream().filter(member -> member.bus().equals(bus)).toList();
     return !there.isEmpty() && there.stream().noneMatch(member -> member.clusterId().equals(own()));
   }
 
   boolean hasShunned() {
-return !shunned.isEmpty();
-}
+    return !shunned.isEmpty();
+  }
 
-/** Whether only members of other clusters are at this bus address, so that nothing is sent there. */
-boolean isShunned(HostPort bus) {
-List<String> there = bySender.entrySet().stream().filter(member -> member.getValue().bus().equals(bus)).map(Map.Entry::getKey).toList();
-return !there.isEmpty() && shunned.containsAll(there);
-}
+  /**
+   * Whether only members of other clusters are at this bus address, so that nothing is sent there.
+   */
+  boolean isShunned(HostPort bus) {
+    List<String> there =
+        bySender.entrySet().stream()
+            .filter(member -> member.getValue().bus().equals(bus))
+            .map(Map.Entry::getKey)
+            .toList();
+    return !there.isEmpty() && shunned.containsAll(there);
+  }
 
-/** Whether a cluster has lately sent requests here, while this node belongs to none. */
+  /** Whether a cluster has lately sent requests here, while this node belongs to none. */
   boolean isAddressed() {
     return addressedUntilNanos - time.monotonicNanos() > 0;
   }
@@ -125,21 +140,19 @@ return !there.isEmpty() && shunned.containsAll(there);
           return true;
         }
         if (!address.startsWith("node.") || address.endsWith(".hello")) {
-return true;
-}
-if (address.endsWith(".mail")) {
-// The answer to a hello must pass until the sender's cluster is known from one.
-return admitsCluster(sender, clusterOf(sender), from);
-}
-if (own == null) {
-addressedUntilNanos = time.monotonicNanos() + ADDRESSED_NANOS;
-}
-return admitsCluster(sender, greeted == null ? clusterOf(sender) : greeted, from);
+          return true;
+        }
+        if (address.endsWith(".mail")) {
+          // The answer to a hello must pass until the sender's cluster is known from one.
+          return admitsCluster(sender, clusterOf(sender), from);
+        }
+        if (own == null) {
+          addressedUntilNanos = time.monotonicNanos() + ADDRESSED_NANOS;
+        }
+        return admitsCluster(sender, greeted == null ? clusterOf(sender) : greeted, from);
       }
     };
   }
-
-  
 
   private @Nullable String clusterOf(String sender) {
     Member member = bySender.get(sender);
@@ -147,7 +160,7 @@ return admitsCluster(sender, greeted == null ? clusterOf(sender) : greeted, from
   }
 
   private boolean admitsCluster(String sender, @Nullable String clusterId, Object from) {
-if (clusterId != null && isOther(clusterId)) {
+    if (clusterId != null && isOther(clusterId)) {
       shun(sender, from, clusterId);
       return false;
     }
@@ -155,13 +168,13 @@ if (clusterId != null && isOther(clusterId)) {
   }
 
   private void shun(String sender, Object address, String other) {
-if (bySender.containsKey(sender)) {
-shunned.add(sender);
-}
-tell(address, other);
-}
+    if (bySender.containsKey(sender)) {
+      shunned.add(sender);
+    }
+    tell(address, other);
+  }
 
-private boolean isOther(String clusterId) {
+  private boolean isOther(String clusterId) {
     return own != null && !clusterId.equals(own);
   }
 
@@ -172,7 +185,9 @@ private boolean isOther(String clusterId) {
       LOG.warn(
           "the node at {} is of cluster {}, and this one of {}; nothing is taken from it. Check"
               + " cluster.seeds, or run 'millrace node rejoin' on the node that is to join the other",
-          address, other, own);
+          address,
+          other,
+          own);
     }
   }
 }

@@ -1,30 +1,30 @@
 package io.millrace.node;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.util.regex.Pattern;
-import java.util.TreeMap;
-import java.util.Set;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import io.millrace.model.image.BrokerListener;
-import io.millrace.model.image.BrokerImage;
-import io.millrace.model.image.BrokerEndpoint;
-import io.millrace.model.StreamException;
-import io.millrace.model.NodeId;
-import io.millrace.model.ErrorCode;
-import io.millrace.metadata.raft.StoredJournal;
-import io.millrace.metadata.file.DamagedLogException;
-import io.millrace.metadata.MemberId;
-import io.millrace.log.directory.Manifest;
 import io.millrace.log.AtomicFile;
+import io.millrace.log.directory.Manifest;
+import io.millrace.metadata.MemberId;
+import io.millrace.metadata.file.DamagedLogException;
+import io.millrace.metadata.raft.StoredJournal;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.BrokerEndpoint;
+import io.millrace.model.image.BrokerImage;
+import io.millrace.model.image.BrokerListener;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The checks of the other nodes before a stopped one is repaired. A rejoin gives up a vote that the
@@ -56,7 +56,8 @@ public final class RepairGuard {
 
   private final StoppedNode node;
   private final Network network;
-  private final Map<NodeId, BrokerEndpoint> buses = new TreeMap<>(Comparator.comparingInt(NodeId::value));
+  private final Map<NodeId, BrokerEndpoint> buses =
+      new TreeMap<>(Comparator.comparingInt(NodeId::value));
   private final Map<NodeId, BrokerEndpoint> https = new HashMap<>();
   private final Set<NodeId> voters = new HashSet<>();
 
@@ -79,12 +80,14 @@ public final class RepairGuard {
   }
 
   private boolean isWhole() throws IOException {
-    return node.manifest().isPresent() && node.place().shortOf(node.manifest().get().metadata()).isEmpty();
+    return node.manifest().isPresent()
+        && node.place().shortOf(node.manifest().get().metadata()).isEmpty();
   }
 
   private Optional<StoredJournal> journal(Path folder) throws IOException {
     try {
-      return StoredJournal.salvage(node.place().opener().open(folder), NodeFiles.memberOf(node.identity()));
+      return StoredJournal.salvage(
+          node.place().opener().open(folder), NodeFiles.memberOf(node.identity()));
     } catch (DamagedLogException e) {
       return Optional.empty(); // The usual reason for a repair. Another file has the addresses too.
     }
@@ -102,10 +105,16 @@ public final class RepairGuard {
   private void readAddresses(Path file) throws IOException {
     if (node.place().disk().exists(file)) {
       byte[] bytes = AtomicFile.read(node.place().disk(), file, MAX_FILE_BYTES);
-      ADDRESS.matcher(new String(bytes, StandardCharsets.UTF_8).replace("\\", "")).results()
+      ADDRESS
+          .matcher(new String(bytes, StandardCharsets.UTF_8).replace("\\", ""))
+          .results()
           .filter(line -> Integer.parseInt(line.group(3)) <= 65_535)
-          .forEach(line -> buses.put(new NodeId(Integer.parseInt(line.group(1))),
-              new BrokerEndpoint(BrokerListener.BUS, line.group(2), Integer.parseInt(line.group(3)))));
+          .forEach(
+              line ->
+                  buses.put(
+                      new NodeId(Integer.parseInt(line.group(1))),
+                      new BrokerEndpoint(
+                          BrokerListener.BUS, line.group(2), Integer.parseInt(line.group(3)))));
     }
   }
 
@@ -116,11 +125,18 @@ public final class RepairGuard {
    */
   public void requireOthersStopped() {
     List<String> running =
-        running().map(other -> "node %s at %s:%s".formatted(other.getKey(), other.getValue().host(), other.getValue().port())).toList();
+        running()
+            .map(
+                other ->
+                    "node %s at %s:%s"
+                        .formatted(
+                            other.getKey(), other.getValue().host(), other.getValue().port()))
+            .toList();
     if (!running.isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "other nodes still run: " + String.join(", ", running)
+          "other nodes still run: "
+              + String.join(", ", running)
               + "; nothing was changed. Stop them, and recover only the node with the highest entry."
               + " If one was recovered already, run 'millrace node rejoin' here. To found a second"
               + " cluster beside them, add --ignore-running");
@@ -133,8 +149,10 @@ public final class RepairGuard {
    * @throws StreamException INVALID_REQUEST otherwise
    */
   public void requireMajorityWithout() throws IOException {
-node.requireInCluster();
-    if (node.manifest().filter(known -> known.metadata().equals(Manifest.SyncedEnd.NONE)).isPresent()) {
+    node.requireInCluster();
+    if (node.manifest()
+        .filter(known -> known.metadata().equals(Manifest.SyncedEnd.NONE))
+        .isPresent()) {
       return; // It has no vote to give up.
     }
     List<NodeId> working = new ArrayList<>();
@@ -144,7 +162,11 @@ node.requireInCluster();
           Optional.ofNullable(https.get(other.getKey()))
               .filter(http -> http.host().equals(other.getValue().host()))
               .flatMap(network::health);
-      if (health.filter(Health::serves).flatMap(Health::clusterId).filter(id -> !id.equals(node.identity().clusterId())).isPresent()) {
+      if (health
+          .filter(Health::serves)
+          .flatMap(Health::clusterId)
+          .filter(id -> !id.equals(node.identity().clusterId()))
+          .isPresent()) {
         return;
       }
       if (voters.contains(other.getKey()) && health.map(Health::serves).orElse(true)) {

@@ -105,7 +105,7 @@ public final class StoppedNode implements Closeable {
    * @throws StreamException INVALID_REQUEST if this is a single node
    */
   public Path rejoin(RandomGenerator random) throws IOException {
-requireInCluster();
+    requireInCluster();
     DirectoryIdentity renewed =
         new DirectoryIdentity(
             identity.clusterId(), identity.nodeId(), NodeFiles.newDirectoryId(random));
@@ -116,7 +116,7 @@ requireInCluster();
   }
 
   void requireInCluster() throws IOException {
-boolean wasInCluster =
+    boolean wasInCluster =
         manifest.filter(known -> known.rejoins() || !known.founder().isEmpty()).isPresent()
             || place.disk().exists(place.path().resolve(ClusterProperties.FILE))
             || place.newestLog().orElse("").endsWith(SingleNodeLogFiles.CLUSTERED);
@@ -127,7 +127,7 @@ boolean wasInCluster =
               + " belongs to a single node, which has no cluster to rejoin; for damaged metadata"
               + " use 'millrace cluster recover'");
     }
-}
+  }
 
   /** The folder that the metadata was last set aside in; empty if it never was. */
   Optional<Path> lastOldMetadata() throws IOException {

@@ -102,7 +102,7 @@ final class ClusteredMetadataLog implements NodeMetadataLog {
     Set<NodeId> some = new LinkedHashSet<>(image.voters());
     image.brokers().stream().map(BrokerImage::id).forEach(some::add);
     some.addAll(node.routes().nodes());
-some.removeIf(node::isDoubtful);
+    some.removeIf(node::isDoubtful);
     some.remove(identity.self().nodeId());
     return some;
   }

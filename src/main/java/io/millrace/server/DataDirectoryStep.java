@@ -54,7 +54,11 @@ final class DataDirectoryStep implements StartStep {
     Trash trash = directory.trash();
     trash.configure(trashLimits, TimeSource.SYSTEM);
     NodeDisk reclaiming =
-        new NodeDisk(disk(), place.path(), metadata -> NioMetadataDirectory.open(metadata, trash));
+        new NodeDisk(
+            disk(),
+            place.path(),
+            metadata -> NioMetadataDirectory.open(metadata, trash),
+            place.inodes());
     try {
       files = NodeFiles.open(reclaiming, directory);
     } catch (RuntimeException e) {

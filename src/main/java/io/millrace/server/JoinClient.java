@@ -1,10 +1,10 @@
 package io.millrace.server;
 
-import io.millrace.bus.request.Addresses;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.client.BusHelloClient;
 import io.millrace.bus.client.RemoteControllerClient;
+import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.ControllerReply;
 import io.millrace.cluster.ClusterNode;
 import io.millrace.cluster.JoinDecision;
@@ -63,7 +63,7 @@ final class JoinClient {
       NodeIdentity identity =
           request(loop -> new BusHelloClient(loop).ask(key, deadline()), "asking a node who it is");
       node.learn(identity);
-node.clusters().onAnswer(identity);
+      node.clusters().onAnswer(identity);
       return Optional.of(identity);
     } catch (Exception e) {
       LOG.debug("node={} does not say who it is: {}", key, e.getMessage());
@@ -84,22 +84,25 @@ node.clusters().onAnswer(identity);
   }
 
   /** Asks the discovered members whose cluster is not known yet; on an event loop. */
-void askUnknownMembers() {
-List<String> unknown = node.clusters().unknown();
-if (unknown.isEmpty()) {
-return;
-}
-LoopBus loop = LoopBus.open(loops.vertx(), loops.bus(), TimeSource.SYSTEM, limits);
-BusHelloClient client = new BusHelloClient(loop);
-List<Future<NodeIdentity>> calls = new ArrayList<>();
-for (String directoryId : unknown) {
-calls.add(client.ask(Addresses.keyOfDirectory(directoryId), deadline()).onSuccess(node.clusters()::onAnswer));
-}
-// A member that is silent stays unknown, and is asked again.
-Future.join(calls).onComplete(all -> loop.close());
-}
+  void askUnknownMembers() {
+    List<String> unknown = node.clusters().unknown();
+    if (unknown.isEmpty()) {
+      return;
+    }
+    LoopBus loop = LoopBus.open(loops.vertx(), loops.bus(), TimeSource.SYSTEM, limits);
+    BusHelloClient client = new BusHelloClient(loop);
+    List<Future<NodeIdentity>> calls = new ArrayList<>();
+    for (String directoryId : unknown) {
+      calls.add(
+          client
+              .ask(Addresses.keyOfDirectory(directoryId), deadline())
+              .onSuccess(node.clusters()::onAnswer));
+    }
+    // A member that is silent stays unknown, and is asked again.
+    Future.join(calls).onComplete(all -> loop.close());
+  }
 
-/** A node that knows the controller is up to date, so nobody else is waited for then. */
+  /** A node that knows the controller is up to date, so nobody else is waited for then. */
   private Future<List<NodeIdentity>> askAll(LoopBus loop) {
     Promise<List<NodeIdentity>> result = Promise.promise();
     List<NodeIdentity> answers = new ArrayList<>();
@@ -112,7 +115,7 @@ Future.join(calls).onComplete(all -> loop.close());
                   (answer, silence) -> {
                     if (silence == null) {
                       answers.add(answer);
-node.clusters().onAnswer(answer);
+                      node.clusters().onAnswer(answer);
                       answer
                           .controller()
                           .ifPresent(known -> result.tryComplete(List.copyOf(answers)));

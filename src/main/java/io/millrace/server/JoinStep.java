@@ -1,14 +1,12 @@
 package io.millrace.server;
 
-
-import io.millrace.cluster.Founding;
 import io.millrace.bus.BusLimits;
 import io.millrace.cluster.ClusterJoiner;
 import io.millrace.cluster.ClusterNode;
+import io.millrace.cluster.Founding;
 import io.millrace.cluster.JoinDecision;
 import io.millrace.cluster.MemberAttributes;
 import io.millrace.metadata.RegistrationRecord;
-
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.NodeIdentity;
@@ -37,10 +35,10 @@ import org.slf4j.LoggerFactory;
 final class JoinStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(JoinStep.class);
   private static final long TIMEOUT_MS = 10_000;
-private static final long ASK_MEMBERS_MS = 250;
+  private static final long ASK_MEMBERS_MS = 250;
 
   private final SettingValues settings;
-private final Founding founding;
+  private final Founding founding;
   private final DataDirectoryStep data;
   private final VertxStep loops;
   private final BusLimits limits;
@@ -48,20 +46,20 @@ private final Founding founding;
   private volatile @Nullable ClusterIdentity identity;
   private @Nullable RegistrationRecord registration;
   private @Nullable String deployment;
-private long askTimer;
+  private long askTimer;
 
   /**
    * @param latest the newest metadata image of this node, for its replies to other nodes
    */
   JoinStep(
-      SettingValues settings, 
+      SettingValues settings,
       DataDirectoryStep data,
       VertxStep loops,
       BusLimits limits,
       Supplier<ClusterImage> latest) {
     this.settings = settings;
 
-this.founding = Founding.of(settings, false);
+    this.founding = Founding.of(settings, false);
     this.data = data;
     this.loops = loops;
     this.limits = limits;
@@ -93,17 +91,15 @@ this.founding = Founding.of(settings, false);
     JoinClient client = new JoinClient(loops, node, limits);
     ClusterStart start = loops.clusterStart();
     JoinDecision decided =
-        new ClusterJoiner(
-                node, founding, client::hello, client::pause)
-            .decide(start.rejoins());
+        new ClusterJoiner(node, founding, client::hello, client::pause).decide(start.rejoins());
     LOG.info("joining: {}", decided);
     SecureRandom random = new SecureRandom();
     identity =
         ClusterIdentity.settle(
             decided, start, settings.get(ServerSettings.NODE_ID), client::allocate, random);
     node.clusters().joined(start.clusterId().orElseThrow());
-askTimer = loops.vertx().setPeriodic(1, ASK_MEMBERS_MS, timer -> client.askUnknownMembers());
-if (decided instanceof JoinDecision.Resume) {
+    askTimer = loops.vertx().setPeriodic(1, ASK_MEMBERS_MS, timer -> client.askUnknownMembers());
+    if (decided instanceof JoinDecision.Resume) {
       client.awaitPeers(start::mayOpenLog);
     }
     registration = start.registration(random);
@@ -142,7 +138,7 @@ if (decided instanceof JoinDecision.Resume) {
   @Override
   public void stop() throws Exception {
     if (deployment != null) {
-loops.vertx().cancelTimer(askTimer);
+      loops.vertx().cancelTimer(askTimer);
       Futures.await(
           loops.vertx().undeploy(deployment), TIMEOUT_MS, "undeploying the hello verticle");
     }

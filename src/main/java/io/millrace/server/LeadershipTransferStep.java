@@ -31,8 +31,8 @@ final class LeadershipTransferStep implements StartStep {
 
   @Override
   public void start() throws Exception {
-metadata.lead();
-}
+    metadata.lead();
+  }
 
   @Override
   public void stop() throws Exception {

@@ -1,10 +1,10 @@
 package io.millrace.cluster;
 
-import io.millrace.bus.request.RaftEnvelope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Sender;
 import io.millrace.bus.request.Addresses;
+import io.millrace.bus.request.RaftEnvelope;
 import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.wire.HeldSlice;
@@ -212,8 +212,8 @@ class BusGuardIT {
     // given
     BusNode one = start(1, withEngine("1", "boringssl"));
     BusNode two = start(2, withEngine("2", "jdk"));
-one.node().clusters().joined("own");
-two.node().clusters().joined("other");
+    one.node().clusters().joined("own");
+    two.node().clusters().joined("other");
     BusNode.until(() -> one.node().routes().hasRoute("2") && two.node().routes().hasRoute("1"));
 
     // when
@@ -222,8 +222,10 @@ two.node().clusters().joined("other");
 
     // then
     assertThat(List.of(two.receive(), one.receive())).containsExactly(5L, 6L);
-two.bus().sender(Addresses.raft(new NodeId(1))).send(new RaftEnvelope("1@dir-1", ByteBuffer.allocate(1)));
-BusNode.until(() -> !one.node().reaches("2"));
+    two.bus()
+        .sender(Addresses.raft(new NodeId(1)))
+        .send(new RaftEnvelope("1@dir-1", ByteBuffer.allocate(1)));
+    BusNode.until(() -> !one.node().reaches("2"));
   }
 
   @ParameterizedTest

@@ -54,7 +54,8 @@ class ClusterJoinerIT {
   }
 
   private static ClusterJoiner joining(BusNode node, ClusterJoiner.Pause pause) {
-    return new ClusterJoiner(node.node(), new Founding(false, false, 0), key -> ask(node, key), pause);
+    return new ClusterJoiner(
+        node.node(), new Founding(false, false, 0), key -> ask(node, key), pause);
   }
 
   private static Optional<NodeIdentity> ask(BusNode node, String key) {
@@ -83,23 +84,23 @@ class ClusterJoinerIT {
   }
 
   @Test
-void shouldJoinAMemberThatIsNoSeedRatherThanFound() throws Exception {
-// given
-List<Integer> ports = FreePorts.next(2);
-String seeds = "127.0.0.1:" + ports.get(0);
-BusNode replaced = start(1, seeds, ports.get(0));
-start(2, seeds, ports.get(1));
-founded.set("running");
-BusNode.until(() -> replaced.node().routes().hasRoute("d-dir-2"));
+  void shouldJoinAMemberThatIsNoSeedRatherThanFound() throws Exception {
+    // given
+    List<Integer> ports = FreePorts.next(2);
+    String seeds = "127.0.0.1:" + ports.get(0);
+    BusNode replaced = start(1, seeds, ports.get(0));
+    start(2, seeds, ports.get(1));
+    founded.set("running");
+    BusNode.until(() -> replaced.node().routes().hasRoute("d-dir-2"));
 
-// when
-JoinDecision decision = joining(replaced, () -> {}).decide(false);
+    // when
+    JoinDecision decision = joining(replaced, () -> {}).decide(false);
 
-// then
-assertThat(decision).isInstanceOf(JoinDecision.Join.class);
-}
+    // then
+    assertThat(decision).isInstanceOf(JoinDecision.Join.class);
+  }
 
-@Test
+  @Test
   void shouldLetTheFirstSeedFoundAndTheOtherJoin() throws Exception {
     // given
     List<Integer> ports = FreePorts.next(2).stream().sorted().toList();

@@ -1,12 +1,13 @@
 package io.millrace.cluster;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Map;
-import java.util.List;
-import io.millrace.model.config.BrokerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.config.BrokerSettings;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FoundingTest {
   @ParameterizedTest
@@ -21,9 +22,12 @@ class FoundingTest {
     "'a:1,b:1', file, 15000, false, true",
     "'a:1,b:1', file, 15000, true, false"
   })
-  void shouldFoundOnlyIfNoRunningClusterShows(String seeds, String bootstrap, long listenedMs, boolean isAddressed, boolean founds) {
+  void shouldFoundOnlyIfNoRunningClusterShows(
+      String seeds, String bootstrap, long listenedMs, boolean isAddressed, boolean founds) {
     // given
-    Map<String, String> settings = Map.of("cluster.seeds", seeds, "cluster.bootstrap", String.valueOf(!bootstrap.equals("none")));
+    Map<String, String> settings =
+        Map.of(
+            "cluster.seeds", seeds, "cluster.bootstrap", String.valueOf(!bootstrap.equals("none")));
     Founding founding = Founding.of(BrokerSettings.of(settings), bootstrap.equals("file"));
 
     // when
@@ -36,7 +40,8 @@ class FoundingTest {
   @Test
   void shouldNotBootstrapBesideASeedThatRunsUndiscovered() {
     // when
-    JoinDecision decision = new Founding(true, true, 0).decide(0, false, List.of(new HostPort("b", 1)));
+    JoinDecision decision =
+        new Founding(true, true, 0).decide(0, false, List.of(new HostPort("b", 1)));
 
     // then
     assertThat(decision.toString()).contains("Wait", "b:1", "cluster.seeds");

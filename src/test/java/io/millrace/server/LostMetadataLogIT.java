@@ -3,6 +3,8 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.NioDisk;
+import io.millrace.log.directory.ManifestFile;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
@@ -25,6 +27,9 @@ class LostMetadataLogIT {
     // given
     Server.open(settings()).close();
     Server.open(settings()).close();
+    assertThat(ManifestFile.read(new NioDisk(), data).orElseThrow().inodes())
+        .as("the mark that shows a copy")
+        .isNotEmpty();
     Path log = data.resolve("metadata");
     delete(log);
 

@@ -17,9 +17,10 @@ public final class ClusterSettings {
           .doc(
               "Whether this node creates a new cluster, without waiting for seeds that are down, if its data directory is empty.");
 
-public static final Setting<Integer> CLUSTER_FOUND_WAIT_MS =
- Setting.integer("cluster.found.wait.ms", 15_000, 0, 3_600_000)
- .doc("How long an empty node waits to be found by a running cluster before it creates one, if no other seed can tell it of one.");
+  public static final Setting<Integer> CLUSTER_FOUND_WAIT_MS =
+      Setting.integer("cluster.found.wait.ms", 15_000, 0, 3_600_000)
+          .doc(
+              "How long an empty node waits to be found by a running cluster before it creates one, if no other seed can tell it of one.");
   public static final Setting<String> CLUSTER_HOST =
       Setting.text("cluster.host", "127.0.0.1")
           .doc(

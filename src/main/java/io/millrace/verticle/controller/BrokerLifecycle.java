@@ -55,14 +55,14 @@ final class BrokerLifecycle {
   private final boolean requiresLogin;
   private final Promise<Void> active = Promise.promise();
   private final Promise<Void> applied = Promise.promise();
-private final Promise<Void> stopped = Promise.promise();
+  private final Promise<Void> stopped = Promise.promise();
   private Runnable onRegistered = () -> {};
   private volatile long incarnation = NOT_REGISTERED;
   private boolean registering;
   private boolean registeredBefore;
   private ClusterImage appliedImage = ClusterImage.empty();
   private boolean wantsToStop;
-private boolean isHeld;
+  private boolean isHeld;
   private long lastAnsweredNanos;
   private Map<PartitionId, ReplicaPosition> positionsToReport = Map.of();
   private Map<String, String> retention = Map.of();
@@ -92,7 +92,7 @@ private boolean isHeld;
     this.heartbeatTimeoutMs = heartbeatTimeoutMs;
     this.requiresLogin = requiresLogin;
     this.lastAnsweredNanos = time.monotonicNanos();
-active.future().onFailure(applied::tryFail);
+    active.future().onFailure(applied::tryFail);
   }
 
   /** Completes when this node is unfenced for the first time. */
@@ -105,24 +105,24 @@ active.future().onFailure(applied::tryFail);
    *
    * @return completes when the shards have applied this node's registration
    */
-Future<Void> hold() {
-isHeld = true;
-return applied.future();
-}
+  Future<Void> hold() {
+    isHeld = true;
+    return applied.future();
+  }
 
-/** Asks to be unfenced; completes as {@link #active} does. */
-Future<Void> release() {
-isHeld = false;
-onHeartbeatDue();
-return active();
-}
+  /** Asks to be unfenced; completes as {@link #active} does. */
+  Future<Void> release() {
+    isHeld = false;
+    onHeartbeatDue();
+    return active();
+  }
 
-/** Fails the start; false if it is over. */
-boolean failStart(Throwable cause) {
-return active.tryFail(cause);
-}
+  /** Fails the start; false if it is over. */
+  boolean failStart(Throwable cause) {
+    return active.tryFail(cause);
+  }
 
-/** Sets the settings that decide what this node deletes, which its heartbeats declare. */
+  /** Sets the settings that decide what this node deletes, which its heartbeats declare. */
   void declareRetention(Map<String, String> settings) {
     retention = settings;
   }
@@ -162,7 +162,7 @@ return active.tryFail(cause);
     lease.onImageApplied(image.version());
     if (becomesReady) {
       readPositions(leaderless(image)); // Unasked, so that it leads as soon as it is unfenced.
-applied.tryComplete();
+      applied.tryComplete();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.verticle.controller;
 
-import java.util.Objects;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ImagePublisher;
@@ -27,6 +26,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public final class ClusterMetadataVerticle extends VerticleBase {
   private volatile @Nullable BrokerLifecycle lifecycle;
   private volatile @Nullable IsrProposals proposals;
   private long maintenanceDueNanos;
-private volatile boolean holdsLeadership;
+  private volatile boolean holdsLeadership;
 
   public ClusterMetadataVerticle(MetadataEnvironment environment, ClusterEnvironment cluster) {
     this.environment = environment;
@@ -136,26 +136,26 @@ private volatile boolean holdsLeadership;
     timers.add(vertx.setPeriodic(1, heartbeatMs(), id -> broker.onHeartbeatDue()));
     driver.start();
     return holdsLeadership ? broker.hold() : broker.active();
-}
+  }
 
-/** Keeps the node fenced until {@link #lead}; call this before the deployment. */
-public void holdLeadership() {
-holdsLeadership = true;
-}
+  /** Keeps the node fenced until {@link #lead}; call this before the deployment. */
+  public void holdLeadership() {
+    holdsLeadership = true;
+  }
 
-/** Lets the deployed node lead; callable on any thread. Completes when it is unfenced. */
-public Future<Void> lead() {
-Promise<Void> done = Promise.promise();
-context.runOnContext(now -> Objects.requireNonNull(lifecycle).release().onComplete(done));
-return done.future();
-}
+  /** Lets the deployed node lead; callable on any thread. Completes when it is unfenced. */
+  public Future<Void> lead() {
+    Promise<Void> done = Promise.promise();
+    context.runOnContext(now -> Objects.requireNonNull(lifecycle).release().onComplete(done));
+    return done.future();
+  }
 
-private void onLogFailed(Throwable cause) {
-BrokerLifecycle broker = lifecycle;
-if (broker == null || !broker.failStart(cause)) {
-environment.onFailure().accept(cause);
-}
-}
+  private void onLogFailed(Throwable cause) {
+    BrokerLifecycle broker = lifecycle;
+    if (broker == null || !broker.failStart(cause)) {
+      environment.onFailure().accept(cause);
+    }
+  }
 
   private TierRemovals tierRemovals(NodeId self, LoopBus opened) {
     return new TierRemovals(

@@ -125,14 +125,17 @@ class RecoveryPageIT {
   private void recoverFromOneDisk() throws Exception {
     stopAll();
     Files.move(data(3), folder.resolve("lost disk"));
-assertThat(TerminalRun.result("node", "rejoin", "--data", data(1).toString()).err()).contains("no majority", "--force");
+    assertThat(TerminalRun.result("node", "rejoin", "--data", data(1).toString()).err())
+        .contains("no majority", "--force");
     assertThat(follow("A lost majority", 2)).contains("Nothing was changed");
     follow("A lost majority", 2);
     start(2);
     until("the survivor serves", () -> read("orders").equals(RECORDS));
     assertThatThrownBy(() -> start(1)).hasMessageContaining("millrace node rejoin");
-    assertThat(TerminalRun.result("cluster", "recover", "--force", "--data", data(1).toString()).err()).contains("node 2 at", "--ignore-running");
-TerminalRun.run("node", "rejoin", "--data", data(1).toString());
+    assertThat(
+            TerminalRun.result("cluster", "recover", "--force", "--data", data(1).toString()).err())
+        .contains("node 2 at", "--ignore-running");
+    TerminalRun.run("node", "rejoin", "--data", data(1).toString());
     start(1, 3);
     until("the former copies are reported", () -> online("why").out().contains("stray"));
     Files.move(data(1).resolve("stray"), folder.resolve("former copies"));
@@ -232,8 +235,9 @@ TerminalRun.run("node", "rejoin", "--data", data(1).toString());
                     port(node, 0),
                     "cluster.port",
                     port(node, 1),
-                    "http.port", port(node, 3),
-"cluster.bus.port",
+                    "http.port",
+                    port(node, 3),
+                    "cluster.bus.port",
                     port(node, 2),
                     "cluster.seeds",
                     "127.0.0.1:%s,127.0.0.1:%s,127.0.0.1:%s"

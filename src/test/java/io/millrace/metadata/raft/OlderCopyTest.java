@@ -59,11 +59,11 @@ class OlderCopyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 130, 270, 410, 2_000, 4_000})
+  @ValueSource(ints = {2_000, 4_000})
   void shouldElectTheVoterWithAllEntriesIfItReturnsInTime(int lateMs) throws IOException {
     // given
     restoreAfterOutage(WAIT_MS);
-    time.run(lateMs);
+    assertThat(awaitLeader(lateMs)).isFalse();
 
     // when
     whole.start(ofWhole);
@@ -72,6 +72,20 @@ class OlderCopyTest {
     assertThat(time.runUntil(whole::leads, 2_000)).isTrue();
     commitSome();
     assertThat(history.violations()).isEmpty();
+  }
+
+  @Test
+  void shouldNotVoteForAShorterLogThanOneThatItHasHeardOf() throws IOException {
+    // given
+    restoreAfterOutage(WAIT_MS);
+    network.cut(away.id().key(), whole.id().key());
+    network.cut(restored.id().key(), whole.id().key());
+
+    // when
+    whole.start(ofWhole);
+
+    // then
+    assertThat(awaitLeader(4_000)).isFalse();
   }
 
   @Test

@@ -60,38 +60,38 @@ class BrokerLifecycleTest {
           false);
 
   @Test
-void shouldStayFencedWhileItIsHeld() {
-// given
-Future<Void> applied = life.hold();
-registered(1);
-life.onImageApplied(image(5, 1));
+  void shouldStayFencedWhileItIsHeld() {
+    // given
+    Future<Void> applied = life.hold();
+    registered(1);
+    life.onImageApplied(image(5, 1));
 
-// when
-life.onHeartbeatDue();
-Future<Void> active = life.release();
+    // when
+    life.onHeartbeatDue();
+    Future<Void> active = life.release();
 
-// then
-assertThat(applied.succeeded()).isTrue();
-assertThat(active.isComplete()).isFalse();
-assertThat(asked.subList(1, 3))
- .extracting(ask -> ((ControllerCommand.BrokerHeartbeat) ask).request().isReady())
- .containsExactly(false, true);
-}
+    // then
+    assertThat(applied.succeeded()).isTrue();
+    assertThat(active.isComplete()).isFalse();
+    assertThat(asked.subList(1, 3))
+        .extracting(ask -> ((ControllerCommand.BrokerHeartbeat) ask).request().isReady())
+        .containsExactly(false, true);
+  }
 
-@Test
-void shouldEndAHeldStartThatIsRefused() {
-// given
-Future<Void> applied = life.hold();
-life.onHeartbeatDue();
+  @Test
+  void shouldEndAHeldStartThatIsRefused() {
+    // given
+    Future<Void> applied = life.hold();
+    life.onHeartbeatDue();
 
-// when
-answers.get(0).fail(new StreamException(ErrorCode.DATA_DIRECTORY_INVALID));
+    // when
+    answers.get(0).fail(new StreamException(ErrorCode.DATA_DIRECTORY_INVALID));
 
-// then
-assertThat(applied.failed()).isTrue();
-}
+    // then
+    assertThat(applied.failed()).isTrue();
+  }
 
-@Test
+  @Test
   void shouldCountItsLeaseFromWhenItSentTheHeartbeat() {
     // given
     registered(1);
