@@ -31,7 +31,8 @@ import picocli.CommandLine.Spec;
       ClusterCanStopCommand.class,
       ClusterMovesCommand.class,
       ClusterRecoverCommand.class,
-      RestoreCommand.OfCluster.class
+      RestoreCommand.OfCluster.class,
+      ClaimStoreCommand.class
     },
     sortOptions = false)
 final class ClusterCommand implements Runnable {

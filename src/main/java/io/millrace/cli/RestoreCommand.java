@@ -41,7 +41,8 @@ final class RestoreCommand {
       name = "restore",
       description = {
         "Load the newest backup of the object store into an empty cluster.",
-        "It takes the store from the old cluster. If it is interrupted, repeat it."
+        "It takes the store from the old cluster, unless that still runs.",
+        "If it is interrupted, repeat it."
       },
       sortOptions = false)
   static final class OfCluster implements Callable<Integer> {
@@ -53,9 +54,15 @@ final class RestoreCommand {
         description = "Rehearse: change nothing in the store, and never upload to it.")
     private boolean readOnly;
 
+    @Option(names = "--force", description = "Take the store even from a cluster that still runs.")
+    private boolean force;
+
     @Override
     public Integer call() throws InterruptedException {
-      RestoreReport report = await(client, cluster -> cluster.restore(readOnly));
+      RestoreReport report =
+          await(
+              client,
+              cluster -> force && !readOnly ? cluster.forceRestore() : cluster.restore(readOnly));
       PrintWriter out = spec.commandLine().getOut();
       out.println(fromBackup(report.backupMs()) + outcome(report));
       report.warnings().forEach(warning -> out.println("warning: " + Escapes.show(warning)));

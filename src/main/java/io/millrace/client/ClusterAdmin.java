@@ -12,7 +12,9 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.CheckNodeStop;
+import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.DescribeMoves;
+import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
@@ -25,6 +27,7 @@ import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.RestoredRange;
+import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.TopicChanged;
 import io.vertx.core.Future;
 import java.util.List;
@@ -39,12 +42,14 @@ public final class ClusterAdmin {
   private final AdminRequests.OfFeature requests;
   private final AdminRequests.OfFeature maintenance;
   private final AdminRequests.OfFeature restores;
+  private final AdminRequests.OfFeature claims;
   private final AdminRequests.OfFeature recordRestores;
 
   ClusterAdmin(AdminRequests requests) {
     this.maintenance = requests.requiring(Features.MAINTENANCE, "this request");
     this.requests = requests.requiring(Features.SAFE_OPERATIONS, "this request");
     this.restores = requests.requiring(Features.RESTORE, "restores");
+    this.claims = requests.requiring(Features.STORE_CLAIMS, "claims of an object store");
     this.recordRestores =
         requests.requiring(Features.RESTORE_RECORDS, "restores with a time or a source");
   }
@@ -56,11 +61,29 @@ public final class ClusterAdmin {
    *
    * @param readOnly whether the store stays as it is; otherwise this cluster takes it over
    * @return fails with NOT_FOUND if there is no backup, POLICY_VIOLATION if the cluster is not
-   *     empty, or NON_EMPTY_GROUP if a group of the backup has members
+   *     empty or the store's owner still runs, or NON_EMPTY_GROUP if a group of the backup has
+   *     members
    */
   public Future<RestoreReport> restore(boolean readOnly) {
     return restores.ask(
         id -> new RestoreCluster(id, readOnly), false, Restored.class, ClusterAdmin::report);
+  }
+
+  /** Does what {@code restore(false)} does, even if the store's owner still runs. */
+  public Future<RestoreReport> forceRestore() {
+    return claims.ask(id -> new ForceRestore(id), false, Restored.class, ClusterAdmin::report);
+  }
+
+  /**
+   * Makes this cluster the owner of an empty object store, in place of one that is lost.
+   *
+   * @param force whether it also takes back a store that it has owned before
+   * @return its number among the store's owners; fails with POLICY_VIOLATION if it may not have the
+   *     store
+   */
+  public Future<Integer> claimStore(boolean force) {
+    return claims.ask(
+        id -> new ClaimStore(id, force), false, StoreClaimed.class, StoreClaimed::getOwner);
   }
 
   /**

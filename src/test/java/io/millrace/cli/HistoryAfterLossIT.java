@@ -12,6 +12,7 @@ import io.millrace.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -205,6 +206,39 @@ class HistoryAfterLossIT {
     try (CommandBroker recovered = start("older")) {
       write(recovered, 6, 7);
       awaitValues(recovered, "t", numbers(0, 7));
+    }
+  }
+
+  @Test
+  void shouldRestoreDeletedRecordsFromAnEarlierBackupWithObjectsOfTheirOwn() throws Exception {
+    try (CommandBroker broker = start("data")) {
+      // given
+      create(broker, "retention.ms=3600000");
+      transact(broker, false);
+      writeAndUpload(broker, 0, 3);
+      String time = Instant.now().toString();
+      writeAndUpload(broker, 3, 4);
+      List<Path> originals = files(bucket(), ".records");
+      broker.done("topic", "delete-records", "t", "--before", "6");
+      awaitBackup(bucket());
+
+      // when
+      broker.done("topic", "restore", "t", "--as", "saved", "--before", time, "--from", "store");
+
+      // then
+      for (Path object : originals) {
+        Files.delete(object);
+      }
+      broker.pass(utf8(numbers(3, 5)), "produce", "saved");
+      awaitValues(broker, "saved", numbers(0, 5));
+      assertThat(broker.values("saved", "--partition", "0", "--from", "3"))
+          .isEqualTo(numbers(1, 5));
+      assertThat(broker.done("topic", "describe", "saved")).contains("retention.ms=-1");
+      broker.done("topic", "delete", "t");
+      broker
+          .talk("topic", "restore", "t", "--before", "2020-01-01T00:00:00Z", "--from", "store")
+          .assertFailed(ExitCode.FAILED, "the oldest backup is of");
+      assertThat(broker.done("topic", "restore", "t", "--from", "store")).contains("--before TIME");
     }
   }
 

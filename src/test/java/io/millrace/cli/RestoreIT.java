@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,17 @@ class RestoreIT {
       awaitBackup(bucket);
       next.talk("topic", "restore", "orders")
           .assertFailed(ExitCode.FAILED, "topic 'orders' exists");
+      String[] earlier = {
+        "topic",
+        "restore",
+        "orders",
+        "--as",
+        "earlier",
+        "--before",
+        Instant.now().toString(),
+        "--from",
+        "store"
+      };
       next.done("topic", "delete", "orders");
       next.done("topic", "create", "orders");
       try (KafkaConsumer<String, String> member = member(next)) {
@@ -223,13 +235,18 @@ class RestoreIT {
             });
         next.talk("topic", "restore", "orders", "--as", "saved")
             .assertFailed(ExitCode.FAILED, "groups that have members: billing");
+        next.talk(earlier).assertFailed(ExitCode.FAILED, "groups that have members: billing");
       }
+      next.done(earlier);
       String report = next.done("topic", "restore", "orders", "--as", "saved");
 
       // then
       assertThat(report).contains("topic saved, groups: 2");
       awaitValues(next, "saved", numbers(0, 12));
-      assertThat(offsets(next, "billing")).containsEntry("saved-1", 7L);
+      assertThat(offsets(next, "billing"))
+          .containsEntry("saved-1", 7L)
+          .containsEntry("earlier-1", 7L);
+      awaitValues(next, "earlier", numbers(0, 12));
       assertThat(schema(next, "get", "orders-value")).contains("string");
       assertThat(bucket.resolve("owners/2")).exists();
       next.talk("topic", "restore", "orders", "--as", "again")

@@ -17,8 +17,16 @@ public interface RestoreClient {
    * Loads the newest backup into this cluster, which must be empty.
    *
    * @param isReadOnly whether the store stays as it is, and with its owner
+   * @param isForced whether the store is taken even from an owner that still runs
    */
-  Future<RestoreReport> restoreCluster(boolean isReadOnly);
+  Future<RestoreReport> restoreCluster(boolean isReadOnly, boolean isForced);
+
+  /**
+   * Makes this cluster the owner of an empty store, and returns its owner number.
+   *
+   * @param isForced whether it also takes back a store that it has owned before
+   */
+  Future<Integer> claimStore(boolean isForced);
 
   /** Brings a deleted topic back, or the deleted records of a topic into a new one. */
   Future<TopicRestoreReport> restoreTopic(RestoreRequest request);

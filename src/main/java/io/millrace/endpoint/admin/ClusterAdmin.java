@@ -97,11 +97,18 @@ public final class ClusterAdmin {
   }
 
   /** Loads the newest backup; see {@link RestoreClient#restoreCluster}. */
-  public Future<RestoreReport> restore(boolean isReadOnly) {
+  public Future<RestoreReport> restore(boolean isReadOnly, boolean isForced) {
+    String manner = isReadOnly ? ", read-only" : isForced ? ", forced" : "";
+    access.administration().beginRestore("the cluster" + manner, true);
+    return services.restores().restoreCluster(isReadOnly, isForced);
+  }
+
+  /** Claims the object store; see {@link RestoreClient#claimStore}. */
+  public Future<Integer> claimStore(boolean isForced) {
     access
         .administration()
-        .beginRestore(isReadOnly ? "the cluster, read-only" : "the cluster", true);
-    return services.restores().restoreCluster(isReadOnly);
+        .beginRestore("the claim of the object store" + (isForced ? ", forced" : ""), false);
+    return services.restores().claimStore(isForced);
   }
 
   /**

@@ -67,6 +67,9 @@ public final class Features {
   /** The server restores a cluster or a topic from its object store. */
   public static final String RESTORE = "restore";
 
+  /** The server knows claimStore and forceRestore. */
+  public static final String STORE_CLAIMS = "storeClaims";
+
   /** The server restores from the trash too, and to a time. */
   public static final String RESTORE_RECORDS = "restoreRecords";
 

@@ -18,6 +18,7 @@ import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.ChangeAcls;
 import io.millrace.protocol.stream.message.ChangeQuotas;
 import io.millrace.protocol.stream.message.CheckNodeStop;
+import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.Commit;
@@ -49,6 +50,7 @@ import io.millrace.protocol.stream.message.DescribeTopicLoads;
 import io.millrace.protocol.stream.message.DrainNode;
 import io.millrace.protocol.stream.message.ExplainAccess;
 import io.millrace.protocol.stream.message.FetchOffsets;
+import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetMetadata;
@@ -120,6 +122,7 @@ import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.SettingsAltered;
 import io.millrace.protocol.stream.message.SettingsDescribed;
 import io.millrace.protocol.stream.message.Sought;
+import io.millrace.protocol.stream.message.StoreClaimed;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.StoreUser;
 import io.millrace.protocol.stream.message.Subscribe;
@@ -233,6 +236,9 @@ public enum MessageType {
   RESTORE_CLUSTER(RestoreCluster::new),
   RESTORE_TOPIC(RestoreTopic::new),
   RESTORED(Restored::new),
+  FORCE_RESTORE(ForceRestore::new),
+  CLAIM_STORE(ClaimStore::new),
+  STORE_CLAIMED(StoreClaimed::new),
   RESTORE_RECORDS(RestoreRecords::new),
   RECORDS_RESTORED(RecordsRestored::new),
   DESCRIBE_MOVES(DescribeMoves::new),

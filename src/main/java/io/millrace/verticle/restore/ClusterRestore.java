@@ -1,6 +1,7 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreReport;
@@ -24,6 +25,7 @@ import io.millrace.record.RecordBatchBuilder;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.backup.Catalog;
 import io.millrace.tier.backup.Catalogs;
+import io.millrace.tier.backup.OwnerProbe;
 import io.millrace.tier.backup.Owners;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The restore of an empty cluster from the newest catalog. The metadata log notes the catalog
@@ -57,8 +61,8 @@ final class ClusterRestore {
     this.settings = settings;
   }
 
-  RestoreReport run(boolean isReadOnly) throws IOException {
-    Catalog catalog = begin(isReadOnly);
+  RestoreReport run(boolean isReadOnly, boolean isForced) throws IOException {
+    Catalog catalog = begin(isReadOnly, isForced);
     ClusterImage old = catalog.image();
     // ACLs and retention first: topics must have them from their beginning.
     Restore.inParts(List.copyOf(old.access().acls()))
@@ -86,7 +90,7 @@ final class ClusterRestore {
     return restore.report(catalog, old.access().users().size());
   }
 
-  private Catalog begin(boolean isReadOnly) throws IOException {
+  private Catalog begin(boolean isReadOnly, boolean isForced) throws IOException {
     ClusterImage image = calls.image();
     TierOwner begun = image.tiers().owner();
     if (!begun.isRestoring()) {
@@ -101,6 +105,9 @@ final class ClusterRestore {
             ? Catalogs.read(store, Catalog.Id.of(begun.restoredFrom()).orElseThrow())
             : readNewest();
     int present = Owners.newest(store).map(Owners.Owner::number).orElse(0);
+    if (!begun.isRestoring() && !isReadOnly && !isForced) {
+      requireSilentOwner(catalog);
+    }
     int last = Math.max(present, catalog.id().owner());
     int number = begun.isRestoring() ? begun.number() : isReadOnly ? TierOwner.NO_NUMBER : last + 1;
     calls.change(
@@ -115,6 +122,19 @@ final class ClusterRestore {
           "another cluster has taken over the object store meanwhile; to take it back, restore into nodes with empty data directories");
     }
     return catalog;
+  }
+
+  private void requireSilentOwner(Catalog newest) throws IOException {
+    OwnerProbe.Pause pause =
+        ms -> new CompletableFuture<Long>().completeOnTimeout(ms, ms, TimeUnit.MILLISECONDS).join();
+    if (OwnerProbe.isAnswered(store, calls.image().clusterId(), pause)) {
+      throw refused(
+          "the cluster that owns this object store still runs, and would lose its uploads and backups; stop it, rehearse with --read-only, or take the store from it with --force");
+    } else if (!newest.image().supports(Feature.SAFE_REMOVAL)) {
+      restore.warn(
+          "clusters of an earlier release, which cannot tell whether they still run, and have now lost the store",
+          newest.image().clusterId());
+    }
   }
 
   /** An older one has fewer records, so only the operator may choose it. */

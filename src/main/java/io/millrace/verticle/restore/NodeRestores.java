@@ -14,6 +14,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicRestoreReport;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.StoreClaim;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -67,11 +68,22 @@ public final class NodeRestores {
     NodeCalls nodes = new NodeCalls(context, calls, reports, partitions, time);
     return new RestoreClient() {
       @Override
-      public Future<RestoreReport> restoreCluster(boolean isReadOnly) {
+      public Future<RestoreReport> restoreCluster(boolean isReadOnly, boolean isForced) {
         return start(
             context,
             calls,
-            restore -> new ClusterRestore(restore, calls, store.get(), settings).run(isReadOnly));
+            restore ->
+                new ClusterRestore(restore, calls, store.get(), settings)
+                    .run(isReadOnly, isForced));
+      }
+
+      @Override
+      public Future<Integer> claimStore(boolean isForced) {
+        return start(
+                context,
+                calls,
+                restore -> StoreClaim.run(store.get(), calls::image, calls::change, isForced))
+            .onSuccess(owner -> LOG.info("the object store is claimed: owner={}", owner));
       }
 
       @Override

@@ -39,6 +39,8 @@ class AccessControlTest {
           "'type':'changeQuotas','quotas':[]",
           "'type':'copyLinkAcls','name':'old'",
           "'type':'restoreCluster'",
+          "'type':'forceRestore'",
+          "'type':'claimStore'",
           "'type':'previewDeletion','topic':'t'",
           "'type':'previewSettings','settings':{}",
           "'type':'restoreTopic','topic':'no name'",

@@ -13,10 +13,12 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ReplicationSummary;
 import io.millrace.model.image.ReplicationSummary.NodeShare;
+import io.millrace.protocol.stream.message.ClaimStore;
 import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.DescribeCluster;
 import io.millrace.protocol.stream.message.DrainNode;
+import io.millrace.protocol.stream.message.ForceRestore;
 import io.millrace.protocol.stream.message.NodeChanged;
 import io.millrace.protocol.stream.message.NodeDescription;
 import io.millrace.protocol.stream.message.NodeRemovalDescribed;
@@ -28,6 +30,7 @@ import io.millrace.protocol.stream.message.RestoreRecords;
 import io.millrace.protocol.stream.message.RestoreTopic;
 import io.millrace.protocol.stream.message.Restored;
 import io.millrace.protocol.stream.message.RestoredRange;
+import io.millrace.protocol.stream.message.StoreClaimed;
 import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;
@@ -76,8 +79,30 @@ final class ClusterHandlers {
         session,
         message,
         frame,
-        () -> admin(session, access).restore(message.getReadOnly()),
+        () -> admin(session, access).restore(message.getReadOnly(), false),
         report -> restored(message.getRequestId(), report));
+  }
+
+  /** Loads the newest backup, even if the store's owner still runs. */
+  static void forceRestore(
+      StreamSession session, ForceRestore message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).restore(false, true),
+        report -> restored(message.getRequestId(), report));
+  }
+
+  /** Makes the cluster the owner of its object store. */
+  static void claimStore(
+      StreamSession session, ClaimStore message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).claimStore(message.getForce()),
+        owner -> new StoreClaimed(message.getRequestId(), owner));
   }
 
   /** Brings a deleted topic back. */

@@ -87,6 +87,7 @@ final class ConnectionHandlers {
                 Features.KEYS,
                 Features.MAINTENANCE,
                 Features.RESTORE,
+                Features.STORE_CLAIMS,
                 Features.PREVIEWS,
                 Features.RESTORE_RECORDS,
                 Features.AUTH));
