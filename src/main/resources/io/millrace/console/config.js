@@ -2,6 +2,7 @@
 import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, say} from './ui.js';
 import {request} from './api.js';
 import {bytes, duration, milliseconds} from './format.js';
+import {Deletes, ResetDeletes, usePreview} from './preview.js';
 
 /**
  * @typedef {{nodes: number[], value: string, source: string, origin: string}} Value
@@ -12,7 +13,7 @@ import {bytes, duration, milliseconds} from './format.js';
 const MOST = '9223372036854775807';
 const LOGGER = 'logger.';
 /** The defaults by which records are deleted. */
-const DELETING = /^topic\.defaults\.(retention\.|cleanup\.policy)/;
+const DELETING = /^topic\.defaults\..*(retention|cleanup|compaction)/;
 /** @type {Record<string, string>} */
 const SOURCES = {node: 'set', cluster: 'set for the cluster', 'other-node': 'another node keeps more', start: 'given at the start', default: 'default'};
 
@@ -56,6 +57,7 @@ function Change({setting, nodes, close}) {
   const whom = node === '' ? 'the cluster' : `node ${node}`;
   const own = setting.values.filter((each) => each.source === 'node').flatMap((each) => each.nodes);
   const deletes = DELETING.test(name);
+  const preview = usePreview(deletes ? pathOf(node) : null, {[name]: value});
   /** @param {string | null} next null removes the value */
   const save = async (next) => {
     await request('PATCH', pathOf(node), {settings: {[name]: next}});
@@ -63,9 +65,8 @@ function Change({setting, nodes, close}) {
     close();
   };
   const {submit, error, setError} = useSubmit(() => save(value));
-  const said = deletes ? 'Holds for all topics without a value of their own. Records that it does not keep are deleted, and do not come back.'
-    : name.startsWith('topic.defaults.') ? 'Holds for all topics without a value of their own.'
-      : node === '' && own.length > 0 ? `The value that is set for node ${own.join(', ')} still wins there.` : ' ';
+  const said = name.startsWith('topic.defaults.') ? 'Holds for all topics without a value of their own.'
+    : node === '' && own.length > 0 ? `The value that is set for node ${own.join(', ')} still wins there.` : ' ';
   return html`<${Dialog} title=${setting.name || 'The level of a logger'} close=${close}><form class="stack" onSubmit=${submit}>
     <p>${setting.text}</p>
     ${!setting.name && html`<label><span>Package or class</span><input required value=${logger} onInput=${(/** @type {Input} */ e) => setLogger(e.target.value)} spellcheck="false" /></label>`}
@@ -73,9 +74,10 @@ function Change({setting, nodes, close}) {
       <option value="">the cluster</option>${nodes.map((id) => html`<option value=${id}>node ${id}</option>`)}</select></label>`}
     <label><span>Value: ${setting.accepts}${name.endsWith('.ms') && ', in milliseconds or like 6 h'}</span>
       <input required name="value" value=${text} onInput=${(/** @type {Input} */ e) => setTyped(e.target.value)} autofocus spellcheck="false" /><small>${inWords(name, value) === value ? ' ' : inWords(name, value)}</small></label>
-    <p class="effect ${deletes ? 'warn' : ''}" role="status">${said}</p>
+    <p class="effect" role="status">${said}</p>
+    ${deletes && html`<${Deletes} of=${preview} />${stored && html`<${ResetDeletes} path=${pathOf(node)} name=${name} />`}`}
     <${Failed} error=${error} />
-    <p class="actions"><button class="main ${deletes ? 'danger' : ''}" disabled=${value === stored}>Set for ${whom}</button>${stored && html`<button type="button" onClick=${() => save(null).catch(setError)}>Unset</button>`}</p></form><//>`;
+    <p class="actions"><button class="main ${preview.deletes?.length ? 'danger' : ''}" disabled=${value === stored || (deletes && !preview.deletes)}>Set for ${whom}</button>${stored && html`<button type="button" onClick=${() => save(null).catch(setError)}>Unset</button>`}</p></form><//>`;
 }
 
 export default function Config() {

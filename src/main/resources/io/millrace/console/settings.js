@@ -1,7 +1,8 @@
 // The settings of a topic, changed after showing what that deletes; emptying and deleting it.
-import {html, useRef, useState, useAnswer, useSubmit, Confirm, Dialog, Failed, OnDemand, Text, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Confirm, Dialog, Failed, OnDemand, Text, say} from './ui.js';
 import {request} from './api.js';
 import {bytes, duration, milliseconds, plural, short} from './format.js';
+import {Deletes, ResetDeletes, usePreview} from './preview.js';
 
 const topicPath = (name, rest = '') => `v1/topics/${encodeURIComponent(name)}${rest}`;
 const MOST = '9223372036854775807';
@@ -61,40 +62,33 @@ function Remove({topic, groups, what, close}) {
     say(what === 'records' ? `${topic.name} is empty.` : `${topic.name} is deleted.`);
     if (what === 'topic') location.hash = '#/topics';
   };
-  const size = `${bytes(topic.sizeBytes)} of records`;
-  return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete ${size}`} run=${run} close=${close}>
-    <p><strong>${size} are deleted, and do not come back.</strong></p>
+  const preview = usePreview(topicPath(topic.name, '/deletion-preview'));
+  return html`<${Confirm} title=${what === 'records' ? 'Empty the topic' : 'Delete the topic'} name=${topic.name} label=${`Delete the ${what}`} run=${run} close=${close}>
+    <${Deletes} of=${preview} />
+    <p>They can be restored only while the trash or a backup still has them.</p>
     ${topic.mirror && html`<p>Its link copies it anew, unless the link is paused or the source no longer has it.</p>`}
     <p>${readers.length ? html`${plural(readers.length, 'group reads', 'groups read')} it now: ${readers.map((g, i) => html`${i > 0 && ', '}<${Text} of=${g.name} />`)}.` : 'No group reads it now.'} ${topic.recordsInPerSecond >= 1 && `${short(topic.recordsInPerSecond)} records a second are written to it.`}</p><//>`;
 }
 
 function Change({topic, setting, close}) {
   const [value, setValue] = useState(setting.value);
-  const [effect, setEffect] = useState({});
-  const change = (next, rest) => request('PATCH', topicPath(topic.name), {settings: {[setting.name]: next}, ...rest});
-  const latest = useRef();
-  const look = async (typed) => {
-    const next = setting.kind === 'ms' ? milliseconds(typed) : typed;
-    latest.current = next;
-    setValue(next);
-    const found = await change(next, {validateOnly: true}).catch((error) => ({error}));
-    if (latest.current === next) setEffect(found);
-  };
+  const effect = usePreview(value === setting.value ? null : topicPath(topic.name), {[setting.name]: value});
+  const look = (typed) => setValue(setting.kind === 'ms' ? milliseconds(typed) : typed);
   const save = async (next) => {
-    await change(next);
+    await request('PATCH', topicPath(topic.name), {settings: {[setting.name]: next}});
     say(`${setting.name} is changed.`);
     close();
   };
   const {submit, error, setError} = useSubmit(() => save(value));
-  const gone = Math.max(0, effect.deletesBytes || 0);
+  const gone = effect.deletes?.length > 0;
   const unit = {ms: ', in milliseconds or like 6 h', bytes: ', in bytes'}[setting.kind] || '';
-  const said = effect.error ? effect.error.message : gone ? `Deletes about ${bytes(gone)} of records within 5 min. They do not come back.` : {0: 'Deletes nothing.', '-1': 'Deletes older records of the same keys; how many, compaction will tell.'}[effect.deletesBytes] || ' ';
   return html`<${Dialog} title=${setting.name} close=${close}><form class="stack" onSubmit=${submit}>
     <p>${setting.text}</p>
     <label><span>Value${unit}</span>
       ${setting.choices ? html`<select value=${value} onChange=${(e) => look(e.target.value)}>${setting.choices.map((c) => html`<option value=${c}>${c}</option>`)}</select>`
         : html`<input value=${value} aria-invalid=${!!effect.error} onInput=${(e) => look(e.target.value)} autofocus spellcheck="false" />`}<small>${effect.error ? ' ' : inWords({...setting, value})}</small></label>
-    <p class="effect ${gone || effect.error ? 'warn' : ''}" role="status">${said}</p>
+    <${Deletes} of=${effect} />
+    ${!setting.isDefault && html`<${ResetDeletes} path=${topicPath(topic.name)} name=${setting.name} />`}
     <${Failed} error=${error} />
-    <p class="actions"><button class="main ${gone ? 'danger' : ''}" disabled=${!!effect.error || value === setting.value}>${gone ? `Change, and delete ${bytes(gone)}` : 'Change'}</button>${!setting.isDefault && html`<button type="button" onClick=${() => save(null).catch(setError)}>Back to the default</button>`}</p></form><//>`;
+    <p class="actions"><button class="main ${gone ? 'danger' : ''}" disabled=${!effect.deletes}>${gone ? 'Change, and delete' : 'Change'}</button>${!setting.isDefault && html`<button type="button" onClick=${() => save(null).catch(setError)}>Back to the default</button>`}</p></form><//>`;
 }

@@ -297,6 +297,26 @@ class ConsoleIT {
 
   @Test
   @Order(4)
+  void shouldSayWhatAShorterRetentionDeletes() {
+    for (List<String> place :
+        List.of(List.of("#/config", "topic.defaults."), List.of("#/topics/flights/settings", ""))) {
+      // given
+      console.visit(place.get(0));
+      console.click("Change " + place.get(1) + "retention.bytes");
+
+      // when
+      console.fill("dialog input", "0");
+
+      // then
+      page.awaitText("Deletes from flights: about");
+      page.press("Escape");
+      console.awaitNoDialog();
+    }
+    assertThat(page.errors()).isEmpty();
+  }
+
+  @Test
+  @Order(4)
   void shouldSetAndUnsetABrokerSetting() {
     // given
     console.visit("#/config");

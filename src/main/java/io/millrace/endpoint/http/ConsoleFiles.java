@@ -58,6 +58,7 @@ final class ConsoleFiles {
           "schemas.js",
           "search.js",
           "settings.js",
+          "preview.js",
           "skip.js",
           "store.js",
           "topic.js",

@@ -1,0 +1,55 @@
+// The preview of what a change deletes, as the server counts it.
+import {html, useAnswer} from './ui.js';
+import {request} from './api.js';
+import {bytes, plural} from './format.js';
+
+/**
+ * @typedef {{topic: string, records: string, localBytes: string, storedBytes: string, compacts: boolean, uncountedPartitions: number}} Loss
+ * @typedef {{deletes?: Loss[], error?: {message: string}}} Preview
+ */
+
+const MAX_NAMED = 5;
+
+/** @param {Loss} loss */
+function amounts({topic, records, localBytes, storedBytes, compacts, uncountedPartitions}) {
+  const parts = [
+    records !== '0' && `about ${plural(Number(records), 'record')}, ${bytes(localBytes)} on the nodes`,
+    storedBytes !== '0' && `${bytes(storedBytes)} in the object store`,
+    compacts && 'older records of each key by compaction',
+    uncountedPartitions > 0 && `an unknown amount in ${plural(uncountedPartitions, 'partition')} that did not answer`,
+  ];
+  return `Deletes from ${topic || 'a topic that you may not see'}: ${parts.filter(Boolean).join(', ')}.`;
+}
+
+/** @param {Loss[]} deletes */
+function sentences(deletes) {
+  const others = deletes.length > MAX_NAMED ? ` Also deletes from ${plural(deletes.length - MAX_NAMED, 'more topic')}.` : '';
+  return deletes.slice(0, MAX_NAMED).map(amounts).join(' ') + others;
+}
+
+/**
+ * Asks for a preview, again whenever the change is another one.
+ * @param {string | null} path null asks nothing
+ * @param {Record<string, string | null>} [settings] the change; without it, the path is that of a preview
+ * @returns {Preview} empty until the answer is there
+ */
+export function usePreview(path, settings) {
+  const ask = () => (settings ? request('PATCH', path, {settings, validateOnly: true}) : request('GET', path)).catch((/** @type {Error} */ error) => ({error}));
+  const {answer, stale} = useAnswer(path && `${path} ${JSON.stringify(settings)}`, 0, ask);
+  return (!stale && answer) || {};
+}
+
+/** @param {{of: Preview}} props */
+export function Deletes({of: {deletes, error}}) {
+  const said = error ? error.message : deletes ? sentences(deletes) || 'Deletes nothing now.' : ' ';
+  return html`<p class="effect ${error || deletes?.length ? 'warn' : ''}" role="status">${said}</p>`;
+}
+
+/**
+ * The warning beside a button that removes a setting, if the value behind it keeps less.
+ * @param {{path: string, name: string}} props
+ */
+export function ResetDeletes({path, name}) {
+  const {deletes} = usePreview(path, {[name]: null});
+  return deletes?.length ? html`<p class="effect warn">Removing this value keeps less. ${sentences(deletes)}</p>` : null;
+}
