@@ -236,7 +236,7 @@ public final class BrokerDecisions {
 
   /** Raises the metadata version once all brokers support a later one. */
   public Decision<Integer> raiseVersion() {
-    return controller.decide(MaintenanceRules.raiseVersion(controller.latest()));
+    return controller.decide(maintenance.raiseVersion(controller.latest()));
   }
 
   /**

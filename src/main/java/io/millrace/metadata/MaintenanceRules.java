@@ -61,7 +61,7 @@ final class MaintenanceRules {
    * Raises the metadata version to the latest one that all brokers support, except those removed
    * from the cluster.
    */
-  static Grant<Integer> raiseVersion(MetadataState state) {
+  Grant<Integer> raiseVersion(MetadataState state) {
     if (!state.isInitialized() || state.metadataVersion() >= MetadataState.SUPPORTED_VERSION) {
       return none();
     }
@@ -72,7 +72,8 @@ final class MaintenanceRules {
             .mapToInt(BrokerImage::supportedVersion)
             .min()
             .orElse(0);
-    int next = Math.min(common, MetadataState.SUPPORTED_VERSION);
+    // A single node does not register its limit.
+    int next = Math.min(common, ControllerSettings.highestMetadataVersion(settings.ofBroker()));
     return next > state.metadataVersion()
         ? new Grant<>(List.of(new MetadataVersionRaised(next)), done -> 1)
         : none();

@@ -115,7 +115,7 @@ final class RegistrationRules {
               ErrorCode.UNSUPPORTED_VERSION,
               String.format(
                   "broker %s supports metadata up to version %s, the cluster uses version %s; run a"
-                      + " newer release",
+                      + " newer release, or remove metadata.version.max if it is set",
                   registration.nodeId(),
                   registration.supportedVersion(),
                   state.metadataVersion())));

@@ -82,4 +82,20 @@ class MetadataVersionTest {
     // then
     assertThat(rules.state().metadataVersion()).isEqualTo(OLD_VERSION);
   }
+
+  @Test
+  void shouldKeepTheWayBackOpenWhileTheVersionIsHeld() {
+    // given
+    RulesFixture held =
+        new RulesFixture(Map.of("metadata.version.max", "" + OLD_VERSION), OLD_VERSION);
+    held.brokers(ONE, TWO);
+
+    // when
+    held.maintain();
+
+    // then
+    assertThat(held.state().metadataVersion()).isEqualTo(OLD_VERSION);
+    assertThat(held.refusal(brokers -> brokers.register(ofTheReleaseBefore())))
+        .isEqualTo(ErrorCode.NONE);
+  }
 }

@@ -1,5 +1,6 @@
 package io.millrace.model.config;
 
+import io.millrace.model.Feature;
 import java.util.List;
 
 /** The settings of the controller, and of each broker's connection to it. */
@@ -51,6 +52,10 @@ public final class ControllerSettings {
       Setting.bool("controlled.shutdown.enable", true)
           .doc("Whether a broker hands over its leaderships before it stops.");
 
+  public static final Setting<Integer> METADATA_VERSION_MAX =
+      Setting.integerOrAuto("metadata.version.max", Short.MAX_VALUE)
+          .doc(
+              "The highest metadata version that this node agrees to. One node with the present version keeps the way back open during an upgrade; auto: the newest of this release.");
   public static final Setting<Integer> USERS_MAX =
       Setting.integer("users.max", 10_000, 1, 100_000)
           .live(SettingScope.CLUSTER)
@@ -67,4 +72,10 @@ public final class ControllerSettings {
   static final List<Setting<?>> ALL = Setting.constantsOf(ControllerSettings.class);
 
   private ControllerSettings() {}
+
+  /** The metadata version that a node with these settings registers as its highest. */
+  public static int highestMetadataVersion(SettingValues settings) {
+    int most = settings.get(METADATA_VERSION_MAX);
+    return most == 0 ? Feature.latestVersion() : Math.min(most, Feature.latestVersion());
+  }
 }

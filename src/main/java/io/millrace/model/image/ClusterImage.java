@@ -153,7 +153,7 @@ public final class ClusterImage {
                 ErrorCode.UNSUPPORTED_VERSION,
                 "cannot "
                     + action
-                    + " yet: some brokers of this cluster run an older release; upgrade them first"));
+                    + " yet: some brokers of this cluster run an older release; upgrade them first, and remove metadata.version.max where it is set"));
   }
 
   /** The reason why the cluster has no queues; empty if it offers them. */
