@@ -7,6 +7,7 @@ import io.millrace.cluster.Founding;
 import io.millrace.cluster.JoinDecision;
 import io.millrace.cluster.MemberAttributes;
 import io.millrace.metadata.RegistrationRecord;
+import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.NodeIdentity;
@@ -19,6 +20,7 @@ import io.millrace.verticle.HelloVerticle;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -49,17 +51,20 @@ final class JoinStep implements StartStep {
   private long askTimer;
 
   /**
+   * @param origins where each given setting came from
    * @param latest the newest metadata image of this node, for its replies to other nodes
    */
   JoinStep(
       SettingValues settings,
+      Map<String, String> origins,
       DataDirectoryStep data,
       VertxStep loops,
       BusLimits limits,
       Supplier<ClusterImage> latest) {
     this.settings = settings;
 
-    this.founding = Founding.of(settings, false);
+    String origin = origins.get(ClusterSettings.CLUSTER_BOOTSTRAP.name());
+    this.founding = Founding.of(settings, origin != null && !origin.startsWith("--set "));
     this.data = data;
     this.loops = loops;
     this.limits = limits;

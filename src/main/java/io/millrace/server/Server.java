@@ -116,7 +116,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.data = new DataDirectoryStep(settings);
     this.journal = new JournalStep(settings, data);
     this.loops = new VertxStep(settings, data);
-    JoinStep joining = new JoinStep(settings, data, loops, limits, this::image);
+    JoinStep joining = new JoinStep(settings, origins, data, loops, limits, this::image);
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
     this.store = new StoreStep(settings, loops, this::image);
     this.links = new LinkStep(settings, loops, metadataLog::self, this::image, this::clients);
@@ -426,7 +426,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   private void metadataFailed(Throwable cause) {
-    LOG.error("metadata log failed; stopping the broker. Repair the disk, then restart", cause);
+    LOG.error("metadata log failed; stopping the broker. Remove the cause, then restart", cause);
     new Thread(() -> stop(1), "stop-after-failure").start();
   }
 

@@ -1,10 +1,9 @@
 package io.millrace.damage;
 
-import java.util.zip.CRC32C;
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -14,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * The content of a data directory, in memory.
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 record DirectoryCopy(NavigableMap<String, ByteBuffer> entries) {
   static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
-private static final int MANIFEST_BLOCK_BYTES = 4096;
+  private static final int MANIFEST_BLOCK_BYTES = 4096;
 
   static DirectoryCopy of(Path directory) {
     NavigableMap<String, ByteBuffer> entries = new TreeMap<>();
@@ -31,9 +31,9 @@ private static final int MANIFEST_BLOCK_BYTES = 4096;
         String name = directory.relativize(path).toString().replace('\\', '/');
         if (Files.isDirectory(path)) {
           entries.put(name + "/", NO_BYTES);
-} else if (name.equals("manifest")) {
-entries.put(name, withoutInodes(Files.readAllBytes(path)));
-} else {
+        } else if (name.equals("manifest")) {
+          entries.put(name, withoutInodes(Files.readAllBytes(path)));
+        } else {
           entries.put(name, ByteBuffer.wrap(Files.readAllBytes(path)));
         }
       }
@@ -44,26 +44,30 @@ entries.put(name, withoutInodes(Files.readAllBytes(path)));
   }
 
   /**
- * Clears the mark of the original in each whole block of a manifest. What is written back stands
- * for the same disk, and a node that takes it for a copy would distrust all of it, damaged or not.
- */
-private static ByteBuffer withoutInodes(byte[] manifest) {
-String text = new String(manifest, StandardCharsets.ISO_8859_1);
-for (int from = 0; from + MANIFEST_BLOCK_BYTES <= text.length(); from += MANIFEST_BLOCK_BYTES) {
-String lines = text.substring(from, from + MANIFEST_BLOCK_BYTES - 9);
-String cleared = lines.replaceFirst("inodes=.*", "inodes=");
-text = text.replace(withChecksum(lines), withChecksum(cleared + "\n".repeat(lines.length() - cleared.length())));
-}
-return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
-}
+   * Clears the mark of the original in each whole block of a manifest. What is written back stands
+   * for the same disk, and a node that takes it for a copy would distrust all of it, damaged or
+   * not.
+   */
+  private static ByteBuffer withoutInodes(byte[] manifest) {
+    String text = new String(manifest, StandardCharsets.ISO_8859_1);
+    for (int from = 0; from + MANIFEST_BLOCK_BYTES <= text.length(); from += MANIFEST_BLOCK_BYTES) {
+      String lines = text.substring(from, from + MANIFEST_BLOCK_BYTES - 9);
+      String cleared = lines.replaceFirst("inodes=.*", "inodes=");
+      text =
+          text.replace(
+              withChecksum(lines),
+              withChecksum(cleared + "\n".repeat(lines.length() - cleared.length())));
+    }
+    return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
 
-private static String withChecksum(String lines) {
-CRC32C crc = new CRC32C();
-crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
-return lines + "%08x".formatted(crc.getValue());
-}
+  private static String withChecksum(String lines) {
+    CRC32C crc = new CRC32C();
+    crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
+    return lines + "%08x".formatted(crc.getValue());
+  }
 
-DirectoryCopy with(String file, byte[] bytes) {
+  DirectoryCopy with(String file, byte[] bytes) {
     NavigableMap<String, ByteBuffer> changed = new TreeMap<>(entries);
     changed.put(file, ByteBuffer.wrap(bytes));
     return new DirectoryCopy(changed);
