@@ -521,8 +521,14 @@
 # File with aws_access_key_id and aws_secret_access_key below [default]; changes take effect at once. [string, any text]
 #remote.storage.s3.credentials.file: ""
 
-# Whether credentials come from AWS's default chain instead: environment, ~/.aws, or the role of the pod or instance. [boolean, true or false]
+# Whether credentials come from AWS's default chain instead: environment, ~/.aws, or the role of the pod or instance. Profiles for single sign-on do not work. [boolean, true or false]
 #remote.storage.s3.credentials.chain: false
+
+# Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of a KMS key. If empty, the bucket's default applies. [string, AES256, aws:kms, or a KMS key's id, ARN or alias/NAME]
+#remote.storage.s3.encryption: ""
+
+# Proxy for requests to the store, such as http://proxy:3128. If empty, HTTP_PROXY applies, also to HTTPS; HTTPS_PROXY is not read. [string, http[s]://HOST:PORT]
+#remote.storage.s3.proxy: ""
 
 # Time for which the store may be silent. An upload has as long for each 8 MiB. [int, ms, 100 to 3600000]
 #remote.storage.s3.timeout.ms: 30000

@@ -40,7 +40,17 @@ public final class RemoteSettings {
       Setting.bool("remote.storage.s3.credentials.chain", false)
           .doc(
               "Whether credentials come from AWS's default chain instead: environment, ~/.aws, or"
-                  + " the role of the pod or instance.");
+                  + " the role of the pod or instance. Profiles for single sign-on do not work.");
+  public static final Setting<String> S3_ENCRYPTION =
+      Setting.text("remote.storage.s3.encryption", "")
+          .restricted("AES256, aws:kms, or a KMS key's id, ARN or alias/NAME", text -> text.matches("|AES256|aws:kms|(arn:|alias/|mrk-|\\p{XDigit}{8}-)[\\w:/-]{1,2000}"))
+          .doc("Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of"
+            + " a KMS key. If empty, the bucket's default applies.");
+  public static final Setting<String> S3_PROXY =
+      Setting.text("remote.storage.s3.proxy", "")
+          .restricted("http[s]://HOST:PORT", RemoteSettings::isProxy)
+          .doc("Proxy for requests to the store, such as http://proxy:3128. If empty, HTTP_PROXY"
+            + " applies, also to HTTPS; HTTPS_PROXY is not read.");
   public static final Setting<Integer> S3_TIMEOUT_MS =
       Setting.integer("remote.storage.s3.timeout.ms", 30_000, 100, 3_600_000)
           .doc("Time for which the store may be silent. An upload has as long for each 8 MiB.");
@@ -78,6 +88,10 @@ public final class RemoteSettings {
     return BUCKET.matcher(text).matches()
         ? !text.substring("s3://".length()).matches(".*/[./].*")
         : !text.matches("(?s)\\w{2,}:/.*|.*\\x00.*");
+  }
+
+  private static boolean isProxy(String text) {
+    return text.isEmpty() || (isEndpoint(text) && text.matches("https?://[^/]+:[1-9]\\d*") && URI.create(text).getPort() <= 65_535);
   }
 
   private static boolean isEndpoint(String text) {

@@ -4,10 +4,14 @@ import static io.millrace.model.config.RemoteSettings.S3_CREDENTIALS_CHAIN;
 import static io.millrace.model.config.RemoteSettings.S3_CREDENTIALS_FILE;
 import static io.millrace.model.config.RemoteSettings.S3_ENDPOINT;
 import static io.millrace.model.config.RemoteSettings.S3_PATH_STYLE;
+import static io.millrace.model.config.RemoteSettings.S3_PROXY;
+import static io.millrace.model.config.RemoteSettings.S3_ENCRYPTION;
 import static io.millrace.model.config.RemoteSettings.S3_REGION;
 import static io.millrace.model.config.RemoteSettings.S3_TIMEOUT_MS;
 import static io.millrace.model.config.RemoteSettings.STORAGE_URL;
 
+import java.util.Objects;
+import java.net.NoRouteToHostException;
 import io.millrace.model.config.SettingValues;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -25,6 +29,11 @@ final class Causes {
 
   private static final int MAX_QUOTED = 300;
 
+  /** For texts whose end matters: AWS's denials, and the reasons of six providers. */
+  private static final int MAX_REASONS = 2_000;
+
+  private static final String NO_CREDENTIALS = "Unable to load credentials from any of the providers";
+
   private Causes() {}
 
   /** S3's name of an error; empty if the reply has none. */
@@ -38,20 +47,29 @@ final class Causes {
     if (failure instanceof AwsServiceException refusal) {
       return ofRefusal(refusal, settings);
     } else if (failure instanceof UnknownHostException) {
-      return "its host is unknown (%s); check %s and %s"
-          .formatted(failure.getMessage(), S3_ENDPOINT, S3_PATH_STYLE);
+      return "its host is unknown (%s); check %s, %s and %s"
+          .formatted(failure.getMessage(), S3_ENDPOINT, S3_PATH_STYLE, S3_PROXY);
     } else if (failure instanceof ConnectException) {
-      return "nothing accepts connections there; check " + S3_ENDPOINT;
+      return "nothing accepts connections there; check %s and %s".formatted(S3_ENDPOINT, S3_PROXY);
+    } else if (failure instanceof NoRouteToHostException) {
+      return "there is no route to it; check %s and %s".formatted(S3_ENDPOINT, S3_PROXY);
     } else if (failure instanceof SocketTimeoutException) {
-      return "it did not answer in time (%s is %s)"
-          .formatted(S3_TIMEOUT_MS, settings.get(S3_TIMEOUT_MS));
+      return "it did not answer in time (%s is %s); if it is behind a proxy, check %s"
+          .formatted(S3_TIMEOUT_MS, settings.get(S3_TIMEOUT_MS), S3_PROXY);
     } else if (failure instanceof SSLException) {
       return "TLS failed (%s); check %s, and that Java trusts the store's certificate"
           .formatted(quote(failure.getMessage()), S3_ENDPOINT);
+    } else if (failure instanceof SdkException own && String.valueOf(own.rawMessage()).startsWith(NO_CREDENTIALS)) {
+      return "AWS's credential chain finds none, and cannot use profiles for single sign-on: " + reasonsOfProviders(own.rawMessage());
     } else if (failure.getCause() != null) {
       return of(failure.getCause(), settings);
     }
     return quote(failure instanceof SdkException own ? own.rawMessage() : failure.getMessage());
+  }
+
+  /** Leaves out the list of the providers, with which the SDK's message begins. */
+  private static String reasonsOfProviders(String message) {
+    return quote(message.substring(message.indexOf(": [") + 1), MAX_REASONS);
   }
 
   private static String ofRefusal(AwsServiceException refusal, SettingValues settings) {
@@ -69,7 +87,7 @@ final class Causes {
           case "SignatureDoesNotMatch" -> "the secret key is wrong; " + credentials;
           case "ExpiredToken", "InvalidToken" -> "the session token is not valid; " + credentials;
           case "AccessDenied" ->
-              "it denies these credentials that; " + credentials + " and the bucket's policy";
+              "it denies these credentials that, and says \"%s\"; %s, the policies of the bucket and its KMS key, and %s".formatted(quote(Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), ""), MAX_REASONS), credentials, S3_ENCRYPTION);
           case "PermanentRedirect",
               "AuthorizationHeaderMalformed",
               "IllegalLocationConstraintException" ->
@@ -84,7 +102,11 @@ final class Causes {
 
   /** The words of a store or a library, as part of one line. */
   static String quote(@Nullable String text) {
+    return quote(text, MAX_QUOTED);
+  }
+
+  private static String quote(@Nullable String text, int maxLength) {
     String line = String.valueOf(text).replaceAll("[\\p{Cc}\\p{Cf}\\s]+", " ").strip();
-    return line.length() > MAX_QUOTED ? line.substring(0, MAX_QUOTED) + "..." : line;
+    return line.length() > maxLength ? line.substring(0, maxLength) + "..." : line;
   }
 }

@@ -64,7 +64,7 @@ public final class S3Store implements ObjectStore {
     this.settings = settings;
     this.bucket = RemoteSettings.bucketOf(settings).orElseThrow();
     this.pageSize = pageSize;
-    this.http = new TimedHttpClient(settings.get(RemoteSettings.S3_TIMEOUT_MS));
+    this.http = new TimedHttpClient(settings.get(RemoteSettings.S3_TIMEOUT_MS), settings.get(RemoteSettings.S3_PROXY));
     try {
       this.client = S3Clients.of(settings, http);
     } catch (RuntimeException e) {
@@ -103,6 +103,12 @@ public final class S3Store implements ObjectStore {
   private void upload(String name, Content content, PutObjectRequest.Builder request)
       throws IOException {
     String action = "write " + name;
+    String encryption = settings.get(RemoteSettings.S3_ENCRYPTION);
+    if (encryption.equals("AES256") || encryption.equals("aws:kms")) {
+      request.serverSideEncryption(encryption);
+    } else if (!encryption.isEmpty()) {
+      request.serverSideEncryption("aws:kms").ssekmsKeyId(encryption);
+    }
     try (Body body = new Body(content)) {
       request.bucket(bucket.name()).key(bucket.prefix() + name).contentMD5(body.md5());
       RequestBody bytes =
@@ -271,7 +277,8 @@ public final class S3Store implements ObjectStore {
 
   private String place() {
     String endpoint = settings.get(RemoteSettings.S3_ENDPOINT);
-    return settings.get(RemoteSettings.STORAGE_URL) + (endpoint.isEmpty() ? "" : " at " + endpoint);
+    String proxy = settings.get(RemoteSettings.S3_PROXY);
+    return settings.get(RemoteSettings.STORAGE_URL) + (endpoint.isEmpty() ? "" : " at " + endpoint) + (proxy.isEmpty() ? "" : " through the proxy " + proxy);
   }
 
   @Override

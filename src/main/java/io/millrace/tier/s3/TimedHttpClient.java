@@ -1,5 +1,7 @@
 package io.millrace.tier.s3;
 
+import java.net.URI;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -26,11 +28,19 @@ final class TimedHttpClient implements SdkHttpClient {
   private final long timeoutMs;
   private final SdkHttpClient http;
 
-  TimedHttpClient(long timeoutMs) {
+  /**
+   * @param proxy its URL; empty for the SDK's default, which is {@code HTTP_PROXY} for any scheme
+   */
+  TimedHttpClient(long timeoutMs, String proxy) {
+    ProxyConfiguration.Builder route = ProxyConfiguration.builder();
+    if (!proxy.isEmpty()) {
+      // The environment's password and exceptions are those of another proxy.
+      route.endpoint(URI.create(proxy)).useEnvironmentVariableValues(false).useSystemPropertyValues(false);
+    }
     this.timeoutMs = timeoutMs;
     this.http =
         Apache5HttpClient.builder()
-            .maxConnections(MAX_CONNECTIONS)
+            .proxyConfiguration(route.build()).maxConnections(MAX_CONNECTIONS)
             .connectionTimeout(Duration.ofMillis(timeoutMs))
             .socketTimeout(Duration.ofMillis(timeoutMs))
             .build();

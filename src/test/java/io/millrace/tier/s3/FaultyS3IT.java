@@ -4,6 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.tier.DamagedObjectException;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.ServerSocket;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -136,7 +147,7 @@ final class FaultyS3IT {
 
     // when // then: it is more than the sockets' buffers take
     assertThatThrownBy(() -> store.put("a", Content.of(new byte[7 << 20])))
-        .hasMessageEndingWith("did not answer in time (remote.storage.s3.timeout.ms is 100)");
+        .hasMessageContainingAll("did not answer in time (remote.storage.s3.timeout.ms is 100)", "s3.proxy");
     assertThat(Thread.interrupted()).isFalse();
   }
 
@@ -209,5 +220,70 @@ final class FaultyS3IT {
     assertThatThrownBy(() -> store.delete(List.of("a", "b")))
         .hasMessageStartingWith("cannot delete b in ")
         .hasMessageEndingWith("it says \"no\" (AccessDenied)");
+  }
+
+  private void reopen(String setting, String value) throws IOException {
+    store.close();
+    settings.put(setting, value);
+    store = S3Store.open(BrokerSettings.of(settings), S3Store.MAX_KEYS);
+  }
+
+  @Test
+  void shouldKnowArchivedObjectsInReadsAndListings() throws IOException {
+    handler = refuse(403, "InvalidObjectState", "");
+    assertThatThrownBy(() -> range(0, 1)).isInstanceOf(DamagedObjectException.class).hasMessageContaining("object a is in an archive class");
+
+    String object = "<Contents><Key>%1$s</Key><StorageClass>%1$s</StorageClass></Contents>";
+    handler = list(false, Stream.of("DEEP_ARCHIVE", "GLACIER", "GLACIER_IR", "STANDARD").map(object::formatted).collect(Collectors.joining()));
+    assertThat(store.list("", "").entries()).map(ObjectStore.Entry::isArchived).containsExactly(true, true, false, false);
+  }
+
+  @Test
+  void shouldQuoteTheWholeReasonOfADenial() {
+    String reason = "User: arn:" + "r".repeat(300) + " may not perform kms:GenerateDataKey";
+    handler = refuse(403, "AccessDenied", reason);
+
+    assertThatThrownBy(() -> store.put("a", BYTE)).hasMessageContainingAll(reason, "remote.storage.s3.encryption");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'',,", "AES256,AES256,", "aws:kms,aws:kms,", "alias/history,aws:kms,alias/history"})
+  void shouldAskForEncryption(String setting, String algorithm, String key) throws IOException {
+    // given
+    reopen("remote.storage.s3.encryption", setting);
+    List<String> sent = new CopyOnWriteArrayList<>();
+    handler = exchange -> {
+      String header = "x-amz-server-side-encryption";
+      sent.add(exchange.getRequestHeaders().getFirst(header));
+      sent.add(exchange.getRequestHeaders().getFirst(header + "-aws-kms-key-id"));
+      answer(200, "", "ETag", "\"no-md5\"").handle(exchange);
+    };
+
+    // when
+    store.put("a", BYTE);
+    store.putIfAbsent("a", BYTE);
+
+    // then
+    assertThat(sent).containsExactly(algorithm, key, algorithm, key);
+  }
+
+  @Test
+  void shouldAskItsProxyForATunnelAndNameItInAFailure() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 5, server.getAddress().getAddress())) {
+      // given
+      String target = "127.0.0.1:" + server.getAddress().getPort();
+      String url = "http://127.0.0.1:" + proxy.getLocalPort();
+      settings.put("remote.storage.s3.endpoint", "https://" + target);
+      reopen("remote.storage.s3.proxy", url);
+      Future<String> asked = threads.submit(() -> {
+        try (Socket client = proxy.accept(); proxy) {
+          return new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8)).readLine();
+        }
+      });
+
+      // when // then
+      assertThatThrownBy(() -> store.get("a")).hasMessageContaining("through the proxy " + url);
+      assertThat(asked.get(10, TimeUnit.SECONDS)).startsWith("CONNECT " + target);
+    }
   }
 }
