@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.kafka.clients.admin.OffsetSpec;
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Released;
@@ -88,6 +89,7 @@ class KafkaClusterIT {
             NODES,
             "replica.selector.class",
             "org.apache.kafka.common.replica.RackAwareReplicaSelector",
+            "remote.storage.url", folder.resolve("store").toString(), "remote.upload.interval.ms", "500",
             // Every read is checked.
             "log.hot.bytes",
             "0",
@@ -674,5 +676,35 @@ class KafkaClusterIT {
       }
     }
     return logs;
+  }
+
+  @Test
+  void shouldTurnTieringOffOnlyWithoutTheReplicaThatLacksRecords() throws Exception {
+    // given
+    TopicPartition partition = new TopicPartition("tiered", 0);
+    createOn("tiered", 1, 2);
+    assertThat(write(1, "tiered", 1)).isZero();
+    assertThat(setTiered(true)).contains("topicId");
+    KafkaCluster.until("it is uploaded", () -> offset(partition, OffsetSpec.latestTiered()) == 0);
+    reassign(partition, List.of(1, 2, 3));
+    awaitInSync("tiered", 3);
+
+    // when // then
+    KafkaCluster.until("all answer", () -> setTiered(false).contains("node 3 lacks the offsets 0 to 0"));
+    reassign(partition, List.of(1, 2));
+    KafkaCluster.until("it is off", () -> setTiered(false).contains("topicId"));
+    reassign(partition, List.of(3));
+    cluster.partition("tiered", now -> now.leaderId() == 3);
+    assertThat(offset(partition, OffsetSpec.earliest())).isZero();
+    KafkaBroker.await(admin.deleteTopics(List.of("tiered")).all());
+  }
+
+  private static String setTiered(boolean isOn) throws Exception {
+    JsonObject settings = JsonObject.of("remote.storage.enable", "" + isOn, "remote.log.delete.on.disable", "true");
+    return http("PATCH", "/v1/topics/tiered", JsonObject.of("settings", settings).encode()).encode();
+  }
+
+  private static long offset(TopicPartition partition, OffsetSpec which) {
+    return KafkaBroker.await(admin.listOffsets(Map.of(partition, which)).partitionResult(partition)).offset();
   }
 }
