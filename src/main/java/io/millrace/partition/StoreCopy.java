@@ -137,8 +137,14 @@ final class StoreCopy {
     long end = log.endOffset();
     if (!isElected()) {
       boolean isOnlyWay = isLeftBehind && end == log.startOffset();
+      boolean hasChoice = !isLeftBehind;
       download(
-          () -> stored.producers(isOnlyWay),
+          () -> {
+            if (hasChoice) {
+              stored.requireIntact(); // This replica may replace the last one with the records.
+            }
+            return stored.producers(isOnlyWay);
+          },
           producers -> start = new Start(pointer.endOffset(), producers));
     } else if (pointer.startOffset() > pointer.endOffset() || pointer.manifest().isEmpty()) {
       moveEndTo(pointer.startOffset(), ByteBuffer.allocate(0));

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,14 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
 
   private Manifest load(String name) throws IOException {
     return node.manifests().load(node.downloads(), name);
+  }
+
+  /** Fails if an audit finds a flaw. */
+  public void requireIntact() throws IOException {
+    List<ObjectAudit.Flaw> flaws = ObjectAudit.of(node.downloads(), pointer, pointer.startOffset());
+    if (!flaws.isEmpty()) {
+      throw new IOException(flaws.get(0).problem());
+    }
   }
 
   /**

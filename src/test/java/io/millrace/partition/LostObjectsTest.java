@@ -192,4 +192,19 @@ class LostObjectsTest {
     // then
     assertThat(world.store.requests()).hasSize(requests);
   }
+
+  @Test
+  void shouldCopyANewReplicaFromItsLeaderIfTheStoreLacksAnObject() throws IOException {
+    // given
+    upload(3, 20);
+    world.store.objects().remove(object(2, ".records"));
+
+    // when
+    world.node(2).wipe();
+    world.elect(0, 1);
+    world.upload();
+
+    // then
+    assertThat(world.node(2).values(false)).isEqualTo(values("r", 0, 60));
+  }
 }

@@ -43,14 +43,20 @@ public final class RemoteSettings {
                   + " the role of the pod or instance. Profiles for single sign-on do not work.");
   public static final Setting<String> S3_ENCRYPTION =
       Setting.text("remote.storage.s3.encryption", "")
-          .restricted("AES256, aws:kms, or a KMS key's id, ARN or alias/NAME", text -> text.matches("|AES256|aws:kms|(arn:|alias/|mrk-|\\p{XDigit}{8}-)[\\w:/-]{1,2000}"))
-          .doc("Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of"
-            + " a KMS key. If empty, the bucket's default applies.");
+          .restricted(
+              "AES256, aws:kms, or a KMS key's id, ARN or alias/NAME",
+              text ->
+                  text.matches(
+                      "|AES256|aws:kms|(arn:|alias/|mrk-|\\p{XDigit}{8}-)[\\w:/-]{1,2000}"))
+          .doc(
+              "Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of"
+                  + " a KMS key. If empty, the bucket's default applies.");
   public static final Setting<String> S3_PROXY =
       Setting.text("remote.storage.s3.proxy", "")
           .restricted("http[s]://HOST:PORT", RemoteSettings::isProxy)
-          .doc("Proxy for requests to the store, such as http://proxy:3128. If empty, HTTP_PROXY"
-            + " applies, also to HTTPS; HTTPS_PROXY is not read.");
+          .doc(
+              "Proxy for requests to the store, such as http://proxy:3128. If empty, HTTP_PROXY"
+                  + " applies, also to HTTPS; HTTPS_PROXY is not read.");
   public static final Setting<Integer> S3_TIMEOUT_MS =
       Setting.integer("remote.storage.s3.timeout.ms", 30_000, 100, 3_600_000)
           .doc("Time for which the store may be silent. An upload has as long for each 8 MiB.");
@@ -91,7 +97,10 @@ public final class RemoteSettings {
   }
 
   private static boolean isProxy(String text) {
-    return text.isEmpty() || (isEndpoint(text) && text.matches("https?://[^/]+:[1-9]\\d*") && URI.create(text).getPort() <= 65_535);
+    return text.isEmpty()
+        || (isEndpoint(text)
+            && text.matches("https?://[^/]+:[1-9]\\d*")
+            && URI.create(text).getPort() <= 65_535);
   }
 
   private static boolean isEndpoint(String text) {

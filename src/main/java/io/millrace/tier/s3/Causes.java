@@ -2,20 +2,20 @@ package io.millrace.tier.s3;
 
 import static io.millrace.model.config.RemoteSettings.S3_CREDENTIALS_CHAIN;
 import static io.millrace.model.config.RemoteSettings.S3_CREDENTIALS_FILE;
+import static io.millrace.model.config.RemoteSettings.S3_ENCRYPTION;
 import static io.millrace.model.config.RemoteSettings.S3_ENDPOINT;
 import static io.millrace.model.config.RemoteSettings.S3_PATH_STYLE;
 import static io.millrace.model.config.RemoteSettings.S3_PROXY;
-import static io.millrace.model.config.RemoteSettings.S3_ENCRYPTION;
 import static io.millrace.model.config.RemoteSettings.S3_REGION;
 import static io.millrace.model.config.RemoteSettings.S3_TIMEOUT_MS;
 import static io.millrace.model.config.RemoteSettings.STORAGE_URL;
 
-import java.util.Objects;
-import java.net.NoRouteToHostException;
 import io.millrace.model.config.SettingValues;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,8 @@ final class Causes {
   /** For texts whose end matters: AWS's denials, and the reasons of six providers. */
   private static final int MAX_REASONS = 2_000;
 
-  private static final String NO_CREDENTIALS = "Unable to load credentials from any of the providers";
+  private static final String NO_CREDENTIALS =
+      "Unable to load credentials from any of the providers";
 
   private Causes() {}
 
@@ -59,8 +60,10 @@ final class Causes {
     } else if (failure instanceof SSLException) {
       return "TLS failed (%s); check %s, and that Java trusts the store's certificate"
           .formatted(quote(failure.getMessage()), S3_ENDPOINT);
-    } else if (failure instanceof SdkException own && String.valueOf(own.rawMessage()).startsWith(NO_CREDENTIALS)) {
-      return "AWS's credential chain finds none, and cannot use profiles for single sign-on: " + reasonsOfProviders(own.rawMessage());
+    } else if (failure instanceof SdkException own
+        && String.valueOf(own.rawMessage()).startsWith(NO_CREDENTIALS)) {
+      return "AWS's credential chain finds none, and cannot use profiles for single sign-on: "
+          + reasonsOfProviders(own.rawMessage());
     } else if (failure.getCause() != null) {
       return of(failure.getCause(), settings);
     }
@@ -87,7 +90,13 @@ final class Causes {
           case "SignatureDoesNotMatch" -> "the secret key is wrong; " + credentials;
           case "ExpiredToken", "InvalidToken" -> "the session token is not valid; " + credentials;
           case "AccessDenied" ->
-              "it denies these credentials that, and says \"%s\"; %s, the policies of the bucket and its KMS key, and %s".formatted(quote(Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), ""), MAX_REASONS), credentials, S3_ENCRYPTION);
+              "it denies these credentials that, and says \"%s\"; %s, the policies of the bucket and its KMS key, and %s"
+                  .formatted(
+                      quote(
+                          Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), ""),
+                          MAX_REASONS),
+                      credentials,
+                      S3_ENCRYPTION);
           case "PermanentRedirect",
               "AuthorizationHeaderMalformed",
               "IllegalLocationConstraintException" ->

@@ -64,7 +64,9 @@ public final class S3Store implements ObjectStore {
     this.settings = settings;
     this.bucket = RemoteSettings.bucketOf(settings).orElseThrow();
     this.pageSize = pageSize;
-    this.http = new TimedHttpClient(settings.get(RemoteSettings.S3_TIMEOUT_MS), settings.get(RemoteSettings.S3_PROXY));
+    this.http =
+        new TimedHttpClient(
+            settings.get(RemoteSettings.S3_TIMEOUT_MS), settings.get(RemoteSettings.S3_PROXY));
     try {
       this.client = S3Clients.of(settings, http);
     } catch (RuntimeException e) {
@@ -278,7 +280,9 @@ public final class S3Store implements ObjectStore {
   private String place() {
     String endpoint = settings.get(RemoteSettings.S3_ENDPOINT);
     String proxy = settings.get(RemoteSettings.S3_PROXY);
-    return settings.get(RemoteSettings.STORAGE_URL) + (endpoint.isEmpty() ? "" : " at " + endpoint) + (proxy.isEmpty() ? "" : " through the proxy " + proxy);
+    return settings.get(RemoteSettings.STORAGE_URL)
+        + (endpoint.isEmpty() ? "" : " at " + endpoint)
+        + (proxy.isEmpty() ? "" : " through the proxy " + proxy);
   }
 
   @Override

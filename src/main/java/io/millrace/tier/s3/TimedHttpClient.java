@@ -1,9 +1,8 @@
 package io.millrace.tier.s3;
 
-import java.net.URI;
-import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +12,7 @@ import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /**
  * Apache's client, with a deadline for the head of each reply: a socket's timeout does not end a
@@ -35,12 +35,16 @@ final class TimedHttpClient implements SdkHttpClient {
     ProxyConfiguration.Builder route = ProxyConfiguration.builder();
     if (!proxy.isEmpty()) {
       // The environment's password and exceptions are those of another proxy.
-      route.endpoint(URI.create(proxy)).useEnvironmentVariableValues(false).useSystemPropertyValues(false);
+      route
+          .endpoint(URI.create(proxy))
+          .useEnvironmentVariableValues(false)
+          .useSystemPropertyValues(false);
     }
     this.timeoutMs = timeoutMs;
     this.http =
         Apache5HttpClient.builder()
-            .proxyConfiguration(route.build()).maxConnections(MAX_CONNECTIONS)
+            .proxyConfiguration(route.build())
+            .maxConnections(MAX_CONNECTIONS)
             .connectionTimeout(Duration.ofMillis(timeoutMs))
             .socketTimeout(Duration.ofMillis(timeoutMs))
             .build();

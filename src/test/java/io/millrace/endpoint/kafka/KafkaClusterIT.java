@@ -3,7 +3,6 @@ package io.millrace.endpoint.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.kafka.clients.admin.OffsetSpec;
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Released;
@@ -34,6 +33,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -89,7 +89,10 @@ class KafkaClusterIT {
             NODES,
             "replica.selector.class",
             "org.apache.kafka.common.replica.RackAwareReplicaSelector",
-            "remote.storage.url", folder.resolve("store").toString(), "remote.upload.interval.ms", "500",
+            "remote.storage.url",
+            folder.resolve("store").toString(),
+            "remote.upload.interval.ms",
+            "500",
             // Every read is checked.
             "log.hot.bytes",
             "0",
@@ -690,7 +693,8 @@ class KafkaClusterIT {
     awaitInSync("tiered", 3);
 
     // when // then
-    KafkaCluster.until("all answer", () -> setTiered(false).contains("node 3 lacks the offsets 0 to 0"));
+    KafkaCluster.until(
+        "all answer", () -> setTiered(false).contains("node 3 lacks the offsets 0 to 0"));
     reassign(partition, List.of(1, 2));
     KafkaCluster.until("it is off", () -> setTiered(false).contains("topicId"));
     reassign(partition, List.of(3));
@@ -700,11 +704,14 @@ class KafkaClusterIT {
   }
 
   private static String setTiered(boolean isOn) throws Exception {
-    JsonObject settings = JsonObject.of("remote.storage.enable", "" + isOn, "remote.log.delete.on.disable", "true");
-    return http("PATCH", "/v1/topics/tiered", JsonObject.of("settings", settings).encode()).encode();
+    JsonObject settings =
+        JsonObject.of("remote.storage.enable", "" + isOn, "remote.log.delete.on.disable", "true");
+    return http("PATCH", "/v1/topics/tiered", JsonObject.of("settings", settings).encode())
+        .encode();
   }
 
   private static long offset(TopicPartition partition, OffsetSpec which) {
-    return KafkaBroker.await(admin.listOffsets(Map.of(partition, which)).partitionResult(partition)).offset();
+    return KafkaBroker.await(admin.listOffsets(Map.of(partition, which)).partitionResult(partition))
+        .offset();
   }
 }

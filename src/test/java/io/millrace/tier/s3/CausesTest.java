@@ -21,14 +21,23 @@ class CausesTest {
   @Test
   void shouldGiveTheReasonOfEachProviderOfCredentials() {
     // given
-    String profile = "[profile p0]\nsso_account_id=1\nsso_role_name=r\nsso_region=r\nsso_start_url=u";
-    ProfileFile file = ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION).content(profile).build();
-    AwsCredentialsProvider chain = AwsCredentialsProviderChain.of(failing("no variable"), ProfileCredentialsProvider.builder().profileFile(file).profileName("p0").build(), failing("no role"));
+    String profile =
+        "[profile p0]\nsso_account_id=1\nsso_role_name=r\nsso_region=r\nsso_start_url=u";
+    ProfileFile file =
+        ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION).content(profile).build();
+    AwsCredentialsProvider chain =
+        AwsCredentialsProviderChain.of(
+            failing("no variable"),
+            ProfileCredentialsProvider.builder().profileFile(file).profileName("p0").build(),
+            failing("no role"));
 
     // when
-    String cause = Causes.of(catchThrowable(chain::resolveCredentials), BrokerSettings.of(Map.of()));
+    String cause =
+        Causes.of(catchThrowable(chain::resolveCredentials), BrokerSettings.of(Map.of()));
 
     // then
-    assertThat(cause).contains("no variable", "'sso'", "no role", "single sign-on").hasSizeLessThan(1_000);
+    assertThat(cause)
+        .contains("no variable", "'sso'", "no role", "single sign-on")
+        .hasSizeLessThan(1_000);
   }
 }

@@ -4,27 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.tier.DamagedObjectException;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.net.Socket;
-import java.net.ServerSocket;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.tier.DamagedObjectException;
 import io.millrace.tier.ObjectStore;
 import io.millrace.tier.ObjectStore.Content;
 import io.millrace.tier.SlowDownException;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +28,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers that answer as no store should, and refusals that a real one gives only rarely. */
 final class FaultyS3IT {
@@ -147,7 +147,8 @@ final class FaultyS3IT {
 
     // when // then: it is more than the sockets' buffers take
     assertThatThrownBy(() -> store.put("a", Content.of(new byte[7 << 20])))
-        .hasMessageContainingAll("did not answer in time (remote.storage.s3.timeout.ms is 100)", "s3.proxy");
+        .hasMessageContainingAll(
+            "did not answer in time (remote.storage.s3.timeout.ms is 100)", "s3.proxy");
     assertThat(Thread.interrupted()).isFalse();
   }
 
@@ -231,11 +232,20 @@ final class FaultyS3IT {
   @Test
   void shouldKnowArchivedObjectsInReadsAndListings() throws IOException {
     handler = refuse(403, "InvalidObjectState", "");
-    assertThatThrownBy(() -> range(0, 1)).isInstanceOf(DamagedObjectException.class).hasMessageContaining("object a is in an archive class");
+    assertThatThrownBy(() -> range(0, 1))
+        .isInstanceOf(DamagedObjectException.class)
+        .hasMessageContaining("object a is in an archive class");
 
     String object = "<Contents><Key>%1$s</Key><StorageClass>%1$s</StorageClass></Contents>";
-    handler = list(false, Stream.of("DEEP_ARCHIVE", "GLACIER", "GLACIER_IR", "STANDARD").map(object::formatted).collect(Collectors.joining()));
-    assertThat(store.list("", "").entries()).map(ObjectStore.Entry::isArchived).containsExactly(true, true, false, false);
+    handler =
+        list(
+            false,
+            Stream.of("DEEP_ARCHIVE", "GLACIER", "GLACIER_IR", "STANDARD")
+                .map(object::formatted)
+                .collect(Collectors.joining()));
+    assertThat(store.list("", "").entries())
+        .map(ObjectStore.Entry::isArchived)
+        .containsExactly(true, true, false, false);
   }
 
   @Test
@@ -243,7 +253,8 @@ final class FaultyS3IT {
     String reason = "User: arn:" + "r".repeat(300) + " may not perform kms:GenerateDataKey";
     handler = refuse(403, "AccessDenied", reason);
 
-    assertThatThrownBy(() -> store.put("a", BYTE)).hasMessageContainingAll(reason, "remote.storage.s3.encryption");
+    assertThatThrownBy(() -> store.put("a", BYTE))
+        .hasMessageContainingAll(reason, "remote.storage.s3.encryption");
   }
 
   @ParameterizedTest
@@ -252,12 +263,13 @@ final class FaultyS3IT {
     // given
     reopen("remote.storage.s3.encryption", setting);
     List<String> sent = new CopyOnWriteArrayList<>();
-    handler = exchange -> {
-      String header = "x-amz-server-side-encryption";
-      sent.add(exchange.getRequestHeaders().getFirst(header));
-      sent.add(exchange.getRequestHeaders().getFirst(header + "-aws-kms-key-id"));
-      answer(200, "", "ETag", "\"no-md5\"").handle(exchange);
-    };
+    handler =
+        exchange -> {
+          String header = "x-amz-server-side-encryption";
+          sent.add(exchange.getRequestHeaders().getFirst(header));
+          sent.add(exchange.getRequestHeaders().getFirst(header + "-aws-kms-key-id"));
+          answer(200, "", "ETag", "\"no-md5\"").handle(exchange);
+        };
 
     // when
     store.put("a", BYTE);
@@ -275,11 +287,15 @@ final class FaultyS3IT {
       String url = "http://127.0.0.1:" + proxy.getLocalPort();
       settings.put("remote.storage.s3.endpoint", "https://" + target);
       reopen("remote.storage.s3.proxy", url);
-      Future<String> asked = threads.submit(() -> {
-        try (Socket client = proxy.accept(); proxy) {
-          return new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8)).readLine();
-        }
-      });
+      Future<String> asked =
+          threads.submit(
+              () -> {
+                try (Socket client = proxy.accept();
+                    proxy) {
+                  return new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8))
+                      .readLine();
+                }
+              });
 
       // when // then
       assertThatThrownBy(() -> store.get("a")).hasMessageContaining("through the proxy " + url);

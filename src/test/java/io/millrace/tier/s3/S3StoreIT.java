@@ -97,7 +97,8 @@ final class S3StoreIT extends ObjectStoreContract {
     // when // then
     assertThatThrownBy(() -> store.list("", ""))
         .hasMessageEndingWith(
-            endpoint + ": nothing accepts connections there; check remote.storage.s3.endpoint and remote.storage.s3.proxy");
+            endpoint
+                + ": nothing accepts connections there; check remote.storage.s3.endpoint and remote.storage.s3.proxy");
   }
 
   @Test
