@@ -412,7 +412,7 @@
 # Whether a broker hands over its leaderships before it stops. [boolean, true or false]
 #controlled.shutdown.enable: true
 
-# The highest metadata version that this node agrees to. One node with the present version keeps the way back open during an upgrade; auto: the newest of this release. [int, auto, or 1 to 32767]
+# Highest metadata version that this node agrees to, which keeps the way back open during an upgrade; auto: the newest. [int, auto, or 1 to 32767]
 #metadata.version.max: auto
 
 # Maximum number of users. [int, 1 to 100000; live]

@@ -87,7 +87,7 @@ heap_bytes() { jcmd -J-XX:TieredStopAtLevel=1 "$(node_pid "$1")" GC.class_histog
 cluster_says() { ask "$1" /v1/cluster | jq -e "$2" >/dev/null 2>&1; }
 
 # is_whole I: every partition has a leader, and each of its replicas is in sync.
-is_whole() { cluster_says "$1" '.offlinePartitionCount == 0 and .underReplicatedPartitionCount == 0 and .controller >= 0'; }
+is_whole() { cluster_says "$1" '.offlinePartitionCount == 0 and .underReplicatedPartitionCount == 0 and all(.brokers[]; .outOfSync == 0) and .controller >= 0'; }
 
 # shares I: what each node leads and has, as node I sees it.
 shares() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.testing.LogLines;
 import io.millrace.testing.TestImage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -117,5 +118,23 @@ class BrokerSessionsTest {
 
   private static ClusterImage image(BrokerImage... brokers) {
     return TestImage.of(1, "cluster", List.of(brokers), List.of());
+  }
+
+  @Test
+  void shouldLogOnceWhyANodeIsFenced() {
+    try (LogLines lines = new LogLines(BrokerSessions.class)) {
+      // given
+      BrokerSessions silent = new BrokerSessions(3_000, 1_000);
+      silent.onElected(
+          ClusterImage.empty().withBroker(TestImage.broker(new NodeId(7), 1, false)), 0);
+
+      // when
+      silent.due(3_000_000_000L);
+      silent.due(3_100_000_000L);
+
+      // then
+      assertThat(lines.all())
+          .containsExactly("fencing a node, as it sent no heartbeat for 3000 ms: nodeId=7");
+    }
   }
 }

@@ -55,7 +55,7 @@ public final class ControllerSettings {
   public static final Setting<Integer> METADATA_VERSION_MAX =
       Setting.integerOrAuto("metadata.version.max", Short.MAX_VALUE)
           .doc(
-              "The highest metadata version that this node agrees to. One node with the present version keeps the way back open during an upgrade; auto: the newest of this release.");
+              "Highest metadata version that this node agrees to, which keeps the way back open during an upgrade; auto: the newest.");
   public static final Setting<Integer> USERS_MAX =
       Setting.integer("users.max", 10_000, 1, 100_000)
           .live(SettingScope.CLUSTER)
