@@ -11,8 +11,7 @@ const MAX_OFFERED = 8;
 
 /** @type {[string, string, (range: Range) => unknown][]} */
 const RANGES = [
-  ['Partition', 'num', (range) => range.partition],
-  ['From node', 'num', (range) => range.nodeId],
+  ['Partition', '', (range) => range.partition],
   ['Start', 'num', (range) => count(range.startOffset)],
   ['End', 'num', (range) => count(range.endOffset)],
 ];

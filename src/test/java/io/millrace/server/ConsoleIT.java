@@ -130,7 +130,7 @@ class ConsoleIT {
     console.click("Restore");
 
     // then
-    page.awaitText("ACLs allow reading 'baggage-restored' to: User:admin");
+    page.awaitText("baggage-restored is restored from the trash");
     console.visit("#/topics/baggage-restored/records?from=earliest");
     page.awaitText("a suitcase");
   }

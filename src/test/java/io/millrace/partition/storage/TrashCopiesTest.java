@@ -10,6 +10,7 @@ import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.AppendOutcome;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
 import io.millrace.log.PartitionLog;
@@ -25,7 +26,10 @@ import io.millrace.model.restore.CopiedLog;
 import io.millrace.model.restore.CopyOrder;
 import io.millrace.model.restore.KeptLog;
 import io.millrace.model.restore.OffsetSpan;
+import io.millrace.partition.TestBatches;
+import io.millrace.record.BatchHeader;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +138,27 @@ class TrashCopiesTest {
       assertThat(valuesAfterPowerLoss(SECOND)).isEqualTo(values(0, 35));
       assertThat(node.valuesBelow(ROOT)).as("in the trash and the new log").hasSize(70);
     }
+  }
+
+  @Test
+  void shouldAbortAnOpenTransactionAndLetProducersBeginAnew() throws IOException {
+    // given
+    node.log(ID).append(TestBatches.of(1, 7, 0), EPOCH);
+    ByteBuffer open = TestBatches.transactional(1, 8, 0, 0);
+    BatchHeader.setBaseOffset(open, 0, 36);
+    BatchHeader.setLeaderEpoch(open, 0, EPOCH);
+    node.log(ID).appendAsFollower(open, EPOCH);
+    node.remove(DELETED);
+
+    // when
+    CopiedLog copied = restore(FIRST, new OffsetSpan(0, 37), () -> false);
+    PartitionLog log = node.open(new PartitionId(FIRST, 0), created(FIRST));
+
+    // then
+    assertThat(copied.aborted()).isOne();
+    assertThat(log.lastStableOffset(38)).isEqualTo(38);
+    assertThat(log.append(TestBatches.of(1, 7, 0), EPOCH + 1))
+        .isEqualTo(new AppendOutcome.Appended(38, 38, -1));
   }
 
   @Test
