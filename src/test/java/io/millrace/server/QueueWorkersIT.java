@@ -555,24 +555,28 @@ class QueueWorkersIT {
   }
 
   @Test
-  void shouldNotUseUpAttemptsWithoutACodec() throws Exception {
+  void shouldMakeNoDeadLetterForLackOfACodec() throws Exception {
     // given
     broker.post(
         "/v1/topics/zstd", "{\"partitions\":1,\"settings\":{\"compression.type\":\"zstd\"}}");
     write(broker, "zstd", "a");
 
     // when
-    BrokenCodec.during(
-        () -> {
-          assertThatThrownBy(() -> take("zstd", "'waitMs':20000"))
-              .hasMessageContaining("CODEC_UNAVAILABLE");
-          try (BlockingQueueWorker worker = worker(broker, "zstd")) {
-            assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CODEC_UNAVAILABLE);
-            assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CLOSED);
-          }
-        });
+    BrokenCodec.during(() -> {
+      try (BlockingQueueWorker worker = worker(broker, "zstd")) {
+        assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CODEC_UNAVAILABLE);
+        assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CLOSED);
+      }
+      for (int i = 0; i < 4; i++) {
+        assertThatThrownBy(() -> take("zstd", "'waitMs':20000")).hasMessageContaining("CODEC_UNAVAILABLE");
+      }
+      try (JsonWorker worker = new JsonWorker("zstd", 1)) {
+        assertThat(worker.next("error").encode()).contains("CODEC_UNAVAILABLE");
+        worker.next("unsubscribed");
+      }
+    });
 
-    // then: only the worker had received it
-    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a2");
+    // then: beyond the limit of five deliveries
+    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a7");
   }
 }

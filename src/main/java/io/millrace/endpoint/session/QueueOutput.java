@@ -162,7 +162,7 @@ final class QueueOutput {
     }
   }
 
-  /** Releases the records that are not sent, without counting an attempt. */
+  /** Frees the records that are not sent, so that none of them becomes a dead letter. */
   void releaseUnsent() {
     while (!deliveries.isEmpty()) {
       QueueDelivery first = deliveries.element();
