@@ -1,15 +1,17 @@
 package io.millrace.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.NioDisk;
+import io.millrace.model.StreamException;
+import io.millrace.record.CompressionType;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import io.millrace.record.CompressionType;
-import org.junit.jupiter.api.Test;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import io.millrace.log.NioDisk;
-import java.io.IOException;
-import io.millrace.model.StreamException;
+
 /** The real libraries, which load only once in a process. */
 class NativeCodecsIT {
   @TempDir Path folder;
@@ -32,12 +34,17 @@ class NativeCodecsIT {
   }
 
   private String startWithoutTemporaryDirectory(Path data) throws IOException {
-    Process process = new ProcessBuilder(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-Djava.io.tmpdir=" + Files.createFile(folder.resolve("file")).resolve("tmp"),
-        "-cp", System.getProperty("java.class.path"), Start.class.getName(), data.toString())
-        .redirectErrorStream(true).start();
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + Files.createFile(folder.resolve("file")).resolve("tmp"),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Start.class.getName(),
+                data.toString())
+            .redirectErrorStream(true)
+            .start();
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 

@@ -562,19 +562,21 @@ class QueueWorkersIT {
     write(broker, "zstd", "a");
 
     // when
-    BrokenCodec.during(() -> {
-      try (BlockingQueueWorker worker = worker(broker, "zstd")) {
-        assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CODEC_UNAVAILABLE);
-        assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CLOSED);
-      }
-      for (int i = 0; i < 4; i++) {
-        assertThatThrownBy(() -> take("zstd", "'waitMs':20000")).hasMessageContaining("CODEC_UNAVAILABLE");
-      }
-      try (JsonWorker worker = new JsonWorker("zstd", 1)) {
-        assertThat(worker.next("error").encode()).contains("CODEC_UNAVAILABLE");
-        worker.next("unsubscribed");
-      }
-    });
+    BrokenCodec.during(
+        () -> {
+          try (BlockingQueueWorker worker = worker(broker, "zstd")) {
+            assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CODEC_UNAVAILABLE);
+            assertThat(codeOf(() -> poll(worker, 1))).isEqualTo(ErrorCode.CLOSED);
+          }
+          for (int i = 0; i < 4; i++) {
+            assertThatThrownBy(() -> take("zstd", "'waitMs':20000"))
+                .hasMessageContaining("CODEC_UNAVAILABLE");
+          }
+          try (JsonWorker worker = new JsonWorker("zstd", 1)) {
+            assertThat(worker.next("error").encode()).contains("CODEC_UNAVAILABLE");
+            worker.next("unsubscribed");
+          }
+        });
 
     // then: beyond the limit of five deliveries
     assertThat(take("zstd", "'waitMs':20000")).containsExactly("a7");

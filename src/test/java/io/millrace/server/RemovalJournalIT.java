@@ -24,7 +24,9 @@ class RemovalJournalIT {
 
   @BeforeEach
   void start(@TempDir Path data) {
-    broker = new GuardedBroker(data, "log.retention.check.interval.ms", "100");
+    broker =
+        new GuardedBroker(
+            data, "log.retention.check.interval.ms", "100", "log.trash.min.free.percent", "0");
   }
 
   @AfterEach
