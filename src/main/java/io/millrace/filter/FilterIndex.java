@@ -67,6 +67,10 @@ public final class FilterIndex<T> {
     private final Map<Datum, Set<Entry>> equal = new HashMap<>();
     private final Map<Datum, Set<Entry>> prefixed = new HashMap<>();
     private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
+
+    /** The entries for which a miss counts only if their ticket shows the record. */
+    private final Set<Entry> guarded = new HashSet<>();
+
     private int numbers;
     private long missed;
 
@@ -88,7 +92,10 @@ public final class FilterIndex<T> {
 
     void lookUp(RecordFields record, List<T> matched) {
       Datum datum = record.get(field);
-      missed += record.takeMissed() ? 1 : 0;
+      if (record.takeMissed()) {
+        missed++;
+        evaluate(guarded, record, matched);
+      }
       evaluate(equal.get(datum), record, matched);
       if (datum instanceof Datum.Text text) {
         if (numbers > 0) {
@@ -114,7 +121,11 @@ public final class FilterIndex<T> {
       Shelf shelf = shelves.computeIfAbsent(term.field(), Shelf::new);
       shelf.placeOf(term).computeIfAbsent(term.literal(), first -> new HashSet<>(2)).add(entry);
       shelf.count(term, 1);
-      entry.missedBefore.put(shelf, shelf.missed);
+      if (!query.hidesRecords()) {
+        entry.missedBefore.put(shelf, shelf.missed);
+      } else if (query.asksFor(term.field())) {
+        shelf.guarded.add(entry);
+      }
     }
     countFields(query, 1);
     return entry;
@@ -137,6 +148,7 @@ public final class FilterIndex<T> {
           .computeIfPresent(
               term.literal(), (literal, all) -> all.remove(entry) && all.isEmpty() ? null : all);
       shelf.count(term, -1);
+      shelf.guarded.remove(entry);
       if (shelf.equal.isEmpty() && shelf.prefixed.isEmpty()) {
         shelves.remove(term.field());
       }

@@ -1,11 +1,14 @@
 package io.millrace.filter;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,62 @@ final class Projection {
       throw text.expected("a comma or the end");
     }
     return new Projection(paths);
+  }
+
+  /**
+   * The parts of this selection that a ticket's selection has too.
+   *
+   * @throws StreamException TOPIC_AUTHORIZATION_FAILED if nothing is left of a path
+   */
+  Projection within(Projection ticket) {
+    List<List<Object>> common = new ArrayList<>();
+    for (List<Object> path : paths) {
+      List<List<Object>> parts =
+          ticket.covers(path)
+              ? List.of(path)
+              : ticket.paths.stream().filter(shown -> startsWith(shown, path)).toList();
+      if (parts.isEmpty()) {
+        throw ticket.hidden("select", path);
+      }
+      common.addAll(parts);
+    }
+    return new Projection(common);
+  }
+
+  /**
+   * Requires that the owner of a ticket with this selection sees all of a field. A condition on any
+   * other field would let it guess the content.
+   *
+   * @throws StreamException TOPIC_AUTHORIZATION_FAILED
+   */
+  void requireTestable(Field field) {
+    if (field.source() == Field.Source.VALUE && !covers(field.path())) {
+      throw hidden("where", field.path());
+    }
+  }
+
+  private boolean covers(List<Object> path) {
+    return paths.stream().anyMatch(selected -> startsWith(path, selected));
+  }
+
+  private static boolean startsWith(List<Object> path, List<Object> prefix) {
+    return path.size() >= prefix.size() && path.subList(0, prefix.size()).equals(prefix);
+  }
+
+  private StreamException hidden(String parameter, List<Object> path) {
+    return new StreamException(
+        ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+        "%s names %s, but the ticket selects only %s"
+            .formatted(
+                parameter,
+                spelled(path),
+                paths.stream().map(Projection::spelled).collect(Collectors.joining(", "))));
+  }
+
+  private static String spelled(List<Object> path) {
+    return path.stream()
+        .map(step -> step instanceof Integer ? "[" + step + "]" : "." + step)
+        .collect(Collectors.joining("", "value", ""));
   }
 
   /** The selected parts of a value; null if it is not JSON. */

@@ -21,14 +21,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Query {
   /** All records, whole. */
-  public static final Query EVERYTHING = new Query(Condition.ALWAYS, null);
+  public static final Query EVERYTHING = new Query(null, Condition.ALWAYS, null);
 
+  /** The condition of the reader's ticket; null if that hides no record. */
+  private final @Nullable Condition allowed;
+
+  /** The reader's own condition. */
+  private final Condition asked;
+
+  /** Both conditions, to find fields and terms in. Only {@link #matches} evaluates them. */
   private final Condition where;
+
   private final @Nullable Projection select;
   private final FieldPaths paths;
 
-  private Query(Condition where, @Nullable Projection select) {
-    this.where = where;
+  private Query(@Nullable Condition allowed, Condition asked, @Nullable Projection select) {
+    this.allowed = allowed;
+    this.asked = asked;
+    this.where = allowed == null ? asked : new Condition.And(List.of(allowed, asked));
     this.select = select;
     this.paths = FieldPaths.of(where.fields().toList());
   }
@@ -42,11 +52,17 @@ public final class Query {
     return where == null && select == null
         ? EVERYTHING
         : new Query(
+            null,
             where == null ? Condition.ALWAYS : ConditionParser.parse(where),
             select == null ? null : Projection.parse(select));
   }
 
-  /** The query for the owner of a ticket, whose limits must hold too; null for other clients. */
+  /**
+   * The query for the owner of a ticket, whose limits must hold too.
+   *
+   * @param ticket null for other clients
+   * @throws StreamException TOPIC_AUTHORIZATION_FAILED if it names a field that the ticket hides
+   */
   public Query within(@Nullable Scope ticket) {
     if (ticket == null || !ticket.limitsRecords()) {
       return this;
@@ -61,9 +77,16 @@ public final class Query {
                       prefix -> new Condition.StartsWith(Field.STORED_KEY, new Datum.Text(prefix)))
                   .toList()));
     }
-    parts.add(ConditionParser.parse(ticket.where()));
-    parts.add(where);
-    return new Query(new Condition.And(parts), select);
+    if (!ticket.where().isEmpty()) {
+      parts.add(ConditionParser.parse(ticket.where()));
+    }
+    Condition limit = parts.isEmpty() ? null : new Condition.And(parts);
+    Projection shown = Projection.parse(ticket.select());
+    if (shown == null) {
+      return new Query(limit, where, select);
+    }
+    where.fields().forEach(shown::requireTestable);
+    return new Query(limit, where, select == null ? shown : select.within(shown));
   }
 
   public boolean isEverything() {
@@ -87,6 +110,15 @@ public final class Query {
     return where;
   }
 
+  boolean hidesRecords() {
+    return allowed != null;
+  }
+
+  /** Whether the reader's own condition reads this field. */
+  boolean asksFor(Field field) {
+    return asked.fields().anyMatch(field::equals);
+  }
+
   boolean selects() {
     return select != null;
   }
@@ -96,8 +128,16 @@ public final class Query {
     return new RecordFields(record, paths, decoder);
   }
 
+  /**
+   * Whether a record passes. A record that the ticket hides never reaches the reader's condition,
+   * and never counts as undecodable, because the count would tell of its content.
+   */
   public boolean matches(RecordFields record) {
-    return where.test(record) == Condition.Truth.TRUE;
+    if (allowed != null && allowed.test(record) != Condition.Truth.TRUE) {
+      var unused = record.takeMissed();
+      return false;
+    }
+    return asked.test(record) == Condition.Truth.TRUE;
   }
 
   /** Adds a record to a batch at its offset, with the selected parts of its value. */
@@ -150,12 +190,13 @@ public final class Query {
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Query query
-        && where.equals(query.where)
+        && Objects.equals(allowed, query.allowed)
+        && asked.equals(query.asked)
         && Objects.equals(select, query.select);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(where, select);
+    return Objects.hash(allowed, asked, select);
   }
 }

@@ -48,6 +48,9 @@ public enum Feature {
   /** Topics keep their history in an object store, from which a cluster can be restored. */
   TIERED_STORAGE(7),
 
+  /** Tickets may limit the keys that are written, and the fields that are read. */
+  TICKET_WRITES_AND_FIELDS(8),
+
   /**
    * Restores from the trash, protected topics, and the guards of operations that remove records.
    */

@@ -42,6 +42,7 @@ class RowsTest {
               TopicSettings.VALUE_SUBJECT_NAME_STRATEGY,
               Feature.ADDRESS_RANGES,
               Feature.TICKET_CONDITIONS,
+              Feature.TICKET_WRITES_AND_FIELDS,
               Feature.GROUP_PRINCIPALS),
           "it acts only when a node fails, which the simulations test",
           List.of(

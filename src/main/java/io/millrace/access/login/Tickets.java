@@ -49,10 +49,18 @@ public final class Tickets {
   private static final String OPERATIONS = "operations";
   private static final String KEYS = "keys";
   private static final String WHERE = "where";
+  private static final String SELECT = "select";
+  private static final String WRITE_KEYS = "writeKeys";
   private static final String STORED = "stored";
   private static final String PASSWORD = "password";
   private static final String LABEL = "label";
   private static final String GROUPS = "groups";
+
+  /**
+   * The audience of tickets that limit writes or fields. Releases that would ignore these limits
+   * refuse every ticket that has an audience.
+   */
+  private static final String AUDIENCE = "v8";
 
   private final Supplier<AccessImage> access;
   private final boolean readsGroups;
@@ -89,6 +97,11 @@ public final class Tickets {
     claims.setStringListClaim(KEYS, List.copyOf(scope.keyPrefixes()));
     if (!scope.where().isEmpty()) {
       claims.setClaim(WHERE, scope.where());
+    }
+    if (scope.limitsWritesOrFields()) {
+      claims.setAudience(AUDIENCE);
+      claims.setClaim(SELECT, scope.select());
+      claims.setStringListClaim(WRITE_KEYS, List.copyOf(scope.writeKeyPrefixes()));
     }
     claims.setClaim(LABEL, label);
     // Without the claim the groups are unknown. Who has logged in with a password has none.
@@ -171,6 +184,7 @@ public final class Tickets {
         .setJwsAlgorithmConstraints(ConstraintType.PERMIT, AlgorithmIdentifiers.HMAC_SHA256)
         .setVerificationKey(new HmacKey(key.array()))
         .setRequireExpirationTime()
+        .setExpectedAudience(false, AUDIENCE)
         .setEvaluationTime(NumericDate.fromMilliseconds(time.wallClockMs()))
         .build()
         .processToClaims(ticket);
@@ -194,7 +208,9 @@ public final class Tickets {
                 .map(Operation::valueOf)
                 .collect(Collectors.toSet()),
             Set.copyOf(claims.getStringListClaimValue(KEYS)),
-            Objects.requireNonNullElse(claims.getStringClaimValue(WHERE), ""));
+            Objects.requireNonNullElse(claims.getStringClaimValue(WHERE), ""),
+            Objects.requireNonNullElse(claims.getStringClaimValue(SELECT), ""),
+            Set.copyOf(claims.getStringListClaimValue(WRITE_KEYS)));
     return new Identity(
         new Principal(name),
         claims.getExpirationTime().getValueInMillis(),

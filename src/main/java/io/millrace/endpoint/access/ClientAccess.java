@@ -3,7 +3,6 @@ package io.millrace.endpoint.access;
 import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.CREATE;
 import static io.millrace.model.access.Operation.IDEMPOTENT_WRITE;
-import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.Operation.WRITE;
 import static io.millrace.model.access.ResourceType.CLUSTER;
 import static io.millrace.model.access.ResourceType.GROUP;
@@ -94,8 +93,8 @@ public final class ClientAccess {
   }
 
   /**
-   * The same access for a caller that shows the client only the records that its ticket allows.
-   * Others cannot read for a client that {@link Identity#isLimitedToRecords}.
+   * The same access for a caller that reads and writes only the records that the client's ticket
+   * allows. Others are refused each operation that the ticket {@link Scope#limits}.
    */
   public ClientAccess filteringKeys() {
     return new ClientAccess(control, client, needs, quotas, request, true);
@@ -158,11 +157,17 @@ public final class ClientAccess {
 
   /**
    * @throws StreamException UNSUPPORTED_VERSION if some nodes would not see the client's groups or
-   *     the condition in its ticket
+   *     the limits in its ticket
    */
   void requireTicketsWith(Scope scope) {
     if (!scope.where().isEmpty()) {
       control.image().require(Feature.TICKET_CONDITIONS, "issue tickets with a condition");
+    }
+    if (scope.limitsWritesOrFields()) {
+      control
+          .image()
+          .require(
+              Feature.TICKET_WRITES_AND_FIELDS, "issue tickets with select or writeKeyPrefixes");
     }
     if (!client.groups().isEmpty()) {
       control.image().require(Feature.GROUP_PRINCIPALS, "issue tickets to users with groups");
@@ -228,8 +233,9 @@ public final class ClientAccess {
 
   /** Whether the client may do this if ACLs allow it: tickets allow less than their issuers may. */
   private boolean isInScope(Operation operation, ResourceType type, String name) {
-    return identity().mayDo(operation, type, name)
-        && (operation != READ || filtersKeys || !identity().isLimitedToRecords());
+    Scope ticket = identity().scope();
+    return ticket == null
+        || (identity().mayDo(operation, type, name) && (filtersKeys || !ticket.limits(operation)));
   }
 
   private String reason(Operation operation, ResourceType type, String name) {
@@ -293,12 +299,22 @@ public final class ClientAccess {
         };
     String refused =
         client.principal() + " may not " + Needs.to(operation, type) + " '" + name + "'";
-    boolean isUnfiltered =
-        type == ResourceType.TOPIC
-            && identity().mayDo(operation, type, name)
-            && !isInScope(operation, type, name);
-    return new StreamException(
-        code, isUnfiltered ? refused + " in this way with a ticket that limits records" : refused);
+    return new StreamException(code, refused + ticketAsCause(operation, type, name));
+  }
+
+  /** The end of a refusal's sentence; empty unless the client's ticket is the cause. */
+  private String ticketAsCause(Operation operation, ResourceType type, String name) {
+    if (isInScope(operation, type, name)) {
+      return "";
+    } else if (identity().mayDo(operation, type, name)) {
+      return " in this way with a ticket that limits records";
+    }
+    return switch (type) {
+      case TOPIC -> " with this ticket";
+      case GROUP, CLUSTER -> " with a ticket, which covers only topics";
+      case TRANSACTIONAL_ID ->
+          " with a ticket; send the transaction without an id, or log in as a user";
+    };
   }
 
   /**

@@ -56,7 +56,9 @@ final class RecordWrites {
 
   void handle(RoutingContext context, ClientAccess access) {
     HttpServerRequest request = context.request();
-    String topic = TopicRoutes.topic(context, Operation.WRITE, access).name().value();
+    // The session that gets the message checks its keys.
+    String topic =
+        TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys()).name().value();
     if (request.getParam("ifKeyOffset") != null) {
       access.filteringKeys().require(Operation.READ, ResourceType.TOPIC, topic);
     }

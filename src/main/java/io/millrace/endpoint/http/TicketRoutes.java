@@ -79,8 +79,10 @@ final class TicketRoutes implements HttpRoutes {
             body.list("operations").stream()
                 .map(TicketRoutes::operation)
                 .collect(Collectors.toSet()),
-            body.has("keyPrefixes") ? keyPrefixes(body.list("keyPrefixes")) : Set.of(),
-            body.has("where") ? condition(body.text("where", "")) : "");
+            prefixes(body, "keyPrefixes"),
+            body.has("where") ? condition(body.text("where", "")) : "",
+            body.has("select") ? selection(body.text("select", "")) : "",
+            prefixes(body, "writeKeyPrefixes"));
     int seconds = body.integer("seconds", MAX_SECONDS);
     String label = body.text("label", "");
     body.refuseOthers();
@@ -111,12 +113,24 @@ final class TicketRoutes implements HttpRoutes {
     return where;
   }
 
+  private static String selection(String select) {
+    if (Query.of(null, select).isEverything()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "select is empty; leave it out to allow all fields");
+    }
+    return select;
+  }
+
   /** An empty list or prefix is refused for the same reason as a blank condition. */
-  private static Set<String> keyPrefixes(List<String> prefixes) {
+  private static Set<String> prefixes(JsonMembers body, String name) {
+    if (!body.has(name)) {
+      return Set.of();
+    }
+    List<String> prefixes = body.list(name);
     if (prefixes.isEmpty() || prefixes.contains("")) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "keyPrefixes is empty or has an empty prefix; leave it out to allow all records");
+          name + " is empty or has an empty prefix; leave it out to allow all records");
     }
     return Set.copyOf(prefixes);
   }

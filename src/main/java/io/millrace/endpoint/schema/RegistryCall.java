@@ -83,6 +83,21 @@ final class RegistryCall {
   }
 
   /**
+   * The subject that the path names, if the client may add a schema to it. A schema binds all
+   * writers of the topic, so a ticket to write records is not enough.
+   *
+   * @throws StreamException TOPIC_AUTHORIZATION_FAILED
+   */
+  String subjectToRegister() {
+    if (!access.identity().mayDo(Operation.ALL)) {
+      throw new StreamException(
+          ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+          "a ticket registers schemas only if it allows 'all' and does not limit records; register the schema as a user");
+    }
+    return subjectFor(Operation.WRITE);
+  }
+
+  /**
    * Returns what the path names, if the client may change its settings. Those of a context or the
    * whole registry count for subjects of all topics, so they need the right on the cluster.
    *

@@ -1,7 +1,6 @@
 package io.millrace.endpoint.schema;
 
 import static io.millrace.model.access.Operation.DELETE;
-import static io.millrace.model.access.Operation.WRITE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
@@ -118,7 +117,7 @@ final class SubjectRequests {
   }
 
   Future<JsonNode> register(RegistryCall call) {
-    String subject = call.subjectFor(WRITE);
+    String subject = call.subjectToRegister();
     SchemaDraft draft = SchemaDraft.of(call, maxCharacters);
     call.requireVisibleReferences(draft);
     // Python's client keeps the answer for its deserializers, which read only descriptors.

@@ -48,7 +48,7 @@ public final class ConditionalRequest {
     this.loop = session.loop();
     this.access = access.filteringKeys();
     this.message = message;
-    this.topic = access.requireTopic(WRITE, message.getTopic());
+    this.topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
     if (message.getIfKeyOffset() != null) {
       this.access.require(READ, TOPIC, message.getTopic());
     }

@@ -11,7 +11,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
-import io.millrace.model.access.Operation;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.TopicProduced;
@@ -59,7 +58,7 @@ public final class PlainTransaction {
   }
 
   private List<Part> split(TopicRecords records, ClientAccess access) {
-    TopicImage topic = access.requireTopic(Operation.WRITE, records.getTopic());
+    TopicImage topic = WrittenKeys.requireTopic(access, records.getTopic(), records.getRecords());
     List<Part> parts = new ArrayList<>();
     PlainRequest.split(
             loop,

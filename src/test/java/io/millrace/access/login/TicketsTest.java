@@ -1,6 +1,7 @@
 package io.millrace.access.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.access.login.LoginReply.LoggedIn;
 import io.millrace.access.login.LoginReply.Refused;
@@ -21,6 +22,9 @@ import io.millrace.model.group.OpaqueBytes;
 import java.util.List;
 import java.util.Set;
 import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.JwtConsumer;
+import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jose4j.keys.HmacKey;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +47,26 @@ class TicketsTest {
 
   private String ticket() {
     return tickets.issue(ANN, SCOPE, 1_000, "test").orElseThrow();
+  }
+
+  @Test
+  void shouldCarryLimitsOnWritesAndFieldsOnlyToNodesThatKnowThem() throws Exception {
+    // given
+    Scope scope =
+        new Scope(Set.of("t"), Set.of(Operation.WRITE), Set.of(), "", "sum", Set.of("ann/"));
+    JwtConsumer olderNode =
+        new JwtConsumerBuilder()
+            .setVerificationKey(new HmacKey(image.keys(KeyPurpose.TICKETS).get(0).value().array()))
+            .setEvaluationTime(NumericDate.fromMilliseconds(time.wallClockMs()))
+            .build();
+
+    // when
+    String limited = tickets.issue(ANN, scope, 1_000, "").orElseThrow();
+
+    // then
+    assertThat(((LoggedIn) tickets.check(limited)).identity().scope()).isEqualTo(scope);
+    assertThatThrownBy(() -> olderNode.process(limited)).hasMessageContaining("Audience");
+    assertThat(olderNode.processToClaims(ticket()).getSubject()).isEqualTo("ann");
   }
 
   @Test

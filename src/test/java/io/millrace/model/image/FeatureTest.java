@@ -26,6 +26,7 @@ class FeatureTest {
     "QUEUES, 7",
     "KEY_INDEX, 7",
     "TIERED_STORAGE, 7",
+    "TICKET_WRITES_AND_FIELDS, 8",
     "SAFE_REMOVAL, 8"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {

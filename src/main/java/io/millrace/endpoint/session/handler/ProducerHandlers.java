@@ -13,6 +13,7 @@ import io.millrace.endpoint.session.PlainTransaction;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.WrittenKeys;
 import io.millrace.endpoint.transaction.TransactionContent.CommitId;
 import io.millrace.endpoint.transaction.TransactionWriter;
 import io.millrace.model.Acks;
@@ -52,7 +53,7 @@ final class ProducerHandlers {
   /** Appends plain records; in each partition they keep their order. */
   static void produceRecords(
       StreamSession session, ProduceRecords message, ByteBuf frame, ClientAccess access) {
-    TopicImage topic = access.requireTopic(WRITE, message.getTopic());
+    TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
     Acks acks = Acks.ofWire(message.getAcks());
     if (message.getRecords().isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "produceRecords has no records");
