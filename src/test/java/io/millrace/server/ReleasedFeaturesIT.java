@@ -73,7 +73,7 @@ class ReleasedFeaturesIT {
                 SettingPairs.ofBroker(
                     data,
                     "remote.storage.url",
-                    store.toUri().toString(),
+                    store.toString(),
                     "offsets.retention.minutes",
                     NEVER)));
   }
