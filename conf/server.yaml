@@ -636,6 +636,12 @@
 # Encoded records that one shared reader keeps for its subscribers; a subscriber further behind reads from the log. [int, bytes, 65536 to 2147483647]
 #stream.tail.buffer.bytes: 4194304
 
+# Heap for the keys of all tables that are filtered by value, 0 for an eighth of the heap; a table that needs more ends with LIMIT_EXCEEDED. [long, bytes, 0 or more]
+#stream.table.memory.bytes: 0
+
+# The part of stream.table.memory.bytes that one connection may use, 0 for an eighth. [long, bytes, 0 or more]
+#stream.table.connection.bytes: 0
+
 # ---- Consumer groups ----
 
 # Minimum session timeout of a member of a classic group. [int, ms, 1 to 2147483647]

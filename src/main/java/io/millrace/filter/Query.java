@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,22 @@ public final class Query {
       long endOffset,
       long maxRecords,
       int maxBytes) {
+    return scan(records, decoder, endOffset, maxRecords, maxBytes, null);
+  }
+
+  /**
+   * The same, perhaps for a table that is filtered by value.
+   *
+   * @param rows those that the table has, to get its {@link RowChanges}; null to get the matches
+   */
+  public Filtered scan(
+      StoredRecords records,
+      ContentDecoder decoder,
+      long endOffset,
+      long maxRecords,
+      int maxBytes,
+      @Nullable Set<String> rows) {
+    RowChanges changes = rows == null ? null : new RowChanges(this, rows);
     long fromOffset = records.nextOffset();
     long undecodable = 0;
     try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 1_024)) {
@@ -175,7 +192,9 @@ public final class Query {
           return Filtered.of(batch, fromOffset, records.current().offset(), undecodable, -1);
         }
         RecordFields record = fieldsOf(records.current(), decoder);
-        if (matches(record)) {
+        if (changes != null) {
+          changes.appendTo(batch, record, matches(record));
+        } else if (matches(record)) {
           appendTo(batch, record);
         }
         undecodable += record.takeMissed() ? 1 : 0;

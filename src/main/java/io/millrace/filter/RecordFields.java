@@ -88,6 +88,15 @@ public final class RecordFields {
     return offset;
   }
 
+  /** The {@link RowChanges#rowOf} its key; null without a key. */
+  public @Nullable String row() {
+    return key.stored == null ? null : RowChanges.rowOf(key.stored);
+  }
+
+  boolean isTombstone() {
+    return value.stored == null;
+  }
+
   Datum get(Field field) {
     Datum datum = known.computeIfAbsent(field, this::read);
     hasMissed |=
@@ -130,6 +139,11 @@ public final class RecordFields {
   /** Decodes the value now, so that {@link #appendTo} does not need the decoder. */
   void decodeValue() {
     var unused = value.bySchema();
+  }
+
+  /** Adds a tombstone in place of the record, without its headers, which a ticket may hide. */
+  void appendRemovalTo(RecordBatchBuilder batch) {
+    batch.appendAt(offset, timestampMs, key.stored, null, List.of());
   }
 
   /** Adds the record to a batch, with the selected parts of its value. */

@@ -20,6 +20,7 @@ import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.MemberClaims;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
+import io.millrace.endpoint.session.TableMemory;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.group.codec.KafkaGroupRecords;
@@ -66,6 +67,7 @@ final class Endpoints {
   private final Semaphore shareSessions;
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
+  private final TableMemory tableMemory;
   private final SchemaParser schemaParser;
   private final SchemaLookups schemaLookups = new SchemaLookups();
   private final RecordSchemas recordSchemas;
@@ -101,6 +103,7 @@ final class Endpoints {
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
     this.memory = ConnectionMemory.of(settings);
+    this.tableMemory = new TableMemory(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
     this.shareSessions = new Semaphore(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
@@ -110,6 +113,7 @@ final class Endpoints {
   /** Adds the metrics of what connections share, and of the lease that they depend on. */
   void measure() {
     memory.measure(loops.metrics());
+    tableMemory.measure(loops.metrics());
     recordSchemas.measure(loops.metrics());
     Lease lease = metadata.replication().lease();
     var unused =
@@ -194,6 +198,7 @@ final class Endpoints {
         new ConsumerProtocolCodec(),
         recordSchemas,
         claims,
+        tableMemory,
         access.logins(),
         access.quotas(),
         access.logins().journal(),

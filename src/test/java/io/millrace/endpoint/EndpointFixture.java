@@ -15,6 +15,7 @@ import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.MemberClaims;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
+import io.millrace.endpoint.session.TableMemory;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
@@ -102,6 +103,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         new RecordSchemas(
             new LatestSchemas(), new SchemaParser(), task -> Future.succeededFuture(task.get())),
         new MemberClaims(),
+        new TableMemory(settings),
         listener.logins(),
         listener.quotas(),
         listener.logins().journal(),

@@ -231,8 +231,8 @@ class FiltersIT {
     assertThat(plain)
         .as("for pages that do not know it")
         .noneMatch(line -> line.contains("progress"));
-    assertThat(get("/v1/topics/orders?from=table", bearer, "Accept", EVENTS).statusCode())
-        .isEqualTo(400);
+    assertThat(valuesOfEvents(lines(get("/v1/topics/orders?from=table", bearer, "Accept", EVENTS))))
+        .isEqualTo(valuesOfEvents(plain));
     for (String route : List.of("/v1/topics/orders/find", "/v1/cluster")) {
       assertThat(get(route, bearer).statusCode()).as(route).isIn(403, 404);
     }

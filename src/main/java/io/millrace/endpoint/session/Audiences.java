@@ -4,6 +4,7 @@ import io.millrace.filter.FilterIndex;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
 import io.millrace.filter.RecordFields;
+import io.millrace.filter.RowChanges;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
@@ -12,6 +13,7 @@ import io.millrace.record.RecordSlice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The cursors that one {@link FilteredTailer} reads for, by their queries, and the matches that
@@ -29,20 +32,40 @@ import java.util.function.Consumer;
 final class Audiences {
   private final FilterIndex<Audience> index = new FilterIndex<>();
   private final Map<Query, Audience> byQuery = new HashMap<>();
+  private final Map<Query, Audience> viewsByQuery = new HashMap<>();
   private final Map<StreamCursor, Follower> followers = new LinkedHashMap<>();
   private final ArrayDeque<Audience> matched = new ArrayDeque<>();
   private final List<Audience> ofRecord = new ArrayList<>();
+  private final Function<String, Set<StreamCursor>> holdersOfRow;
+
+  /** The live views that get a row in this round, and so are not yet among its holders. */
+  private final Map<String, Set<Audience>> comingRows = new HashMap<>();
+
   private int tables;
+
+  /**
+   * @param holdersOfRow finds the cursors of live views whose clients have a row
+   */
+  Audiences(Function<String, Set<StreamCursor>> holdersOfRow) {
+    this.holdersOfRow = holdersOfRow;
+  }
 
   /** The followers with one query. */
   final class Audience {
+    final boolean isOfViews;
     private final Query query;
     private final FilterIndex<Audience>.Entry entry;
     private final Set<Follower> members = new LinkedHashSet<>(2);
     private List<RecordFields> matches = List.of();
+
+    /** Of live views: the records among the matches that only may remove a row. */
+    private final Set<RecordFields> removals;
+
     private long unselectable;
 
-    private Audience(Query query) {
+    private Audience(Query query, boolean isOfViews) {
+      this.isOfViews = isOfViews;
+      this.removals = isOfViews ? new HashSet<>() : Set.of();
       this.query = query;
       this.entry = index.add(query, this);
     }
@@ -66,6 +89,37 @@ final class Audiences {
           }
         }
         return Filtered.of(batch, fromOffset, nextOffset, 0, -1).slice();
+      }
+    }
+
+    /** The changes of one live view, from its position on. */
+    Filtered changes(StreamCursor cursor, long nextOffset) {
+      RowChanges changes = new RowChanges(query, Objects.requireNonNull(cursor.rows).keys());
+      long missed = 0;
+      try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 256)) {
+        for (RecordFields record : matches) {
+          if (record.offset() >= cursor.position) {
+            changes.appendTo(batch, record, !removals.contains(record));
+            missed += record.takeMissed() ? 1 : 0;
+          }
+        }
+        return Filtered.of(batch, cursor.position, nextOffset, missed, -1);
+      }
+    }
+
+    private void note(RecordFields record) {
+      if (matches.isEmpty()) {
+        matches = new ArrayList<>(2);
+        matched.add(this);
+      }
+      matches.add(record);
+    }
+
+    /** Notes a record as a removal, unless it has been noted. */
+    private void noteRemoval(RecordFields record) {
+      if (matches.isEmpty() || lastMatch() != record.offset()) {
+        note(record);
+        removals.add(record);
       }
     }
 
@@ -108,7 +162,10 @@ final class Audiences {
   }
 
   void add(StreamFilter filter, StreamCursor cursor) {
-    Audience audience = byQuery.computeIfAbsent(filter.query(), Audience::new);
+    boolean isView = cursor.rows != null;
+    Audience audience =
+        (isView ? viewsByQuery : byQuery)
+            .computeIfAbsent(filter.query(), query -> new Audience(query, isView));
     Follower follower = new Follower(filter, cursor, audience);
     audience.members.add(follower);
     followers.put(cursor, follower);
@@ -120,7 +177,7 @@ final class Audiences {
     tables -= follower.isOfTable ? 1 : 0;
     Audience audience = follower.audience;
     if (audience.members.remove(follower) && audience.members.isEmpty()) {
-      byQuery.remove(audience.query);
+      (audience.isOfViews ? viewsByQuery : byQuery).remove(audience.query);
       index.remove(audience.entry);
     }
   }
@@ -146,11 +203,30 @@ final class Audiences {
     ofRecord.clear();
     RecordFields record = index.match(reader, decoder, ofRecord);
     for (Audience audience : ofRecord) {
-      if (audience.matches.isEmpty()) {
-        audience.matches = new ArrayList<>(2);
-        matched.add(audience);
+      audience.note(record);
+    }
+    if (!viewsByQuery.isEmpty()) {
+      noteRemovals(record);
+    }
+  }
+
+  /** Notes a record for the live views that have its row, and whose query it does not match. */
+  private void noteRemovals(RecordFields record) {
+    String row = record.row();
+    if (row == null) {
+      return;
+    }
+    for (StreamCursor holder : holdersOfRow.apply(row)) {
+      Follower follower = followers.get(holder);
+      if (follower != null) {
+        follower.audience.noteRemoval(record);
       }
-      audience.matches.add(record);
+    }
+    comingRows.getOrDefault(row, Set.of()).forEach(audience -> audience.noteRemoval(record));
+    for (Audience audience : ofRecord) {
+      if (audience.isOfViews) {
+        comingRows.computeIfAbsent(row, first -> new HashSet<>(2)).add(audience);
+      }
     }
   }
 
@@ -160,6 +236,10 @@ final class Audiences {
     if (next != null) {
       deliver.accept(next);
       next.matches = List.of();
+      if (next.isOfViews) {
+        next.removals.clear();
+        comingRows.clear(); // Nothing is matched before all have had their matches.
+      }
     }
     return next != null;
   }

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.filter.Filtered;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.ContentDecoder;
@@ -39,7 +40,7 @@ final class FilteredTailer {
   private final SessionLoop loop;
   private final FilteredTailers.Key key;
   private final TailFetch fetch;
-  private final Audiences audiences = new Audiences();
+  private final Audiences audiences;
 
   /** The followers that have not reached the end as it was when they joined. */
   private final Set<StreamCursor> arriving = new LinkedHashSet<>();
@@ -72,6 +73,7 @@ final class FilteredTailer {
   FilteredTailer(SessionLoop loop, FilteredTailers.Key key, StreamCursor first) {
     this.loop = loop;
     this.key = key;
+    this.audiences = new Audiences(row -> loop.liveViews().holdersOf(key.partition(), row));
     this.fetch = new TailFetch(loop, key.partition(), key.isolation());
     this.position = Math.min(first.position, first.endOffset);
     this.scanned = position;
@@ -241,6 +243,10 @@ final class FilteredTailer {
   }
 
   private void deliver(Audiences.Audience audience) {
+    if (audience.isOfViews) {
+      deliverChanges(audience);
+      return;
+    }
     Map<Long, SharedRecords> byStart = new HashMap<>(2);
     try {
       for (Audiences.Follower follower : audience.members()) {
@@ -259,6 +265,20 @@ final class FilteredTailer {
       }
     } finally {
       byStart.values().forEach(SharedRecords::close);
+    }
+  }
+
+  /** Live views with one query may have different rows, so each gets a batch of its own. */
+  private void deliverChanges(Audiences.Audience audience) {
+    for (Audiences.Follower follower : audience.members()) {
+      StreamCursor cursor = follower.cursor;
+      if (cursor.tailer == this && cursor.position <= audience.lastMatch()) {
+        settle(cursor);
+        Filtered changes = audience.changes(cursor, scanned);
+        if (changes.records() > 0 && !follower.filter.offerChanges(cursor, changes, leaderEpoch)) {
+          follower.filter.dismiss(cursor, true);
+        }
+      }
     }
   }
 

@@ -359,6 +359,9 @@ public final class RecordStream {
   /** Reading failed permanently. */
   void toEnded(StreamCursor cursor) {
     cursor.state = StreamCursor.State.ENDED;
+    if (cursor.rows != null) {
+      cursor.rows.close();
+    }
   }
 
   /** Takes the cursor back from its tailer, if it has one. */

@@ -4,6 +4,8 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.filter.Query;
 import io.millrace.model.TopicName;
 import io.millrace.record.RecordSlice;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The task to filter one block of records for one client.
@@ -11,6 +13,7 @@ import io.millrace.record.RecordSlice;
  * @param records those that the client's isolation level shows
  * @param endOffset behind the last offset that is looked at
  * @param maxBytes of the result; the record that reaches it is the last one
+ * @param rows of a table that is filtered by value, unchanged during the scan; otherwise null
  */
 public record Scan(
     Query query,
@@ -20,7 +23,8 @@ public record Scan(
     long fromOffset,
     long endOffset,
     long maxRecords,
-    int maxBytes) {
+    int maxBytes,
+    @Nullable Set<String> rows) {
   /** The size of a block. */
   public static final int BLOCK_BYTES = 256 << 10;
 
@@ -33,6 +37,6 @@ public record Scan(
       long fromOffset,
       long maxRecords,
       int maxBytes) {
-    this(query, access, topic, records, fromOffset, Long.MAX_VALUE, maxRecords, maxBytes);
+    this(query, access, topic, records, fromOffset, Long.MAX_VALUE, maxRecords, maxBytes, null);
   }
 }

@@ -99,7 +99,14 @@ public final class Scans {
         StoredRecords.of(
             scan.records(), scan.fromOffset(), SessionLoop.DECOMPRESSION_BUDGET_BYTES)) {
       Filtered filtered =
-          scan.query().scan(records, decoder, scan.endOffset(), scan.maxRecords(), scan.maxBytes());
+          scan.query()
+              .scan(
+                  records,
+                  decoder,
+                  scan.endOffset(),
+                  scan.maxRecords(),
+                  scan.maxBytes(),
+                  scan.rows());
       return new Timed(filtered, loop.nowNanos() - beganNanos);
     } catch (IOException e) {
       throw new StreamException(ErrorCode.STORAGE_ERROR, "the records could not be read", e);

@@ -61,6 +61,7 @@ public final class SessionLoop implements AutoCloseable {
   private final RequestMeters meters;
   private final LoopTimers timers = new LoopTimers();
   private final Tailers tailers = new Tailers(this);
+  private final LiveViews liveViews;
   private final FilteredTailers filteredTailers = new FilteredTailers(this);
   private final Scans scans = new Scans(this);
   private final ProgressRounds progressRounds = new ProgressRounds();
@@ -75,6 +76,7 @@ public final class SessionLoop implements AutoCloseable {
 
   public SessionLoop(SessionServices services, MessageDispatcher messages, RequestMeters meters) {
     this.services = services;
+    this.liveViews = new LiveViews(services.tableMemory());
     this.meters = meters;
     this.messages = countingRefusals(messages);
     this.settings =
@@ -226,6 +228,10 @@ public final class SessionLoop implements AutoCloseable {
 
   Tailers tailers() {
     return tailers;
+  }
+
+  LiveViews liveViews() {
+    return liveViews;
   }
 
   FilteredTailers filteredTailers() {

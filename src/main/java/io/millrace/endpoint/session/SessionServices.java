@@ -44,6 +44,7 @@ import java.util.function.Supplier;
  * @param subscriptions decodes the subscriptions and assignments of classic group members
  * @param schemas of the node
  * @param claims shared by all sessions of the node
+ * @param tableMemory shared by all sessions of the node
  * @param logins shared by all sessions of the node
  * @param quotas shared by all listeners of the node
  * @param journal shared by all sessions of the node
@@ -71,6 +72,7 @@ public record SessionServices(
     SubscriptionCodec subscriptions,
     RecordSchemas schemas,
     MemberClaims claims,
+    TableMemory tableMemory,
     ClientLogins logins,
     NodeQuotas quotas,
     AccessJournal journal,

@@ -63,6 +63,9 @@ final class StreamCursor {
 
   @Nullable TableCursor table;
 
+  /** The rows that the client has, if its table is filtered by value. */
+  LiveViews.@Nullable Rows rows;
+
   StreamCursor(PartitionId partition, TopicName topic, long position) {
     this.partition = partition;
     this.topic = topic;

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.filter.Filtered;
 import io.millrace.filter.Query;
+import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.message.Progress;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
@@ -85,7 +86,8 @@ final class StreamFilter {
             cursor.position,
             table == null ? Long.MAX_VALUE : table.endOffset(),
             table == null ? credit : Math.max(credit, MIN_TABLE_RECORDS),
-            (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()));
+            (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()),
+            table == null && cursor.rows != null ? cursor.rows.keys() : null);
     return loop.scans()
         .scan(scan)
         .compose(
@@ -100,7 +102,9 @@ final class StreamFilter {
   /** Called when the records of a scan were written, as far as the socket took them. */
   void onScanned(StreamCursor cursor, Filtered filtered) {
     undecodable += filtered.undecodable();
-    if (cursor.position < filtered.nextOffset()) {
+    // A batch that was begun is sent to its end.
+    updateRows(cursor, filtered, stream.isInBatch() ? filtered.nextOffset() : cursor.position);
+    if (cursor.position < filtered.nextOffset() || !stream.isOpen()) {
       return;
     }
     if (filtered.damagedEndOffset() >= 0) {
@@ -108,6 +112,19 @@ final class StreamFilter {
     }
     if (cursor.table != null && cursor.table.nextWanted(cursor.position) > cursor.position) {
       onSkipped(cursor, cursor.table.nextWanted(cursor.position), cursor.leaderEpoch);
+    }
+  }
+
+  /** Follows the rows of a live view, and ends the stream if there is no memory for them. */
+  private void updateRows(StreamCursor cursor, Filtered delivered, long endOffsetExclusive) {
+    if (cursor.rows == null) {
+      return;
+    }
+    try {
+      cursor.rows.onDelivered(delivered, endOffsetExclusive);
+    } catch (StreamException e) {
+      stream.sendError(e);
+      stream.end(String.valueOf(e.getMessage()));
     }
   }
 
@@ -140,6 +157,19 @@ final class StreamFilter {
     } catch (UnparsedSchemaException e) {
       return false;
     }
+  }
+
+  /** The same for the changes of a live view. */
+  boolean offerChanges(StreamCursor cursor, Filtered changes, int leaderEpoch) {
+    try (SharedRecords records =
+        new SharedRecords(loop, changes.slice(), changes.fromOffset(), leaderEpoch)) {
+      if (!offer(cursor, records)) {
+        return false;
+      }
+    }
+    undecodable += changes.undecodable();
+    updateRows(cursor, changes, changes.nextOffset());
+    return true;
   }
 
   /** Whether the client may see the schemas by which a tailer has decoded. */

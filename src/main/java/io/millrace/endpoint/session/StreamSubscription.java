@@ -87,6 +87,9 @@ public final class StreamSubscription implements OpenStream {
         positions -> {
           stream.place(positions);
           stream.open();
+          if (table != null && table.resets(start)) {
+            cursors.all().forEach(cursor -> stream.gap(cursor, cursor.position, "reset"));
+          }
           cursors.all().forEach(stream::toBehind);
           onImage();
           return null;
@@ -159,6 +162,12 @@ public final class StreamSubscription implements OpenStream {
    * done. Partitions without an offset keep their position.
    */
   public Future<List<Position>> seek(StartSpec to) {
+    if (table != null && table.isLiveView()) {
+      return Future.failedFuture(
+          new StreamException(
+              ErrorCode.INVALID_REQUEST,
+              "a table that is filtered by value cannot seek; subscribe again"));
+    }
     return changes.add(
         () -> new StartResolver(stream.session()).resolve(to, cursors.movedBy(to)),
         positions -> {

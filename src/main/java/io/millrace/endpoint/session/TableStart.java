@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  *
  * <p>Threading: its session's.
  */
-public final class TableStart {
+final class TableStart {
   private static final int PARTITIONS_AT_ONCE = 16;
 
   private final StreamSession session;
@@ -45,22 +45,19 @@ public final class TableStart {
     this.loop = session.loop();
     this.query = query;
     for (TopicImage topic : subscribed.topics()) {
-      require(topic, query);
+      KeyClient.requireIndex(topic);
       topics.put(topic.name(), topic);
     }
   }
 
-  /**
-   * @throws StreamException INVALID_REQUEST if the topic or the query does not allow a table
-   */
-  public static void require(TopicImage topic, Query query) {
-    KeyClient.requireIndex(topic);
-    if (!query.testsOnlyKeys()) {
-      throw new StreamException(
-          ErrorCode.INVALID_REQUEST,
-          "the condition of a table, and of its ticket, may test only the key: a row that stopped"
-              + " matching would never be removed");
-    }
+  /** Whether a row can stop matching, so that the server has to know the client's rows. */
+  boolean isLiveView() {
+    return !query.testsOnlyKeys();
+  }
+
+  /** Whether the client wants to continue, but has to forget its rows, which nobody else knows. */
+  boolean resets(StartSpec from) {
+    return isLiveView() && !(from instanceof StartSpec.Earliest);
   }
 
   /**
@@ -70,6 +67,9 @@ public final class TableStart {
    */
   Future<Map<PartitionId, StartPosition>> resolve(
       StartSpec from, Collection<StreamCursor> cursors) {
+    if (resets(from)) {
+      return resolve(new StartSpec.Earliest(), cursors);
+    }
     Future<Map<PartitionId, StartPosition>> found =
         new StartResolver(session).resolve(from, cursors);
     if (from instanceof StartSpec.Earliest) {
@@ -109,6 +109,8 @@ public final class TableStart {
                     .onSuccess(
                         table -> {
                           cursor.table = table;
+                          cursor.rows =
+                              isLiveView() ? loop.liveViews().open(session, cursor) : null;
                           positions.computeIfPresent(
                               cursor.partition,
                               (id, first) -> StartPosition.at(table.nextWanted(first.offset())));

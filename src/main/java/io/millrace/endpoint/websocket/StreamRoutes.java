@@ -3,6 +3,7 @@ package io.millrace.endpoint.websocket;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
+import io.millrace.bus.client.KeyClient;
 import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.IncomingRequests;
@@ -17,7 +18,6 @@ import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StartSpec;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.TableStart;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -160,8 +160,12 @@ public final class StreamRoutes implements HttpRoutes {
           ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "there is no topic '" + name + "'");
     }
     Subscribe subscribe = subscribe(context, name, request.getHeader("Last-Event-ID"), partitions);
-    if (query != null && subscribe.getStart().equals(StartSpec.TABLE)) {
-      TableStart.require(topic, query.within(access.identity().scope()));
+    if (query != null) {
+      // It refuses the fields that a ticket hides.
+      var unused = query.within(access.identity().scope());
+    }
+    if (subscribe.getStart().equals(StartSpec.TABLE)) {
+      KeyClient.requireIndex(topic);
     }
     sendEvents(context, access).subscribeByUrl(subscribe, query, features);
   }

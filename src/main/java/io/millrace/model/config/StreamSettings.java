@@ -64,6 +64,14 @@ public final class StreamSettings {
           .doc(
               "Encoded records that one shared reader keeps for its subscribers; a subscriber"
                   + " further behind reads from the log.");
+  public static final Setting<Long> STREAM_TABLE_MEMORY_BYTES =
+      Setting.longInteger("stream.table.memory.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "Heap for the keys of all tables that are filtered by value, 0 for an eighth of the heap; a table that needs more ends with LIMIT_EXCEEDED.");
+  public static final Setting<Long> STREAM_TABLE_CONNECTION_BYTES =
+      Setting.longInteger("stream.table.connection.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "The part of stream.table.memory.bytes that one connection may use, 0 for an eighth.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(StreamSettings.class);
 

@@ -13,12 +13,14 @@ import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.Resume;
 import io.millrace.protocol.stream.message.SubscribeFiltered;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,13 +32,17 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class FilteredStreamPropertyTest {
   private static final int PARTITIONS = 2;
-  private static final Map<String, Predicate<String>> CONDITIONS =
+  private static final Map<String, BiPredicate<String, String>> CONDITIONS =
       new TreeMap<>(
           Map.of(
-              "key = 'k1'", key -> key.equals("k1"),
-              "key IN ('k2', 'k3')", key -> key.equals("k2") || key.equals("k3"),
-              "key != 'k1'", key -> !key.equals("k1"),
-              "key STARTS WITH 'k1'", key -> key.startsWith("k1")));
+              "key = 'k1'", (key, value) -> key.equals("k1"),
+              "key IN ('k2', 'k3')", (key, value) -> key.equals("k2") || key.equals("k3"),
+              "key != 'k1'", (key, value) -> !key.equals("k1"),
+              "key STARTS WITH 'k1'", (key, value) -> key.startsWith("k1"),
+              "value STARTS WITH '-'", (key, value) -> value.startsWith("-"),
+              "value IS NULL OR value NOT STARTS WITH '1'", (key, value) -> !value.startsWith("1"),
+              "value STARTS WITH '-' AND key = 'k2'",
+                  (key, value) -> value.startsWith("-") && key.equals("k2")));
 
   @AutoClose private final SessionFixture fixture = new SessionFixture(WireFormat.AVRO);
   private final TopicImage topic = fixture.broker.indexedTopic("t", PARTITIONS);
@@ -49,7 +55,9 @@ final class FilteredStreamPropertyTest {
     final String where = List.copyOf(CONDITIONS.keySet()).get(random.nextInt(CONDITIONS.size()));
     final String start = List.of("earliest", "latest", "table").get(random.nextInt(3));
     final List<Integer> endsAtStart = log.stream().map(List::size).toList();
+    final boolean isLiveView = start.equals("table") && where.startsWith("value");
     FilteredReader reader = connect(subscription(start, where));
+    int resets;
 
     FilteredReader connect(SubscribeFiltered.Builder subscription) {
       return new FilteredReader(
@@ -61,7 +69,11 @@ final class FilteredStreamPropertyTest {
       before.client.session.onClosed();
       String again = start.equals("table") ? start : "continue";
       reader = connect(subscription(again, where).setOffsets(before.offsets()));
-      reader.records.putAll(before.records);
+      if (isLiveView) {
+        resets = before.offsets().size();
+      } else {
+        reader.records.putAll(before.records);
+      }
     }
 
     void setWritable(boolean writable) {
@@ -76,8 +88,11 @@ final class FilteredStreamPropertyTest {
       NavigableMap<Long, String> matches = new TreeMap<>();
       for (int at = start.equals("latest") ? endsAtStart.get(partition) : 0; at < endOffset; at++) {
         String record = log.get(partition).get(at);
-        if (CONDITIONS.get(where).test(record.split("=")[0])) {
+        String[] parts = record.split("=", 2);
+        if (CONDITIONS.get(where).test(parts[0], parts.length == 1 ? "" : parts[1])) {
           matches.put((long) at, record);
+        } else if (isLiveView) {
+          matches.put((long) at, parts[0]);
         }
       }
       return matches;
@@ -90,6 +105,16 @@ final class FilteredStreamPropertyTest {
       } else if (!reader.told(CaughtUp.class).isEmpty()) {
         assertThat(endOffset).isGreaterThanOrEqualTo(endsAtStart.get(partition));
         assertThat(rows(got)).isEqualTo(rows(expected(partition, endOffset)));
+      }
+      if (isLiveView) {
+        Set<String> shown = new HashSet<>();
+        for (String record : got.values()) {
+          if (record.contains("=")) {
+            shown.add(record.substring(0, record.indexOf('=')));
+          } else {
+            assertThat(shown.remove(record)).as("%s was shown before its removal", record).isTrue();
+          }
+        }
       }
     }
   }
@@ -132,8 +157,8 @@ final class FilteredStreamPropertyTest {
     // then
     for (Watcher watcher : watchers) {
       assertThat(watcher.reader.told(CaughtUp.class)).isNotEmpty();
-      assertThat(watcher.reader.others)
-          .noneMatch(one -> one instanceof Gap || one instanceof Error);
+      assertThat(watcher.reader.told(Error.class)).isEmpty();
+      assertThat(watcher.reader.told(Gap.class)).hasSize(watcher.resets);
       for (int partition = 0; partition < PARTITIONS; partition++) {
         assertThat(watcher.reader.positions.get(partition)).isEqualTo(log.get(partition).size());
         watcher.check(partition, log.get(partition).size());

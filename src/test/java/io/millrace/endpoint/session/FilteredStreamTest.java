@@ -305,7 +305,6 @@ final class FilteredStreamTest {
   void shouldRefuseTablesThatCouldBeWrong() {
     fixture.broker.topic("plain", 1);
     Map.of(
-            "may test only the key", subscription("table", "value.n = 1"),
             "cannot be read in a group", subscription("table", null).setGroup("g"),
             "key.index.enable", subscription("table", null).setTopics(List.of("plain")))
         .forEach(

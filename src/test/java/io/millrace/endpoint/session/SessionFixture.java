@@ -107,6 +107,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(schemas, new SchemaParser(), this::parseLater),
                 new MemberClaims(),
+                new TableMemory(given),
                 null,
                 quotas.node(this),
                 new AccessJournal(AuditTrail.NONE),
@@ -305,6 +306,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
     assertThat(broker.waiting()).as("fetches that wait").isZero();
     assertThat(loop.tailers().size() + loop.filteredTailers().size()).as("tailers").isZero();
     assertThat(loop.producers().waitingBytes()).as("bytes that wait").isZero();
+    assertThat(loop.services().tableMemory().usedBytes()).as("bytes of tables").isZero();
     assertThat(frames).as("frames").allMatch(frame -> frame.refCnt() == 0);
   }
 }

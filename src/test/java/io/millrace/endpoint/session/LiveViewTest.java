@@ -1,0 +1,154 @@
+package io.millrace.endpoint.session;
+
+import static io.millrace.endpoint.session.FilteredReader.subscription;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.CaughtUp;
+import io.millrace.protocol.stream.message.Error;
+import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.StartOffset;
+import io.millrace.protocol.stream.message.Unsubscribed;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tables that are filtered by value, with memory for three rows a connection and five in all. */
+final class LiveViewTest {
+  private static final int ROW_BYTES = LiveViews.ROW_BYTES + 2;
+
+  @AutoClose
+  private final SessionFixture fixture =
+      new SessionFixture(
+          WireFormat.AVRO,
+          "stream.table.connection.bytes",
+          "" + 3 * ROW_BYTES,
+          "stream.table.memory.bytes",
+          "" + 5 * ROW_BYTES);
+
+  private final TopicImage topic = fixture.broker.indexedTopic("t", 1);
+
+  private FilteredReader open(String where, List<StartOffset> offsets) {
+    FilteredReader reader =
+        new FilteredReader(fixture.another(), subscription("table", where).setOffsets(offsets));
+    fixture.tasks.runAll();
+    return reader;
+  }
+
+  private FilteredReader open(String where) {
+    return open(where, List.of());
+  }
+
+  private void append(String... records) {
+    fixture.broker.appendKeyed(topic, 0, records);
+    fixture.tasks.runAll();
+  }
+
+  @Test
+  void shouldRemoveOnlyRowsThatTheClientHas() {
+    // given
+    append("a=1", "b=1", "c=1", "c=0", "d=0");
+    FilteredReader view = open("value = 1 OR value IS NULL");
+
+    // when
+    append("a=0", "a=2", "b", "c", "d=2", "e=1", "e=0");
+
+    // then
+    assertThat(view.all()).containsExactly("a=1", "b=1", "a", "b", "e=1", "e");
+    assertThat(fixture.loop.services().tableMemory().usedBytes()).isZero();
+  }
+
+  @Test
+  void shouldVisitOnlyTheViewsThatGainOrLoseARow() {
+    // given
+    List<FilteredReader> views =
+        IntStream.range(0, 200).mapToObj(i -> open("value = " + i)).toList();
+    append("a=7");
+    long before = fixture.quotas.looks(); // Each visit charges its stream for the work.
+
+    // when
+    append("a=8");
+
+    // then
+    assertThat(fixture.quotas.looks() - before).isBetween(2L, 18L);
+    assertThat(views.get(7).all()).containsExactly("a=7", "a");
+    assertThat(views.get(8).all()).containsExactly("a=8");
+  }
+
+  @Test
+  void shouldResetAViewThatWantsToContinue() {
+    // given
+    append("a=1", "b=1");
+    List<StartOffset> left = open("value = 1").offsets();
+    append("a=0");
+
+    // when
+    FilteredReader again = open("value = 1", left);
+
+    // then
+    assertThat(again.told(Gap.class)).map(Gap::getCause).containsExactly("reset");
+    assertThat(again.all()).containsExactly("b=1");
+  }
+
+  @Test
+  void shouldRefuseToSeekAndGoOn() {
+    // given
+    append("a=1");
+    FilteredReader view = open("value = 1");
+
+    // when
+    view.client.send(
+        Seek.newBuilder()
+            .setRequestId(1)
+            .setStreamId(1)
+            .setStart("latest")
+            .setOffsets(List.of())
+            .build());
+    append("a=0");
+
+    // then
+    assertThat(view.told(Error.class)).singleElement().asString().contains("cannot seek");
+    assertThat(view.all()).containsExactly("a=1", "a");
+  }
+
+  @Test
+  void shouldNotCompleteAViewBeyondTheLimitOfItsConnection() {
+    // given
+    append("a=1", "b=1", "c=1", "d=1");
+
+    // when
+    FilteredReader view = open("value = 1");
+
+    // then
+    assertEnded(view, "stream.table.connection.bytes");
+    assertThat(view.told(CaughtUp.class)).isEmpty();
+    assertThat(open("key != 'x'").told(CaughtUp.class)).hasSize(1);
+  }
+
+  @Test
+  void shouldEndOnlyTheViewThatOutgrowsTheNode() {
+    // given
+    append("a=1", "b=1", "c=1", "d=2", "e=2");
+    FilteredReader steady = open("value = 1");
+    FilteredReader growing = open("value = 2");
+
+    // when
+    append("a=1", "f=2");
+
+    // then
+    assertEnded(growing, "stream.table.memory.bytes");
+    assertThat(steady.told(Error.class)).isEmpty();
+    assertThat(fixture.loop.services().tableMemory().usedBytes()).isEqualTo(3 * ROW_BYTES);
+  }
+
+  private static void assertEnded(FilteredReader view, String setting) {
+    assertThat(view.told(Error.class))
+        .singleElement()
+        .asString()
+        .contains("LIMIT_EXCEEDED", setting);
+    assertThat(view.told(Unsubscribed.class)).hasSize(1);
+  }
+}
