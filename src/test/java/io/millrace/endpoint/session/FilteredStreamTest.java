@@ -315,20 +315,21 @@ final class FilteredStreamTest {
   }
 
   @Test
-  void shouldNotCompleteATableWithoutItsCodec() {
+  void shouldStopAtABatchWhoseCodecDoesNotLoad() {
     // given
     append("k=1");
     fixture.broker.log(topic, 0).append(BrokenCodec.batch("k=2"));
+    append("k=3");
 
     BrokenCodec.during(
         () -> {
           // when
-          FilteredReader reader = open(subscription("table", ""));
+          FilteredReader reader = open(subscription("earliest", "key = 'k'"));
 
           // then
           assertThat(reader.told(Gap.class)).isEmpty();
           assertThat(reader.others.toString()).contains("CODEC_UNAVAILABLE");
-          assertThat(reader.told(CaughtUp.class)).isEmpty();
+          assertThat(reader.all()).doesNotContain("k=3");
         });
   }
 }
