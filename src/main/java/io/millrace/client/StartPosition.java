@@ -52,8 +52,10 @@ public sealed interface StartPosition {
 
   /**
    * Begins with the latest record of each key, in topics with {@code key.index.enable}. Once the
-   * consumer has caught up, that table is complete; all changes follow, deletions as tombstones.
-   * A row that stops matching the condition comes as a tombstone too. A table that is filtered by value begins afresh after each lost connection, so it needs a {@link TableListener}. Not for seeks or groups.
+   * consumer has caught up, that table is complete; all changes follow, deletions as tombstones. A
+   * row that stops matching the condition comes as a tombstone too. A table that is filtered by
+   * value begins afresh after each lost connection, so it needs a {@link TableListener}. Not for
+   * seeks or groups.
    */
   record Table() implements StartPosition {}
 

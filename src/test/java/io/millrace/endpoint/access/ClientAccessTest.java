@@ -290,6 +290,25 @@ class ClientAccessTest {
     assertThat(clients).extracting(ClientAccess::isRevoked).containsExactly(true, true, false);
   }
 
+  @Test
+  void shouldLimitWritesAndFieldsOnlyOnceAllNodesCan() {
+    // given
+    List<Scope> scopes =
+        List.of(
+            new Scope(Set.of(), Set.of(), Set.of(), "", "n", Set.of()),
+            new Scope(Set.of(), Set.of(), Set.of(), "", "", Set.of("a")));
+    for (Scope scope : scopes) {
+      assertThatThrownBy(() -> access().requireTicketsWith(scope))
+          .hasMessageContaining("select or writeKeyPrefixes");
+    }
+
+    // when
+    metadata.withAllFeatures();
+
+    // then
+    assertThat(scopes).allSatisfy(scope -> access().requireTicketsWith(scope));
+  }
+
   private ClientAccess withTicket(ClusterKey key) {
     Scope scope = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), "");
     return control()

@@ -12,9 +12,13 @@ import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tables that are filtered by value, with memory for three rows a connection and five in all. */
 final class LiveViewTest {
@@ -76,6 +80,35 @@ final class LiveViewTest {
     assertThat(fixture.quotas.looks() - before).isBetween(2L, 18L);
     assertThat(views.get(7).all()).containsExactly("a=7", "a");
     assertThat(views.get(8).all()).containsExactly("a=8");
+  }
+
+  @ParameterizedTest
+  @EnumSource(WireFormat.class)
+  void shouldKnowTheRowsOfAClientWhoseSocketFillsWithinABlock(WireFormat format) {
+    try (SessionFixture slow = SessionFixture.greeted(format)) {
+      // given
+      TopicImage rows = slow.broker.indexedTopic("t", 1);
+      slow.broker.appendKeyed(rows, 0, "early=1");
+      slow.send(subscription("table", "value STARTS WITH '1'").build());
+      slow.tasks.runAll();
+      slow.transport.writable = false;
+      slow.broker.appendKeyed(rows, 0, "large=" + "1".repeat(100_000), "early=0");
+
+      // when
+      for (int messages : new int[] {1, -1}) {
+        slow.transport.messagesUntilFull = messages;
+        slow.transport.writable = true;
+        slow.session.onWritable();
+        slow.tasks.runAll();
+      }
+      slow.broker.appendKeyed(rows, 0, "large=0");
+      slow.tasks.runAll();
+
+      // then
+      String sent = String.join("", slow.transport.takeText());
+      assertThat(Pattern.compile("early|large").matcher(sent).results().map(MatchResult::group))
+          .containsExactly("early", "large", "early", "large");
+    }
   }
 
   @Test
