@@ -521,7 +521,7 @@
 # File with aws_access_key_id and aws_secret_access_key below [default]; changes take effect at once. [string, any text]
 #remote.storage.s3.credentials.file: ""
 
-# Whether credentials come from AWS's default chain instead: environment, ~/.aws, or the role of the pod or instance. Profiles for single sign-on do not work. [boolean, true or false]
+# Whether credentials come from AWS's default chain instead: environment, ~/.aws without single sign-on, or the role of the pod or instance. [boolean, true or false]
 #remote.storage.s3.credentials.chain: false
 
 # Encryption that each upload asks for: AES256, aws:kms, or the id, ARN or alias of a KMS key. If empty, the bucket's default applies. [string, AES256, aws:kms, or a KMS key's id, ARN or alias/NAME]

@@ -156,7 +156,7 @@ public final class PartitionTier {
     }
     long maxBytes = partition.settings().get(TopicSettings.LOCAL_RETENTION_BYTES);
     return (maxBytes >= 0 && log.sizeBytesFrom(end) >= Math.max(1, maxBytes))
-        || log.retentionDueMs() < attached().host.shard().node().retentionClock().nowMs();
+        || log.retentionDueMs() < attached().host.shard().node().retentionNowMs();
   }
 
   private static SettingValues instead(

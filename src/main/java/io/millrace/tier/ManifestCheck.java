@@ -44,7 +44,7 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
           isAtStart ? node.manifests().load(node.uploads(), part.name()).parts() : List.of(part));
     }
     long end = pointer.endOffset();
-    long nowMs = node.retentionClock().nowMs();
+    long nowMs = node.retentionNowMs();
     List<SegmentSummary> all = new ArrayList<>(parts.stream().map(ManifestCheck::summary).toList());
     all.add(new SegmentSummary(end, end, localBytes, SegmentSummary.NO_TIMESTAMP));
     int count =

@@ -21,4 +21,9 @@ public record NodeTier(
     TierStatus status,
     TimeSource time,
     RetentionClock retentionClock,
-    LongSupplier random) {}
+    LongSupplier random) {
+  /** The time by which retention judges the age of records. */
+  public long retentionNowMs() {
+    return retentionClock.nowMs();
+  }
+}

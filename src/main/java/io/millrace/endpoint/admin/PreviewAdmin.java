@@ -89,7 +89,7 @@ public final class PreviewAdmin {
                     .storedSettings()
                     .with(Optional.empty(), LiveSettings.checked(changes, false))));
     return count(
-            image.topics().stream()
+            access.topics(Operation.ALTER_CONFIGS).stream()
                 .flatMap(topic -> shortening(topic, next.ofTopic(topic)))
                 .toList())
         .map(this::withoutHiddenNames);

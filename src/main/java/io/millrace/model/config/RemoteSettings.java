@@ -39,8 +39,8 @@ public final class RemoteSettings {
   public static final Setting<Boolean> S3_CREDENTIALS_CHAIN =
       Setting.bool("remote.storage.s3.credentials.chain", false)
           .doc(
-              "Whether credentials come from AWS's default chain instead: environment, ~/.aws, or"
-                  + " the role of the pod or instance. Profiles for single sign-on do not work.");
+              "Whether credentials come from AWS's default chain instead: environment, ~/.aws"
+                  + " without single sign-on, or the role of the pod or instance.");
   public static final Setting<String> S3_ENCRYPTION =
       Setting.text("remote.storage.s3.encryption", "")
           .restricted(

@@ -215,7 +215,7 @@ public final class MessageHandlers implements MessageDispatcher {
     add(PreviewDeletion.class, Needs.to(DELETE, TOPIC), PreviewHandlers::deletion);
     add(
         PreviewSettings.class,
-        Needs.to(ALTER_CONFIGS, TOPIC).and(ALTER_CONFIGS, CLUSTER).and(DESCRIBE, TOPIC),
+        Needs.to(ALTER_CONFIGS, TOPIC).or(ALTER_CONFIGS, CLUSTER).and(DESCRIBE, TOPIC),
         PreviewHandlers::settings);
     add(DescribeSettings.class, Needs.to(DESCRIBE_CONFIGS, CLUSTER), SettingsHandlers::describe);
     add(AlterSettings.class, Needs.to(ALTER_CONFIGS, CLUSTER), SettingsHandlers::alter);
