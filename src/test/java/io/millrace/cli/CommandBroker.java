@@ -1,5 +1,7 @@
 package io.millrace.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
@@ -57,6 +59,14 @@ final class CommandBroker implements AutoCloseable {
   /** What a command prints that must succeed. */
   String done(String... words) {
     return new String(talk(words).succeeded(), StandardCharsets.UTF_8);
+  }
+
+  /** Does the same for a command that may say on standard error what it deletes. */
+  String deleting(String... words) {
+    CommandResult result = talk(words);
+    assertThat(result.err().lines()).allMatch(line -> line.startsWith("deletes from "));
+    assertThat(result.exitCode()).isZero();
+    return result.out();
   }
 
   /** The values of a topic's records, a line each. */

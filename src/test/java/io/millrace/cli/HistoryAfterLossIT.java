@@ -219,7 +219,7 @@ class HistoryAfterLossIT {
       String time = Instant.now().toString();
       writeAndUpload(broker, 3, 4);
       List<Path> originals = files(bucket(), ".records");
-      broker.done("topic", "delete-records", "t", "--before", "6");
+      broker.deleting("topic", "delete-records", "t", "--before", "6");
       awaitBackup(bucket());
 
       // when
@@ -234,7 +234,7 @@ class HistoryAfterLossIT {
       assertThat(broker.values("saved", "--partition", "0", "--from", "3"))
           .isEqualTo(numbers(1, 5));
       assertThat(broker.done("topic", "describe", "saved")).contains("retention.ms=-1");
-      broker.done("topic", "delete", "t");
+      broker.deleting("topic", "delete", "t");
       broker
           .talk("topic", "restore", "t", "--before", "2020-01-01T00:00:00Z", "--from", "store")
           .assertFailed(ExitCode.FAILED, "the oldest backup is of");
@@ -291,7 +291,7 @@ class HistoryAfterLossIT {
       assertThat(restored.done("cluster", "restore"))
           .contains("cannot be read: t-0 (1, first: the object", ".manifest is missing");
       awaitWhy(restored, "neither read nor written", ".manifest is missing");
-      restored.done(
+      restored.deleting(
           "topic",
           "alter",
           "t",

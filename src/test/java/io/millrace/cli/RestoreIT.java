@@ -223,7 +223,7 @@ class RestoreIT {
         "--from",
         "store"
       };
-      next.done("topic", "delete", "orders");
+      next.deleting("topic", "delete", "orders");
       next.done("topic", "create", "orders");
       try (KafkaConsumer<String, String> member = member(next)) {
         member.subscribe(List.of("plain"));
