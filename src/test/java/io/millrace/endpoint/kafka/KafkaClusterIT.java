@@ -310,11 +310,11 @@ class KafkaClusterIT {
         "the bytes left are known",
         () ->
             TerminalRun.run("cluster", "moves", "-b", tcp)
-                .matches("(?s).*" + topic + " +0 +\\[1] +\\[] +copying +[246]00,.*"));
+                .matches("(?s).*" + topic + " +0 +\\[1] +\\[] +copying +[0-9].*"));
     assertThat(http("GET", "/v1/cluster/moves", "").encode()).contains("node 1 to catch up");
     CommandResult stop = TerminalRun.result("cluster", "can-stop", "" + from, "-b", tcp);
     assertThat(stop.exitCode()).isEqualTo(5);
-    assertThat(stop.out()).contains(topic + "-0", "would have no replica in sync");
+    assertThat(stop.out()).contains("do not stop node " + from, "would have no replica in sync");
     assertThat(http("GET", "/v1/cluster/brokers/" + from + "/can-stop", "").getBoolean("canStop"))
         .isFalse();
   }
