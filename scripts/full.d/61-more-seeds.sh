@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs the tests that take their number of seeds from Seeds.count (the controller, groups, compaction) with FULL_SEEDS_FACTOR times as many
+# Runs the tests that take their number of seeds from Seeds.count (the controller, groups, compaction, tickets) with FULL_SEEDS_FACTOR times as many
 # (default 20). A failure names its seed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-tests=$(grep -rlF --include='*Test.java' 'Seeds.count(' src/test/java | sed 's|.*/||; s|\.java$||' | paste -sd,)
+tests=$(grep -rlF --include='*Test.java' --include=TicketLimitsIT.java 'Seeds.count(' src/test/java | sed 's|.*/||; s|\.java$||' | paste -sd,)
 read -ra flags <<<"${MAVEN_FLAGS:-}"
 # The limits are only there to end a JVM that hangs.
 mvn --batch-mode --no-transfer-progress "${flags[@]}" test -Dtest="$tests" -Dmillrace.seeds.factor="${FULL_SEEDS_FACTOR:-20}" \
