@@ -99,12 +99,29 @@ public final class Query {
     return where.fields().allMatch(Field::isOfKey);
   }
 
-  /** The only keys that can pass, unless a schema decodes them; empty if any other can. */
+  /** The only keys that can pass, unless a schema decodes them; empty if any other can. A table's positions show the offsets of these keys, so there is none among them whose record the ticket may hide. */
   public Optional<List<ByteBuffer>> listedKeys() {
+    if (allowed != null && !allowed.fields().allMatch(Field::isOfKey)) {
+      return Optional.empty();
+    }
     List<Term> terms = Term.requiredBy(where, term -> term.isTextOf(Field.KEY) ? 1 : Term.USELESS);
     return Optional.ofNullable(terms)
         .filter(all -> all.stream().allMatch(term -> term.isTextOf(Field.KEY)))
-        .map(all -> all.stream().map(term -> ((Datum.Text) term.literal()).bytes()).toList());
+        .map(all -> all.stream().map(term -> ((Datum.Text) term.literal()).bytes()).filter(this::allowsKey).toList());
+  }
+
+  /** Whether a ticket that tests only keys shows the records of this key. */
+  private boolean allowsKey(ByteBuffer key) {
+    if (allowed == null) {
+      return true;
+    }
+    try (RecordBatchBuilder batch = new RecordBatchBuilder(CompressionType.NONE, 256)) {
+      batch.appendAt(0, 0, key.duplicate(), null, List.of());
+      try (RecordReader record = RecordReader.of(batch.build(), 0, Long.MAX_VALUE)) {
+        ContentDecoder asStored = (isKey, content, headers) -> Optional.empty();
+        return record.advance() && allowed.test(fieldsOf(record, asStored)) == Condition.Truth.TRUE;
+      }
+    }
   }
 
   Condition where() {

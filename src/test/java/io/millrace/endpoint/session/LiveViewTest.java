@@ -3,6 +3,10 @@ package io.millrace.endpoint.session;
 import static io.millrace.endpoint.session.FilteredReader.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.access.Identity;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.Scope;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.CaughtUp;
@@ -11,7 +15,9 @@ import io.millrace.protocol.stream.message.Gap;
 import io.millrace.protocol.stream.message.Seek;
 import io.millrace.protocol.stream.message.StartOffset;
 import io.millrace.protocol.stream.message.Unsubscribed;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -19,6 +25,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables that are filtered by value, with memory for three rows a connection and five in all. */
 final class LiveViewTest {
@@ -109,6 +116,27 @@ final class LiveViewTest {
       assertThat(Pattern.compile("early|large").matcher(sent).results().map(MatchResult::group))
           .containsExactly("early", "large", "early", "large");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"key STARTS WITH 'a'", "value = 1"})
+  void shouldNotStartAtAListedKeyThatTheTicketHides(String allowed) {
+    // given
+    append("x=0", "hidden=0", "a=1");
+    Scope ticket = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), allowed);
+    List<FilteredReader> tables = new ArrayList<>();
+
+    // when
+    for (String guess : List.of("hidden", "absent")) {
+      SessionFixture.Client page = fixture.another();
+      page.session.onLoggedIn(new Identity(new Principal("ann"), Identity.NEVER, ticket, null));
+      tables.add(new FilteredReader(page, subscription("table", "key IN ('a', '" + guess + "')")));
+      fixture.tasks.runAll();
+    }
+
+    // then
+    assertThat(tables).allSatisfy(table -> assertThat(table.all()).containsExactly("a=1"));
+    assertThat(tables.get(0).others).isEqualTo(tables.get(1).others);
   }
 
   @Test
