@@ -99,7 +99,11 @@ public final class Query {
     return where.fields().allMatch(Field::isOfKey);
   }
 
-  /** The only keys that can pass, unless a schema decodes them; empty if any other can. A table's positions show the offsets of these keys, so there is none among them whose record the ticket may hide. */
+  /**
+   * The only keys that can pass, unless a schema decodes them; empty if any other can. A table's
+   * positions show the offsets of these keys, so there is none among them whose record the ticket
+   * may hide.
+   */
   public Optional<List<ByteBuffer>> listedKeys() {
     if (allowed != null && !allowed.fields().allMatch(Field::isOfKey)) {
       return Optional.empty();
@@ -107,7 +111,12 @@ public final class Query {
     List<Term> terms = Term.requiredBy(where, term -> term.isTextOf(Field.KEY) ? 1 : Term.USELESS);
     return Optional.ofNullable(terms)
         .filter(all -> all.stream().allMatch(term -> term.isTextOf(Field.KEY)))
-        .map(all -> all.stream().map(term -> ((Datum.Text) term.literal()).bytes()).filter(this::allowsKey).toList());
+        .map(
+            all ->
+                all.stream()
+                    .map(term -> ((Datum.Text) term.literal()).bytes())
+                    .filter(this::allowsKey)
+                    .toList());
   }
 
   /** Whether a ticket that tests only keys shows the records of this key. */

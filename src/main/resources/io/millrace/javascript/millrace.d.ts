@@ -98,6 +98,7 @@ export interface Subscription {
   onCaughtUp?: () => void;
   /**
    * Called when a table begins afresh, because deletions may have been missed: forget all rows. They come again, and onCaughtUp follows.
+   * A table that is filtered by value does so after each lost connection.
    * Without it, the loop ends with the error OFFSET_OUT_OF_RANGE.
    */
   onReset?: () => void;

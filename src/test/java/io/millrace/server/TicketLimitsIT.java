@@ -53,9 +53,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tickets that limit records, fields and writes, on each endpoint. */
 @Timeout(30)
 final class TicketLimitsIT {
-  private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final JsonObject OF_ANN = JsonObject.of("writeKeyPrefixes", List.of("ann/"), "select", "n");
+  private static final JsonObject OF_ANN =
+      JsonObject.of("writeKeyPrefixes", List.of("ann/"), "select", "n");
   private static final String LAST_KEY = "ann/last";
 
   private static GuardedBroker broker;
@@ -72,12 +74,16 @@ final class TicketLimitsIT {
 
   private static String create(String topic, int partitions) throws Exception {
     String path = "/v1/topics/" + topic;
-    broker.post(path, JsonObject.of("partitions", partitions, "settings", Map.of("key.index.enable", "true")).encode());
+    broker.post(
+        path,
+        JsonObject.of("partitions", partitions, "settings", Map.of("key.index.enable", "true"))
+            .encode());
     return path;
   }
 
   private static String ticket(JsonObject members) throws Exception {
-    JsonObject usual = JsonObject.of("topics", List.of("*"), "operations", List.of("read", "write"));
+    JsonObject usual =
+        JsonObject.of("topics", List.of("*"), "operations", List.of("read", "write"));
     return broker.post("/v1/tickets", usual.mergeIn(members).encode()).getString("ticket");
   }
 
@@ -86,10 +92,14 @@ final class TicketLimitsIT {
   }
 
   /** The status and the body of the answer. */
-  private static String send(String ticket, String method, String path, Object json) throws Exception {
+  private static String send(String ticket, String method, String path, Object json)
+      throws Exception {
     HttpResponse<String> answer =
         CLIENT.send(
-            request(ticket, path).header("Content-Type", "application/json").method(method, HttpRequest.BodyPublishers.ofString(json.toString())).build(),
+            request(ticket, path)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json.toString()))
+                .build(),
             HttpResponse.BodyHandlers.ofString());
     return answer.statusCode() + " " + answer.body();
   }
@@ -120,7 +130,10 @@ final class TicketLimitsIT {
           JsonObject message = new JsonObject(line);
           message.remove("resumeToken");
           switch (message.getString("type", "")) {
-            case "records" -> message.getJsonArray("records").forEach(one -> told.add(message.getInteger("partition") + " " + one));
+            case "records" ->
+                message
+                    .getJsonArray("records")
+                    .forEach(one -> told.add(message.getInteger("partition") + " " + one));
             case "progress" -> undecodable = message.getString("undecodableRecords");
             case "subscribed", "caughtUp", "gap", "error", "" -> told.add(message.encode());
             default -> assertThat(line).contains("welcome");
@@ -143,7 +156,8 @@ final class TicketLimitsIT {
   }
 
   /** Requires equal answers but for the topics' names and ids, and returns them. */
-  private static String assertAlike(List<String> topics, String what, Question question) throws Exception {
+  private static String assertAlike(List<String> topics, String what, Question question)
+      throws Exception {
     List<String> answers = new ArrayList<>();
     for (String topic : topics) {
       answers.add(question.answerOf(topic).replaceAll("twin-[ab]|\"topicId\":\"[^\"]*\"", ""));
@@ -162,7 +176,10 @@ final class TicketLimitsIT {
     // given
     TwinTopics twins = new TwinTopics(seed, Seeds.random(seed));
     String ticket = ticket(twins.limits());
-    List<String> topics = List.of(create("twin-a" + seed, TwinTopics.PARTITIONS), create("twin-b" + seed, TwinTopics.PARTITIONS));
+    List<String> topics =
+        List.of(
+            create("twin-a" + seed, TwinTopics.PARTITIONS),
+            create("twin-b" + seed, TwinTopics.PARTITIONS));
 
     // when
     for (String from : List.of("latest", "table")) {
@@ -177,13 +194,19 @@ final class TicketLimitsIT {
       int partition = round % TwinTopics.PARTITIONS;
       String read = "/records?partition=%s&max=%s&%s".formatted(partition, 1 + 4 * round, query);
       for (String path : List.of(read, "/keys/" + encoded(key) + "?" + select)) {
-        assertThat(assertAlike(topics, path, topic -> send(ticket, "GET", topic + path, ""))).doesNotContain("INVALID_REQUEST");
+        assertThat(assertAlike(topics, path, topic -> send(ticket, "GET", topic + path, "")))
+            .doesNotContain("INVALID_REQUEST");
       }
       for (String path : List.of("?from=earliest&" + query, "?from=table&" + query)) {
-        assertThat(assertAlike(topics, path, topic -> caughtUp(ticket, topic + path))).containsAnyOf("caughtUp", "the ticket selects only");
+        assertThat(assertAlike(topics, path, topic -> caughtUp(ticket, topic + path)))
+            .containsAnyOf("caughtUp", "the ticket selects only");
       }
       JsonObject record = JsonObject.of("key", key, "value", "x", "partition", partition);
-      assertThat(assertAlike(topics, key, topic -> send(ticket, "POST", topic + "/records?ifKeyOffset=999", record)))
+      assertThat(
+              assertAlike(
+                  topics,
+                  key,
+                  topic -> send(ticket, "POST", topic + "/records?ifKeyOffset=999", record)))
           .startsWith(key.startsWith("ann/") ? "409" : "403");
     }
   }
@@ -195,15 +218,27 @@ final class TicketLimitsIT {
   }
 
   /** Writes more records while a stream is open on each topic, and returns what both get. */
-  private static String writeAndFollow(String ticket, List<String> topics, String from, TwinTopics twins) throws Exception {
+  private static String writeAndFollow(
+      String ticket, List<String> topics, String from, TwinTopics twins) throws Exception {
     long nowMs = System.currentTimeMillis();
     List<JsonArray> records = twins.records(nowMs);
     for (int partition = 0; partition < TwinTopics.PARTITIONS; partition++) {
-      JsonObject last = JsonObject.of("key", LAST_KEY, "value", "{\"owner\":\"ann\",\"n\":1}", "partition", partition, "timestampMs", nowMs);
+      JsonObject last =
+          JsonObject.of(
+              "key",
+              LAST_KEY,
+              "value",
+              "{\"owner\":\"ann\",\"n\":1}",
+              "partition",
+              partition,
+              "timestampMs",
+              nowMs);
       records.forEach(all -> all.add(last));
     }
     String path = "?from=" + from + "&where=" + encoded("value.n > 0");
-    return assertAlike(topics, path,
+    return assertAlike(
+        topics,
+        path,
         topic -> {
           try (Events events = new Events(ticket, topic + path)) {
             String before = events.until("caughtUp", 1);
@@ -224,7 +259,9 @@ final class TicketLimitsIT {
     for (String key : new String[] {"bob/1", "ann", "", null}) {
       JsonArray mixed = JsonArray.of(own, JsonObject.of("key", key, "value", null));
       for (String query : List.of("", "?acks=0", "?ifEndOffset=0", "?ifKeyOffset=-1")) {
-        assertThat(send(ticket, "POST", records + query, mixed)).startsWith("403").contains("record 1", "writeKeyPrefixes");
+        assertThat(send(ticket, "POST", records + query, mixed))
+            .startsWith("403")
+            .contains("record 1", "writeKeyPrefixes");
       }
       assertThat(send(ticket, "POST", "/v1/transactions", transaction(mixed))).startsWith("403");
     }
@@ -235,13 +272,15 @@ final class TicketLimitsIT {
     JsonObject transaction = transaction(JsonArray.of(own));
     assertThat(send(ticket, "POST", "/v1/transactions", transaction)).startsWith("200");
     transaction.put("transactionalId", "id").put("commitId", "1");
-    assertThat(send(ticket, "POST", "/v1/transactions", transaction)).contains("with a ticket; send the transaction without an id");
+    assertThat(send(ticket, "POST", "/v1/transactions", transaction))
+        .contains("with a ticket; send the transaction without an id");
     String limitsReading = ticket(JsonObject.of("keyPrefixes", List.of("bob/")));
     assertThat(send(limitsReading, "POST", records, own)).startsWith("200");
   }
 
   private static JsonObject transaction(JsonArray records) {
-    return JsonObject.of("topics", JsonArray.of(JsonObject.of("topic", "written", "records", records)));
+    return JsonObject.of(
+        "topics", JsonArray.of(JsonObject.of("topic", "written", "records", records)));
   }
 
   @Test
@@ -254,7 +293,16 @@ final class TicketLimitsIT {
 
     // then
     assertThat(send(ticket(JsonObject.of()), "POST", versions, schema)).startsWith("403");
-    Map<String, Object> limits = Map.of("keyPrefixes", List.of("a"), "writeKeyPrefixes", List.of("a"), "where", "key = 1", "select", "n");
+    Map<String, Object> limits =
+        Map.of(
+            "keyPrefixes",
+            List.of("a"),
+            "writeKeyPrefixes",
+            List.of("a"),
+            "where",
+            "key = 1",
+            "select",
+            "n");
     for (Map.Entry<String, Object> limit : limits.entrySet()) {
       String ticket = ticket(all.copy().put(limit.getKey(), limit.getValue()));
       assertThat(send(ticket, "POST", versions, schema)).startsWith("403");
@@ -264,33 +312,53 @@ final class TicketLimitsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"'select':' '", "'select':null", "'select':[]", "'select':'a..b'", "'writeKeyPrefixes':[]", "'writeKeyPrefixes':['']", "'writeKeyPrefixes':null"})
+  @ValueSource(
+      strings = {
+        "'select':' '",
+        "'select':null",
+        "'select':[]",
+        "'select':'a..b'",
+        "'writeKeyPrefixes':[]",
+        "'writeKeyPrefixes':['']",
+        "'writeKeyPrefixes':null"
+      })
   void shouldRefuseALimitThatIsEmptyOrInvalid(String member) throws Exception {
     String body = "{'topics':['t'],'operations':['read','write']," + member + "}";
-    assertThat(broker.send("POST", "/v1/tickets", body.replace('\'', '"')).statusCode()).isEqualTo(400);
+    assertThat(broker.send("POST", "/v1/tickets", body.replace('\'', '"')).statusCode())
+        .isEqualTo(400);
   }
 
   @Test
   void shouldHoldTheJavaClientToItsTicketAndKeepItsView() throws Exception {
     // given
     create("viewed", 1);
-    Map<String, String> settings = Map.of("bootstrap.servers", broker.address(Listener.TCP), "sasl.oauthbearer.token", ticket(OF_ANN));
+    Map<String, String> settings =
+        Map.of(
+            "bootstrap.servers",
+            broker.address(Listener.TCP),
+            "sasl.oauthbearer.token",
+            ticket(OF_ANN));
     ProducerRecord foreign = ProducerRecord.ofText("viewed", "bob/1", "x");
     try (BlockingProducer producer = BlockingProducer.open(settings);
         BlockingConsumer view = BlockingConsumer.open(settings)) {
-      view.subscribe(Subscription.topics("viewed").from(StartPosition.table()).where("value.n = 0"));
+      view.subscribe(
+          Subscription.topics("viewed").from(StartPosition.table()).where("value.n = 0"));
 
       // when
       for (int n = 0; n < 2; n++) {
         String value = JsonObject.of("n", n, "pay", 5).encode();
-        producer.sendIf(SendCondition.keyOffset(n - 1L), List.of(ProducerRecord.ofText("viewed", "ann/1", value)));
+        producer.sendIf(
+            SendCondition.keyOffset(n - 1L),
+            List.of(ProducerRecord.ofText("viewed", "ann/1", value)));
       }
 
       // then
       assertThat(view.poll(PATIENCE, 1).get(0).valueText()).isEqualTo("{\"n\":0}");
       assertThat(view.poll(PATIENCE, 1).get(0).valueText()).isNull();
-      assertThatThrownBy(() -> producer.sendIf(SendCondition.keyOffset(-1), List.of(foreign))).hasMessageContaining("writeKeyPrefixes");
-      assertThatThrownBy(() -> producer.send(foreign).join()).hasMessageContaining("with a ticket that limits records");
+      assertThatThrownBy(() -> producer.sendIf(SendCondition.keyOffset(-1), List.of(foreign)))
+          .hasMessageContaining("writeKeyPrefixes");
+      assertThatThrownBy(() -> producer.send(foreign).join())
+          .hasMessageContaining("with a ticket that limits records");
     }
   }
 
@@ -299,7 +367,8 @@ final class TicketLimitsIT {
     private String ticket;
 
     @Override
-    public void configure(Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> jaas) {
+    public void configure(
+        Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> jaas) {
       ticket = (String) jaas.get(0).getOptions().get("ticket");
     }
 
@@ -323,16 +392,24 @@ final class TicketLimitsIT {
     Properties settings = broker.kafkaSettings();
     settings.put("sasl.mechanism", "OAUTHBEARER");
     settings.put("sasl.login.callback.handler.class", TicketLogin.class);
-    settings.put("sasl.jaas.config", "%s required ticket=\"%s\";".formatted(OAuthBearerLoginModule.class.getName(), ticket(OF_ANN)));
-    try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+    settings.put(
+        "sasl.jaas.config",
+        "%s required ticket=\"%s\";"
+            .formatted(OAuthBearerLoginModule.class.getName(), ticket(OF_ANN)));
+    try (var producer =
+            new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        var consumer =
+            new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       // when
-      var sent = producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>("batched", "bob/1", "x"));
+      var sent =
+          producer.send(
+              new org.apache.kafka.clients.producer.ProducerRecord<>("batched", "bob/1", "x"));
       consumer.assign(List.of(new TopicPartition("batched", 0)));
 
       // then
       assertThatThrownBy(sent::get).hasCauseInstanceOf(TopicAuthorizationException.class);
-      assertThatThrownBy(() -> consumer.poll(PATIENCE)).isInstanceOf(TopicAuthorizationException.class);
+      assertThatThrownBy(() -> consumer.poll(PATIENCE))
+          .isInstanceOf(TopicAuthorizationException.class);
     }
   }
 }

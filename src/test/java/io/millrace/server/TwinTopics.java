@@ -51,7 +51,10 @@ final class TwinTopics {
           JsonObject value = limitsFields ? shown.copy().put("pay", random.nextInt(3)) : shown;
           record = JsonObject.of("key", ownKey, "value", value.encode());
         } else if (kind == 1) {
-          record = limitsValues ? hidden(ownKey, "bob") : JsonObject.of("key", ownKey, "value", fieldless);
+          record =
+              limitsValues
+                  ? hidden(ownKey, "bob")
+                  : JsonObject.of("key", ownKey, "value", fieldless);
         } else {
           record = hidden(pick("bob/0", "bob/1", "{\"x\":1}", null), limitsKeys ? "ann" : "bob");
         }
@@ -62,7 +65,8 @@ final class TwinTopics {
   }
 
   private JsonObject hidden(String key, String owner) {
-    String value = pick(order(owner).encode(), order(null).encode(), order(7).encode(), "text", null);
+    String value =
+        pick(order(owner).encode(), order(null).encode(), order(7).encode(), "text", null);
     JsonObject header = JsonObject.of("name", "h", "value", pick("1", "22"));
     return JsonObject.of("key", key, "value", value, "headers", JsonArray.of(header));
   }
@@ -73,7 +77,12 @@ final class TwinTopics {
 
   /** A condition of the page, which may name hidden fields. */
   String condition() {
-    return pick("value.n = 1", "value.n > 0", "value.pay > 0", "header.h = 1", "key IN ('ann/1', 'bob/1')")
+    return pick(
+            "value.n = 1",
+            "value.n > 0",
+            "value.pay > 0",
+            "header.h = 1",
+            "key IN ('ann/1', 'bob/1')")
         + pick("", " AND key.x = 1", " OR key.x = 1", " OR value.n IS NULL");
   }
 
