@@ -64,13 +64,13 @@ for topic in deleted cut expired; do
 done
 clients write deleted cut expired
 
-millrace topic delete deleted
+millrace topic delete deleted --yes
 undo deleted deleted "$count" '*.restore.creating/*/*.log'
 
-millrace topic delete-records cut --before 777
+millrace topic delete-records cut --before 777 --yes
 undo cut cut-saved 1 '../data-*/stray/*.0.unknown'
 
-millrace topic alter expired --config retention.ms=7
+millrace topic alter expired --config retention.ms=7 --yes
 await_that 60 'retention has deleted records' partitions_have expired '(.startOffset | tonumber) > 800'
 undo expired expired-saved 1 '../data-*/*.restore.creating/*/*.log'
 

@@ -190,6 +190,7 @@ final class ConfigCommand implements Runnable {
         deletion.confirm(session.admin().previews().ofClusterSettings(changes));
       }
       int changed = AdminSession.await(settings.alter(id, changes, dryRun));
+      deletion.onChanged();
       print((changed == 0 ? unchanged : dryRun ? "would be " + done : done) + " for " + node);
       if (!dryRun) {
         AdminSession.await(

@@ -1,12 +1,15 @@
 package io.millrace.cli;
 
+import io.millrace.client.Admin;
 import io.millrace.model.DeletionPreview;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -26,6 +29,8 @@ final class DeletionOptions {
       names = {"--yes", "-y"},
       description = "Do not ask before records are deleted.")
   private boolean yes;
+
+  private List<String> untold = List.of();
 
   boolean isDryRun() {
     return dryRun;
@@ -51,12 +56,36 @@ final class DeletionOptions {
           .forEach(command.commandLine().getOut()::println);
       return false;
     }
-    lines.forEach(command.commandLine().getErr()::println);
-    command.commandLine().getErr().flush();
-    if (!lines.isEmpty() && !yes && Terminal.declines("Go on?")) {
+    if (!asks()) {
+      untold = lines;
+      return true;
+    }
+    tell(lines);
+    if (!lines.isEmpty() && Terminal.declines("Go on?")) {
       throw new StreamException(ErrorCode.POLICY_VIOLATION, "not confirmed; nothing was changed");
     }
     return true;
+  }
+
+  /** As {@link #confirm}, for a command whose purpose is to delete: it tells a script nothing. */
+  boolean confirmRecords(Admin admin, TopicName topic, Map<Integer, Long> beforeOffsets)
+      throws InterruptedException {
+    boolean isShown = dryRun || asks();
+    return !isShown || confirm(admin.previews().ofRecords(topic, beforeOffsets));
+  }
+
+  /** Tells those who were not asked what goes, now that the broker has accepted the change. */
+  void onChanged() {
+    tell(untold);
+  }
+
+  private boolean asks() {
+    return !yes && Terminal.canAsk();
+  }
+
+  private void tell(List<String> lines) {
+    lines.forEach(command.commandLine().getErr()::println);
+    command.commandLine().getErr().flush();
   }
 
   /** Whether the change itself would fail in the same way. */

@@ -24,16 +24,24 @@ final class Terminal {
     return isTerminal(STANDARD_ERROR);
   }
 
-  /** Asks a question if input and output are a terminal; true if the answer is not yes. */
+  /** Whether input and output are a terminal, so that somebody can answer. */
+  static boolean canAsk() {
+    return console().isPresent();
+  }
+
+  /** Asks a question if somebody can answer; true if the answer is not yes. */
   static boolean declines(String question) {
-    return Optional.ofNullable(System.console())
-        .filter(Terminal::isTerminal)
+    return console()
         .map(
             console ->
                 !String.valueOf(console.readLine("%s [y/N] ", question))
                     .strip()
                     .matches("(?i)y|yes"))
         .orElse(false);
+  }
+
+  private static Optional<Console> console() {
+    return Optional.ofNullable(System.console()).filter(Terminal::isTerminal);
   }
 
   /** From Java 22 on, redirected streams may have a console too. */

@@ -224,6 +224,7 @@ final class TopicCommand implements Runnable {
       }
       if (!changes.isEmpty()) {
         AdminSession.await(session.admin().alterTopic(name, changes));
+        deletion.onChanged();
         print("changed: " + topic + " " + changes);
       }
       if (replicationFactor.isPresent()) {
@@ -251,7 +252,7 @@ final class TopicCommand implements Runnable {
       @Parameters(paramLabel = "TOPIC", description = "Which.") String topic)
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
-      if (deletion.confirm(session.admin().previews().ofRecords(new TopicName(topic), Map.of()))) {
+      if (deletion.confirmRecords(session.admin(), new TopicName(topic), Map.of())) {
         AdminSession.await(session.admin().deleteTopic(new TopicName(topic)));
         print("deleted: " + topic);
       }

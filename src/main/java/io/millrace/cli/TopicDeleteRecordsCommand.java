@@ -57,8 +57,7 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
       Map<TopicPartition, Long> ends = ends(session.admin(), chosen);
       Map<Integer, Long> previewed = new HashMap<>();
       chosen.forEach(each -> previewed.put(each.partition(), ends.getOrDefault(each, -1L)));
-      if (!deletion.confirm(
-          session.admin().previews().ofRecords(new TopicName(topic), previewed))) {
+      if (!deletion.confirmRecords(session.admin(), new TopicName(topic), previewed)) {
         return ExitCode.OK;
       }
       for (TopicPartition each : chosen) {

@@ -274,7 +274,7 @@ class QueueCommandsIT {
     // given
     fill("kept", 1);
     broker.done("queue", "set", "kept", "--dead-letter-topic", "kept.dead");
-    broker.done("topic", "alter", "kept.dead", "--config", "cleanup.policy=compact");
+    broker.deleting("topic", "alter", "kept.dead", "--config", "cleanup.policy=compact");
     assertThat(broker.talk("queue", "set", "other", "--dead-letter-topic", "kept.dead").err())
         .contains("is compacted");
 
