@@ -85,6 +85,13 @@ final class Deletions {
     }
   }
 
+  /** Sets a retention in milliseconds that was meant as days, and notices it too late. */
+  void expireAll(TopicName topic) {
+    world.operator().alter(topic, Map.of("retention.ms", AT_ONCE_MS));
+    world.pass(5_000);
+    world.operator().alter(topic, Map.of("retention.ms", HARMLESS_MS));
+  }
+
   /** Local limits of a tiered topic, under which uploaded records leave the nodes or stay. */
   Map<String, String> localRetention(boolean isShort) {
     boolean isByTime = random.nextBoolean();

@@ -27,9 +27,9 @@ import java.util.function.ToIntFunction;
 
 /**
  * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept,
- * LeaderHasAll, InSyncHasAll and OffsetsAreKept. A record is excused only by what the world itself
- * did to its copies, and that is decided when the world does it, so a deletion never excuses
- * itself.
+ * LeaderHasAll, InSyncHasAll, OrphansAreReported and OffsetsAreKept. A record is excused only by
+ * what the world itself did to its copies or ordered, and that is decided when the world does it,
+ * so a deletion never excuses itself.
  */
 final class Ledger {
   /** The ways in which a node loses records, by what it can know of that. */
@@ -80,6 +80,9 @@ final class Ledger {
 
     /** Records that are read from the object store, so that no replica needs them. */
     BitSet history = new BitSet();
+
+    /** Whether a replica was harmed during the present move, which may have read it before. */
+    boolean isHarmedInMove;
 
     final Set<NodeId> harmedNodes = new HashSet<>();
     final Map<NodeId, BitSet> possiblyLost = new HashMap<>();
@@ -227,6 +230,29 @@ final class Ledger {
     return local;
   }
 
+  /** Whether each replica has all its records on its own disk. */
+  boolean isAllLocal() {
+    return accounts.entrySet().stream()
+        .allMatch(
+            each ->
+                !world.deletions().hasShortLocalRetention(each.getKey())
+                    && world.image().partition(each.getKey()).stream()
+                        .flatMap(partition -> partition.replicas().stream())
+                        .allMatch(
+                            node ->
+                                without(
+                                        only(each.getValue().history, each.getValue().owed),
+                                        localCopies(world.node(node), each.getValue()))
+                                    .isEmpty()));
+  }
+
+  /** Whether the store has all owed records that pointers lead to. */
+  boolean isStoreWhole() {
+    BitSet stored = world.store().records();
+    return accounts.values().stream()
+        .allMatch(account -> without(only(account.history, account.owed), stored).isEmpty());
+  }
+
   /** Notes which records the object store lacks from now on. */
   void onStoreLost(BitSet lost) {
     unmounted.clear();
@@ -310,6 +336,9 @@ final class Ledger {
                   account.missingFrom(copies(node, account)),
                   account.missingFrom(before.intact(account.name))));
           account.harmed.or(lost);
+          account.isHarmedInMove |=
+              !lost.isEmpty()
+                  && world.image().partition(id).filter(PartitionImage::isMoving).isPresent();
           // A node cannot tell whether the records in a hole were acknowledged.
           if (!lost.isEmpty() || gone.previousSetBit(copies(node, account).length() - 1) >= 0) {
             account.harmedNodes.add(node.id());
@@ -493,6 +522,27 @@ final class Ledger {
           describe(account, known),
           witness.id());
     }
+  }
+
+  /** Checks that the replicas which a change removes are not the last with some record. */
+  void onChanged(PartitionId id, PartitionImage before, PartitionImage now) {
+    Account account = accounts.get(id);
+    if (account == null) {
+      return;
+    }
+    if (!account.isHarmedInMove && !now.replicas().containsAll(before.inSyncReplicas())) {
+      BitSet dropped =
+          without(
+              only(account.owedValues(), copies(before.inSyncReplicas(), account)),
+              copies(now.replicas(), account),
+              account.unknowable,
+              account.accepted);
+      world.check(
+          dropped.isEmpty(),
+          "LastCopyIsKept: only removed replicas have %s",
+          describe(account, dropped));
+    }
+    account.isHarmedInMove &= now.isMoving();
   }
 
   /** Checks a follower that joins the in-sync replicas of a partition that nothing has harmed. */

@@ -320,6 +320,7 @@ final class MetadataHistory {
         if (!partition.equals(earlier)) {
           world.note("  %s-%s", topic.name(), describe(partition));
           if (earlier != null && before.clusterId().equals(now.clusterId())) {
+            world.ledger().onChanged(topic.partitionId(partition.partition()), earlier, partition);
             requireNoLessSafe(topic, earlier, partition, Math.min(staying(before), staying(now)));
             partition.inSyncReplicas().stream()
                 .filter(node -> earlier.leader().isPresent() && !earlier.mayLead(node))

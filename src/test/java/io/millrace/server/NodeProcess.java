@@ -16,6 +16,8 @@ import io.millrace.bus.request.Addresses;
 import io.millrace.cluster.ClusterConfig;
 import io.millrace.diagnosis.Problem;
 import io.millrace.diagnosis.ReplicationRules;
+import io.millrace.diagnosis.StoreProblems;
+import io.millrace.diagnosis.StoreStatus;
 import io.millrace.diagnosis.UnleasedLeader;
 import io.millrace.link.Mirrors;
 import io.millrace.log.compaction.NodeCompaction;
@@ -41,8 +43,10 @@ import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RestoreRequest;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicRestoreReport;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ClusterSettings;
 import io.millrace.model.config.ServerSettings;
@@ -80,6 +84,8 @@ import io.millrace.verticle.controller.MetadataVerticle;
 import io.millrace.verticle.link.LinkEnvironment;
 import io.millrace.verticle.link.LinkStatuses;
 import io.millrace.verticle.link.LinkVerticle;
+import io.millrace.verticle.restore.SimulatedRestores;
+import io.millrace.verticle.restore.TrashSteps;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.BatchedTierCommits;
 import io.millrace.verticle.shard.LogVerticle;
@@ -97,10 +103,12 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
@@ -126,6 +134,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   private final SimulatedVertx loop;
   private final LatestImage latest = new LatestImage();
   private final UnservedPartitions unserved = new UnservedPartitions();
+  private final TierStatus tierStatus = new TierStatus(Metrics.NONE);
   private final Gauges gauges = new Gauges();
   private final List<Admission> admissions;
   private final ArrayDeque<VerticleBase> deployed = new ArrayDeque<>();
@@ -160,7 +169,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             world.time(),
             (address, frame) -> world.send(node, address, frame),
             event -> world.runOn(node, event));
-    this.threads = new SimulatedThreads(loop);
+    this.threads = world.threadsOf(loop);
   }
 
   SimulatedVertx loop() {
@@ -196,7 +205,32 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     problems.addAll(
         new ReplicationRules(image(), unserved.all(), new NodeSettings(settings, this::image), 50)
             .examine(""));
+    problems.addAll(
+        new StoreProblems(node.id(), settings, this::storeStatus, node).problems(image()));
     return problems;
+  }
+
+  /** Only the uploads, which tell of the partitions that wait for the store. */
+  private StoreStatus storeStatus() {
+    List<StoreStatus.Upload> uploads =
+        tierStatus.uploads().stream()
+            .map(
+                each ->
+                    new StoreStatus.Upload(
+                        each.name(),
+                        each.lagBytes(),
+                        each.lagMs(),
+                        each.storedBytes(),
+                        each.problem(),
+                        each.stall()))
+            .toList();
+    return new StoreStatus(
+        uploads,
+        List.of(),
+        Optional.empty(),
+        tierStatus.damagedObjects(),
+        Optional.empty(),
+        OptionalLong.empty());
   }
 
   /** Whether {@code why} reports an unusable replica here, for which it advises a restart. */
@@ -432,7 +466,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             new Manifests(),
             directory.disk(),
             cache,
-            new TierStatus(Metrics.NONE),
+            tierStatus,
             node,
             new RetentionClock(node),
             world.random()::nextLong),
@@ -482,10 +516,29 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         clustered
             ? BusPartitionClient.ofLeader(calls, admissions, node.id(), latest)
             : new BusPartitionClient(calls, admissions, () -> image().version());
-    world.link().ifPresent(linked -> startLinks());
+    TrashSteps steps = restores().steps(directory);
+    Map<String, NodeReportVerticle.Source> reports = new HashMap<>(steps.reports());
+    Optional<LinkVerticle> links = world.link().map(linked -> links(reports));
+    deploy(new NodeReportVerticle(bus, node.id(), () -> reports)).onFailure(this::giveUp);
+    links.ifPresent(verticle -> deploy(verticle).onFailure(this::giveUp));
     startBackup();
     ready = true;
     node.onReady();
+  }
+
+  /** Runs {@code topic restore} from the trash; no result comes if the process ends. */
+  Future<TopicRestoreReport> restore(RestoreRequest request) {
+    return restores().run(request, world.random());
+  }
+
+  private SimulatedRestores restores() {
+    return new SimulatedRestores(
+        loop.vertx().getOrCreateContext(),
+        metadata,
+        BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
+        new BusNodeReportClient(calls, node.id(), latest::get),
+        threads,
+        node);
   }
 
   private void startBackup() {
@@ -504,7 +557,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   }
 
   /** Without group coordinators, since the source has no groups. */
-  private void startLinks() {
+  private LinkVerticle links(Map<String, NodeReportVerticle.Source> reports) {
     LinkVerticle links =
         new LinkVerticle(
             () ->
@@ -519,10 +572,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                     mirrors,
                     node));
     LinkStatuses statuses = new LinkStatuses(latest::get, mirrors, links::statuses, node);
-    NodeReportVerticle.Source report = about -> Future.succeededFuture(statuses.report(about));
-    deploy(new NodeReportVerticle(bus, node.id(), () -> Map.of(LinkReport.NAME, report)))
-        .compose(reporting -> deploy(links))
-        .onFailure(this::giveUp);
+    reports.put(LinkReport.NAME, about -> Future.succeededFuture(statuses.report(about)));
+    return links;
   }
 
   /** Stops as at SIGTERM; a process that is still starting just ends. */
@@ -559,6 +610,5 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
   void end() {
     ready = false;
     loop.end();
-    threads.close();
   }
 }

@@ -1,10 +1,12 @@
 package io.millrace.server;
 
+import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.BatchHeader;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.Manifests;
 import io.millrace.tier.ObjectStore;
+import io.millrace.tier.backup.StoreClaim;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
@@ -22,7 +24,7 @@ import java.util.TreeMap;
  */
 final class OperatedStore {
   private final OperatorWorld world;
-  private final InMemoryStore right = new InMemoryStore();
+  private InMemoryStore right = new InMemoryStore();
 
   /** Every object that was ever written to either store. */
   private final InMemoryStore written = new InMemoryStore();
@@ -93,6 +95,21 @@ final class OperatedStore {
     mounted.objects().forEach(right.objects()::putIfAbsent);
     mounted = right;
     world.ledger().onStoreLost(new BitSet());
+  }
+
+  /** Gives the former store up, and lets the cluster claim the empty one in its place. */
+  void claim() {
+    world.note("operator: cluster claim-store");
+    right = mounted;
+    try {
+      StoreClaim.run(
+          right,
+          world::image,
+          change -> world.operator().command(new ControllerCommand.ChangeTier(change)),
+          false);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The records in any object that the nodes can see. */

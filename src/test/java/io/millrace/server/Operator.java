@@ -100,14 +100,21 @@ final class Operator {
       case SHORTEN_RETENTION -> world.deletions().shortenRetention(world.pick(TOPICS));
       case CHANGE_SETTINGS -> changeSettings();
       case TIER_ON -> tiering.turnOn(world.pick(TOPICS), random.nextInt(3) > 0);
-      case TIER_OFF -> tiering.turnOff(world.pick(TOPICS), accidents);
-      case EMPTY_STORE -> tiering.replaceStore(world.pick(TOPICS), true);
-      case OLDER_STORE -> tiering.replaceStore(world.pick(TOPICS), false);
+      case TIER_OFF -> tiering.turnOff(mostlyUncompacted(), accidents);
+      case WRONG_STORE -> tiering.replaceStore(mostlyUncompacted(), random.nextBoolean());
+      case UNDO -> new Undo(world, this).run(mostlyUncompacted());
       case RECOVER_BEHIND_STORE -> tiering.recoverBehindStore(world.pick(TOPICS), accidents);
       case ROT_AND_LOWER_FACTOR -> rotAndLowerFactor();
       default -> accidents.happen(action);
     }
     accidents.takeBackups();
+  }
+
+  private TopicName mostlyUncompacted() {
+    TopicName first = world.pick(TOPICS);
+    return world.image().topic(first).filter(SimulatedClients::isCompacted).isPresent()
+        ? world.pick(TOPICS)
+        : first;
   }
 
   List<OperatedNode> serving() {
@@ -150,13 +157,17 @@ final class Operator {
 
   void recreateTopic() {
     TopicName name = world.pick(TOPICS);
+    deleteTopic(name);
+    createTopic(name);
+  }
+
+  void deleteTopic(TopicName name) {
     // A deletion that timed out might still hit the next topic of this name.
     for (int i = 0; i < 20 && world.image().topic(name).isPresent(); i++) {
       if (!command(new ControllerCommand.DeleteTopic(name))) {
         world.pass(15_000);
       }
     }
-    createTopic(name);
   }
 
   /** Takes a replica away and gives it back soon, mostly under the same leader. */
@@ -185,6 +196,17 @@ final class Operator {
           .outages()
           .stall(world.node(follower), world.node(leader), 1_500 + random.nextInt(1_000));
       world.pass(600);
+    }
+  }
+
+  /** Lets the first replica of a partition be joined by one that is copied anew. */
+  void renewSecondReplica(PartitionId id) {
+    NodeId first = partition(id).targetReplicas().get(0);
+    List<NodeId> pair = replaced(List.of(first, first), 0);
+    for (List<NodeId> target : List.of(List.of(first), pair)) {
+      move(id, target);
+      world.await(
+          () -> world.image().partition(id).filter(PartitionImage::isMoving).isEmpty(), 8_000);
     }
   }
 

@@ -36,8 +36,8 @@ enum OperatorAction {
   CHANGE_SETTINGS,
   TIER_ON,
   TIER_OFF,
-  EMPTY_STORE,
-  OLDER_STORE,
+  WRONG_STORE,
+  UNDO,
   RECOVER_BEHIND_STORE,
   ROT_AND_LOWER_FACTOR,
   RESTORE_UNNOTICED;
@@ -63,7 +63,7 @@ enum OperatorAction {
 
   /** The numbers of nodes to begin with, of which a world draws one. */
   List<Integer> sizes() {
-    if (this == RESTORE_UNNOTICED) {
+    if (this == RESTORE_UNNOTICED || this == TIER_OFF || this == ROT_AND_LOWER_FACTOR) {
       return List.of(3);
     }
     return this == CUT_METADATA || this == LOSE_METADATA

@@ -12,15 +12,22 @@ import static io.millrace.server.OperatorAction.LOSE_SEGMENT;
 import static io.millrace.server.OperatorAction.MISCONFIGURE;
 import static io.millrace.server.OperatorAction.MOVE_THERE_AND_BACK;
 import static io.millrace.server.OperatorAction.MOVE_WHILE_DOWN;
+import static io.millrace.server.OperatorAction.RECOVER_BEHIND_STORE;
 import static io.millrace.server.OperatorAction.REPLACE_DISK;
 import static io.millrace.server.OperatorAction.RESTORE_BACKUP;
+import static io.millrace.server.OperatorAction.RESTORE_UNNOTICED;
 import static io.millrace.server.OperatorAction.ROT;
+import static io.millrace.server.OperatorAction.ROT_AND_LOWER_FACTOR;
+import static io.millrace.server.OperatorAction.SHORTEN_RETENTION;
+import static io.millrace.server.OperatorAction.TIER_OFF;
+import static io.millrace.server.OperatorAction.WRONG_STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.mutation.Mutant;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,10 +37,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The test of {@link OperatorWorld} itself: each of these mistakes, put into the program, must be
  * found in a course that the real program passes. That takes minutes, so it is tried only in as
  * many courses as {@code -Dmillrace.operator.mutant.seeds} says: by default in none, and then the
- * mistakes only have to fit today's sources.
+ * mistakes only have to fit today's sources. {@code -Dmillrace.operator.mutant.names} chooses some
+ * by a pattern.
  */
 class OperatorMutationSimulationTest {
   private static final int SEEDS = Integer.getInteger("millrace.operator.mutant.seeds", 0);
+  private static final Pattern NAMES =
+      Pattern.compile(System.getProperty("millrace.operator.mutant.names", ""));
 
   /**
    * A mistake, in all the places where the program guards against it.
@@ -70,8 +80,9 @@ class OperatorMutationSimulationTest {
   }
 
   static Stream<Mistake> mistakes() {
-    return Stream.of(atStarts(), inPartitions(), inTheController(), inClaims())
-        .flatMap(some -> some);
+    return Stream.of(atStarts(), inPartitions(), inTheController(), inClaims(), inRemovals())
+        .flatMap(some -> some)
+        .filter(mistake -> NAMES.matcher(mistake.name()).find());
   }
 
   private static Stream<Mistake> atStarts() {
@@ -293,6 +304,57 @@ class OperatorMutationSimulationTest {
                 "false")));
   }
 
+  private static Stream<Mistake> inRemovals() {
+    return Stream.of(
+        mistake(
+            "a lower factor keeps an unread replica",
+            ROT_AND_LOWER_FACTOR,
+            30,
+            piece("metadata/Reassignment", "!needsVerification(draft)", "true")),
+        mistake(
+            "local retention trusts an emptied store",
+            WRONG_STORE,
+            59,
+            piece(
+                "partition/StoreSight",
+                "return seenEnd;",
+                "return partition.tier().pointer().orElseThrow().endOffset();")),
+        mistake(
+            "recovered partitions lead without their store",
+            RECOVER_BEHIND_STORE,
+            93,
+            piece(
+                "tier/backup/Ownership",
+                "cluster.awaitStore();",
+                "cluster.change(new TierChange.Suspend());")),
+        mistake(
+            "tiering ends while a replica begins behind the uploads",
+            TIER_OFF,
+            26,
+            piece("metadata/TierRemovalGuard", "byStart.size() > 1", "false")),
+        mistake(
+            "a bare majority elects without waiting",
+            RESTORE_UNNOTICED,
+            255,
+            piece("metadata/raft/VoterWait", "this.isOver = waitMs == 0;", "this.isOver = true;")),
+        mistake(
+            "a cut above a stale checkpoint is not reported",
+            RESTORE_UNNOTICED,
+            63,
+            piece(
+                "partition/storage/ReplicaExit",
+                "reason = Cut.UNCONFIRMED;",
+                "reason = Cut.DIVERGED;")),
+        mistake(
+            "retention goes past the trash",
+            SHORTEN_RETENTION,
+            55,
+            piece(
+                "partition/storage/Disposal",
+                "if (fate == Fate.TRASH) {",
+                "if (reason instanceof Trim) { report(records, false); return; } else if (fate == Fate.TRASH) {")));
+  }
+
   @ParameterizedTest
   @MethodSource("mistakes")
   void shouldFindTheMistake(Mistake mistake) throws IOException {
@@ -304,7 +366,8 @@ class OperatorMutationSimulationTest {
       return;
     }
     LongStream seeds =
-        LongStream.concat(LongStream.of(mistake.seed()), mistake.action().seeds().limit(SEEDS));
+        LongStream.concat(LongStream.of(mistake.seed()), mistake.action().seeds().limit(SEEDS))
+            .distinct();
 
     // when
     OptionalLong found =

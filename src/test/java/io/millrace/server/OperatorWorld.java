@@ -24,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One to five nodes in the hands of an {@link Operator}, between the faults of {@link Outages}.
  * Each node runs the program's own verticles, controller, Raft log, data directory and segments, on
- * a simulated Vert.x, disk and network. The same seed takes the same course.
+ * a simulated Vert.x, disk, network and object store. The same seed takes the same course.
  *
- * <p>Held all the while: LastCopyIsKept, LeaderHasAll, InSyncHasAll and OffsetsAreKept ({@link
- * Ledger}); OneHistory, ProducerIdsOnce, VotersKeepAMajority and SafetyFallsOnRequest ({@link
- * MetadataHistory}); ClaimsAreTrue ({@link Claims}); NoUnexpectedError. At the end it Heals ({@link
+ * <p>Held all the while: LastCopyIsKept, LeaderHasAll, InSyncHasAll, OrphansAreReported and
+ * OffsetsAreKept ({@link Ledger}); OneHistory, ProducerIdsOnce, VotersKeepAMajority and
+ * SafetyFallsOnRequest ({@link MetadataHistory}); ClaimsAreTrue ({@link Claims});
+ * DeletedStaysDeleted ({@link Deletions}); TrashKeeps and RemovalsAreReported ({@link Removals});
+ * TrashCostsNoWrite; RestoreIsTrue ({@link Undo}); NoUnexpectedError. At the end it Heals ({@link
  * Remedies}).
  */
 final class OperatorWorld {
@@ -44,6 +46,7 @@ final class OperatorWorld {
   private final Transcript transcript;
   private final Map<String, String> settings = new TreeMap<>();
   private final List<OperatedNode> nodes = new ArrayList<>();
+  private final List<SimulatedThreads> threads = new ArrayList<>();
   private final MetadataHistory history = new MetadataHistory(this);
   private final Ledger ledger = new Ledger(this);
   private final Claims claims = new Claims(this);
@@ -113,6 +116,7 @@ final class OperatorWorld {
       operator.remedies().restoreService();
     } finally {
       nodes.forEach(OperatedNode::kill);
+      threads.forEach(SimulatedThreads::close);
       transcript.close();
     }
   }
@@ -191,6 +195,7 @@ final class OperatorWorld {
 
   List<TopicImage> topics() {
     return image().topics().stream()
+        .filter(topic -> !topic.name().equals(Undo.SAVED))
         .sorted(Comparator.comparing(topic -> topic.name().value()))
         .toList();
   }
@@ -257,6 +262,13 @@ final class OperatorWorld {
     return one == other
         || !(network.isCut(one.id().value(), other.id().value())
             || network.isCut(other.id().value(), one.id().value()));
+  }
+
+  /** The blocking threads of a process. They may cause its crash, so only the world ends them. */
+  SimulatedThreads threadsOf(SimulatedVertx loop) {
+    SimulatedThreads own = new SimulatedThreads(loop);
+    threads.add(own);
+    return own;
   }
 
   void runOn(OperatedNode node, Runnable event) {

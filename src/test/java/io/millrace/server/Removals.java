@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.log.simulation.Loss;
+import io.millrace.model.Removal;
 import io.millrace.model.RemovalListener;
 import io.millrace.protocol.stream.message.Records;
 import java.io.IOException;
@@ -32,6 +33,9 @@ final class Removals implements RemovalListener {
 
   /** The disk at the last check, unless the process has ended or was harmed since. */
   private @Nullable StoredRecords checked;
+
+  /** Whether a process may have ended between raising a start and telling of it. */
+  private boolean hasEnded;
 
   Removals(OperatorWorld world, OperatedNode node) {
     this.world = world;
@@ -68,7 +72,8 @@ final class Removals implements RemovalListener {
               .anyMatch(
                   records ->
                       OperatedNode.folder(records.name()).equals(place.folder())
-                          && records.fromOffset() <= place.offset()
+                          && (records.fromOffset() <= place.offset()
+                              || (hasEnded && records.reason() instanceof Removal.Trim))
                           && place.offset() < records.endOffset()),
           "RemovalsAreReported: node %s has removed %s without a word",
           node.id(),
@@ -84,6 +89,7 @@ final class Removals implements RemovalListener {
   }
 
   void onEnded() {
+    hasEnded = true;
     checked = null;
   }
 

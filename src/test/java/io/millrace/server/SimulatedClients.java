@@ -218,8 +218,12 @@ final class SimulatedClients {
 
   /** Reads a partition from its leader; returns the first owed record that it does not serve. */
   Optional<String> firstUnserved(PartitionId id) {
+    return firstUnserved(id, world.ledger().owed(id));
+  }
+
+  Optional<String> firstUnserved(PartitionId id, List<Ledger.Entry> owed) {
     Map<Long, Integer> served = new HashMap<>();
-    for (Ledger.Entry entry : world.ledger().owed(id)) {
+    for (Ledger.Entry entry : owed) {
       String error = served.containsKey(entry.offset()) ? "" : read(id, entry.offset(), served);
       if (!Objects.equals(served.get(entry.offset()), entry.number())) {
         return Optional.of(entry + " is not served " + error);

@@ -37,6 +37,7 @@ final class SimulatedThreads implements BackupThreads, AutoCloseable {
   @Override
   public <T> T await(CompletableFuture<T> result) throws ExecutionException, InterruptedException {
     Coroutine own = (Coroutine) Thread.currentThread();
+    requireOpen(); // A finally block may wait again.
     var unused = result.whenComplete((value, failure) -> loop.onWorker(own::takeTurn));
     own.waits.release();
     own.awaitTurn();
@@ -48,6 +49,12 @@ final class SimulatedThreads implements BackupThreads, AutoCloseable {
     CompletableFuture<Long> over = new CompletableFuture<>();
     loop.after(Math.max(0, ms), () -> over.complete(ms));
     return over;
+  }
+
+  private void requireOpen() {
+    if (isClosed) {
+      throw new AssertionError("the process has ended");
+    }
   }
 
   /** Ends the threads where they wait. */
@@ -86,9 +93,7 @@ final class SimulatedThreads implements BackupThreads, AutoCloseable {
 
     void awaitTurn() {
       turn.acquireUninterruptibly();
-      if (isClosed) {
-        throw new AssertionError("the process has ended");
-      }
+      requireOpen();
     }
 
     /** Lets it run until it waits or ends. */

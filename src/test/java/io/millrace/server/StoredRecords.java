@@ -37,7 +37,9 @@ final class StoredRecords {
 
   StoredRecords(SimulatedDisk disk) {
     for (Path file : disk.files(OperatedNode.DATA)) {
-      if (isSegment(file) && !file.getParent().toString().endsWith(".deleted")) {
+      if (isSegment(file)
+          && !file.getParent().toString().endsWith(".deleted")
+          && !file.toString().contains("/" + Undo.SAVED + "-")) {
         read(file.getParent(), ByteBuffer.wrap(OperatedNode.bytes(disk, file)));
       }
     }

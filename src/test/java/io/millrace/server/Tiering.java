@@ -13,6 +13,7 @@ import java.util.TreeMap;
 /** An {@link Operator}'s work with tiered topics, and the accidents of their store. */
 final class Tiering {
   private static final long UPLOADED_MS = 10_000;
+  private static final long REFILLED_MS = 90_000;
 
   /** The time in which every node has made a round of retention, and the controller a backup. */
   private static final long ROUND_MS = 4_000;
@@ -48,12 +49,15 @@ final class Tiering {
         UPLOADED_MS);
   }
 
-  /** Ends the uploads, often when a replica that began behind them has come to lead. */
+  /** Ends the uploads, often beside a replica that began behind them, and lets each node lead. */
   void turnOff(TopicName topic, Accidents accidents) {
     if (turnOn(topic, random.nextInt(4) == 0) && random.nextInt(3) > 0) {
-      accidents.happen(OperatorAction.REPLACE_DISK);
-      world.pass(ROUND_MS);
-      operator.restartOneByOne();
+      if (random.nextInt(3) == 0) {
+        accidents.happen(OperatorAction.REPLACE_DISK);
+        world.pass(ROUND_MS);
+      } else {
+        operator.partitionsOf(topic).stream().limit(1).forEach(operator::renewSecondReplica);
+      }
     }
     operator.alter(
         topic,
@@ -66,6 +70,7 @@ final class Tiering {
                 "local.retention.bytes",
                 "-2")
             : Map.of("remote.storage.enable", "false", "remote.log.delete.on.disable", "true"));
+    operator.restartOneByOne();
   }
 
   /** Lets the store be empty or an older copy while local retention comes due. */
@@ -76,6 +81,8 @@ final class Tiering {
     Map<String, byte[]> objects = isEmpty ? Map.of() : world.store().copy();
     upload(topic);
     world.pass(random.nextInt(2_000));
+    boolean isForGood =
+        isEmpty && world.outages().areOver() && !world.hadAccident() && world.ledger().isAllLocal();
     world.store().replace(objects);
     if (random.nextInt(3) == 0) {
       operator.restartOneByOne();
@@ -83,7 +90,14 @@ final class Tiering {
     world.pass(ROUND_MS);
     operator.alter(topic, world.deletions().localRetention(true));
     world.pass(ROUND_MS);
-    world.store().putBack();
+    if (isForGood) {
+      world.store().claim();
+      world.check(
+          world.await(world.ledger()::isStoreWhole, REFILLED_MS),
+          "Heals: the new store does not get the records that the nodes have");
+    } else {
+      world.store().putBack();
+    }
   }
 
   /** Recovers from a node that has missed uploads, mostly while the store is not mounted. */

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,6 +54,13 @@ final class BlockingCalls {
   private final PartitionClient partitions;
   private final GroupClient groups;
   private final TimeSource time;
+  private final Wait wait;
+
+  /** The blocking of the restore's thread, which a simulation replaces. */
+  interface Wait {
+    <T> T forResult(CompletableFuture<T> result)
+        throws ExecutionException, InterruptedException, TimeoutException;
+  }
 
   BlockingCalls(
       Context context,
@@ -60,11 +68,28 @@ final class BlockingCalls {
       PartitionClient partitions,
       GroupClient groups,
       TimeSource time) {
+    this(context, metadata, partitions, groups, time, BlockingCalls::inRealTime);
+  }
+
+  BlockingCalls(
+      Context context,
+      MetadataClient metadata,
+      PartitionClient partitions,
+      GroupClient groups,
+      TimeSource time,
+      Wait wait) {
     this.context = context;
     this.metadata = metadata;
     this.partitions = partitions;
     this.groups = groups;
     this.time = time;
+    this.wait = wait;
+  }
+
+  /** Waits for a limited time, since a context that is closed answers nothing. */
+  private static <T> T inRealTime(CompletableFuture<T> result)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    return result.get(3 * PATIENCE_NANOS, TimeUnit.NANOSECONDS);
   }
 
   /** The node's image, which has the changes of all calls that have returned. */
@@ -160,11 +185,7 @@ final class BlockingCalls {
     Promise<T> done = Promise.promise();
     context.runOnContext(now -> attempt(request, endNanos, done));
     try {
-      // A context that is closed answers nothing.
-      return done.future()
-          .toCompletionStage()
-          .toCompletableFuture()
-          .get(3 * PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+      return wait.forResult(done.future().toCompletionStage().toCompletableFuture());
     } catch (ExecutionException e) {
       throw StreamException.of(Objects.requireNonNull(e.getCause()));
     } catch (TimeoutException e) {

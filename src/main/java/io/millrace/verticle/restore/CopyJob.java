@@ -29,14 +29,15 @@ final class CopyJob implements Runnable {
   private final CopyOrder order;
   private final TrashCopies copies;
   private final TimeSource time;
-  private final CountDownLatch decided = new CountDownLatch(1);
+  private final CountDownLatch decided;
   private volatile long askedNanos;
   private volatile boolean isCancelled;
   private volatile boolean isPlaced;
   private volatile @Nullable List<CopiedLog> copied;
   private volatile @Nullable String failure;
 
-  CopyJob(CopyOrder order, TrashCopies copies, TimeSource time) {
+  CopyJob(CopyOrder order, TrashCopies copies, TimeSource time, CountDownLatch decided) {
+    this.decided = decided;
     this.order = order;
     this.copies = copies;
     this.time = time;

@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ public final class TrashSteps {
   private final Supplier<ClusterImage> image;
   private final Executor copier;
   private final TimeSource time;
+  private final Supplier<CountDownLatch> latches;
   private @Nullable CopyJob job;
 
   private interface DiskStep {
@@ -44,6 +46,20 @@ public final class TrashSteps {
       Supplier<ClusterImage> image,
       Executor copier,
       TimeSource time) {
+    this(vertx, copies, image, copier, time, () -> new CountDownLatch(1));
+  }
+
+  /**
+   * @param latches those on which copies wait for their decision, which a simulation replaces
+   */
+  TrashSteps(
+      Vertx vertx,
+      TrashCopies copies,
+      Supplier<ClusterImage> image,
+      Executor copier,
+      TimeSource time,
+      Supplier<CountDownLatch> latches) {
+    this.latches = latches;
     this.vertx = vertx;
     this.copies = copies;
     this.image = image;
@@ -95,7 +111,7 @@ public final class TrashSteps {
           "it is restoring topic '" + job.order().name() + "'; repeat this restore afterwards");
     }
     giveUp();
-    job = new CopyJob(order, copies, time);
+    job = new CopyJob(order, copies, time, latches.get());
     copier.execute(job);
     return new JsonObject();
   }
