@@ -212,7 +212,7 @@ class UndoIT {
         .talk("topic", "restore", "table", "--as", "x")
         .assertFailed(ExitCode.FAILED, "the trash has no records");
     broker.done("topic", "delete-records", "table", "--before", "4");
-    broker.done("topic", "alter", "table", "--config", "cleanup.policy=compact,delete");
+    broker.deleting("topic", "alter", "table", "--config", "cleanup.policy=compact,delete");
     broker
         .talk("topic", "restore", "table", "--as", "x")
         .assertFailed(ExitCode.FAILED, "deleted keys");
