@@ -61,6 +61,59 @@ const offsetOf = async (next) => (await next).value.offset;
   await closed;
 }
 
+{ // A call that the server would take for a broken message, or that would lose its condition, fails alone.
+  const { client, sent } = await scripted();
+  const cut = '\u{1F600}'.slice(0, 1);
+  const calls = [
+    [() => client.send('t', [{ value: cut }]), /value .*half/],
+    [() => client.send('t', [{ key: cut, value: 'v' }]), /key .*half/],
+    [() => client.send('t', [{ value: 'v', headers: [{ key: 'h', value: 'x' }] }]), /header .*name/],
+    [() => client.send('t', [{ value: 'v', partition: 2 ** 31 }]), /partition/],
+    [() => client.send('t', [{ value: 'v' }], { ifKeyOffset: 2n ** 63n }), /ifKeyOffset/],
+    [() => client.send('t', [{ value: 'v', ifKeyOffset: -1 }]), /ifKeyOffset/],
+    [() => client.send('t', [{ Key: 'k', value: 'v' }]), /Key/],
+    [() => client.sendTransaction({ t: [{ value: 'v' }] }, { ifKeyOffset: -1 }), /ifKeyOffset/],
+    [() => client.sendTransaction({ [cut]: [{ value: 'v' }] }), /topic/],
+    [() => client.latest('t', 'k', { where: 'value > 1' }), /where/],
+    [() => client.subscribe({ topics: ['t'], where: () => true }), /where is a function/],
+    [() => client.subscribe({ topics: ['t'], filter: () => true }), /filter is unknown/],
+    [() => client.subscribe({ topics: ['t'], where: `key = '${cut}'` }), /where/],
+    [() => client.subscribe({ topics: ['t'], start: 'latest', lastRecords: 5 }), /lastRecords/],
+    [() => client.subscribe({ topics: ['t'], timestampMs: 1, lastRecords: 5 }), /lastRecords/],
+  ];
+  for (const [call, message] of calls) await assert.rejects(async () => Promise.race([call(), turn()]), { name: 'TypeError', message }, String(call));
+  const forwarded = assert.rejects(client.send('t', [{ ...place, offset: 5n, value: '\u{1F600}', deliveryCount: 1, accept() {} }]), { name: 'CLOSED' });
+  assert.equal(sent('produceRecords').length, 1);
+  client.close();
+  await forwarded;
+}
+
+{ // A position is obeyed without a start.
+  const { client, sent } = await scripted();
+  const offsets = [{ topic: 't', partition: 0, offset: 2n }];
+  for (const position of [{ offsets }, { timestampMs: 0 }, { lastRecords: 3 }, { resumeToken: 'x' }, { offsets: [] }]) client.subscribe({ topics: ['t'], ...position });
+  assert.deepEqual(sent('subscribe').map(({ start }) => start), ['continue', 'timestamp', 'last', 'resume', undefined]);
+  client.close();
+}
+
+// A transaction for a missing topic fails, and the next one is sent. If it may have been committed, the error says so.
+for (const isInDoubt of [false, true]) {
+  const { client, sent, tell, cut } = await scripted();
+  const first = client.sendTransaction({ missing: [{ value: '1' }] });
+  const next = client.sendTransaction({ t: [{ value: '2' }] });
+  await turn();
+  if (isInDoubt) await cut();
+  const [{ requestId, transactionalId }] = sent('produceTransaction');
+  tell('error', { requestId, name: 'UNKNOWN_TOPIC_OR_PARTITION', retriable: true });
+  await assert.rejects(Promise.race([first, turn()]), { name: isInDoubt ? 'UNKNOWN_OUTCOME' : 'UNKNOWN_TOPIC_OR_PARTITION' });
+  await turn();
+  const last = sent('produceTransaction').at(-1);
+  assert.equal(last.transactionalId !== transactionalId, isInDoubt);
+  tell('transactionProduced', { requestId: last.requestId });
+  await next;
+  client.close();
+}
+
 { // Progress waits behind records, uses no credit, and is where the stream resumes.
   const { client, sent, tell, cut } = await scripted();
   const reader = client.subscribe({ topics: ['t'], where: 'value > 1', select: ['a', 'b.c'] });

@@ -76,7 +76,8 @@ export interface Subscription {
   /** Paths such as gate.name: each value is a JSON object with only these. */
   select?: string | string[];
   /**
-   * By default latest; continue goes on at the offsets, and reads other partitions from their beginning. With table, the latest record of
+   * By default that which offsets, timestampMs or lastRecords imply, else latest. A position that the start does not use is a TypeError.
+   * continue goes on at the offsets, and reads other partitions from their beginning. With table, the latest record of
    * each key comes first, then onCaughtUp, then every change; the topics need key.index.enable.
    */
   start?: 'earliest' | 'latest' | 'continue' | 'offsets' | 'timestamp' | 'last' | 'table';
@@ -199,7 +200,10 @@ export class Millrace {
    */
   send(topic: string, records: RecordToSend[], condition?: Condition): Promise<{ partition: number; offset: bigint }[]>;
 
-  /** Writes records so that readers see all or none of them, and exactly once: a lost connection only delays it. */
+  /**
+   * Writes records so that readers see all or none of them, and exactly once: a lost connection only delays it. It fails at once for a missing
+   * topic, and after two minutes of other refusals. Nothing is written then, unless the error is UNKNOWN_OUTCOME.
+   */
   sendTransaction(recordsByTopic: Record<string, RecordToSend[]>): Promise<void>;
 
   close(): void;

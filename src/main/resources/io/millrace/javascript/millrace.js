@@ -9,6 +9,7 @@ const MAX_SILENT_PINGS = 3;
 const COMMIT_MS = 5_000;
 const BUFFER_BYTES = 32 << 20;
 const MAX_BLOCK_MS = 60_000;
+const TRANSACTION_RETRIES_MS = 120_000;
 const MAX_ACKNOWLEDGED_RECORDS = 10_000;
 const MAX_DELAY_MS = 3_650 * 86_400_000;
 
@@ -21,9 +22,14 @@ const OF_KEYS = ['getLatest', 'produceIf'];
 
 /** @typedef {{name: string, fits: (value: any) => boolean}} Kind the values that a member of a message can have */
 /** @type {Kind} */
-const TEXT = { name: 'a string', fits: (value) => typeof value === 'string' };
-/** @type {Kind} */
-const WHOLE = { name: 'a whole number', fits: (value) => typeof value !== 'object' && /^-?\d{1,19}$/.test(value) };
+const TEXT = { name: 'a string of whole characters', fits: (value) => typeof value === 'string' && !/\p{Surrogate}/u.test(value) };
+/** @type {(bits: number) => Kind} */
+const wholeOf = (bits) => ({
+  name: `a whole number of ${bits} bits`,
+  fits: (value) => typeof value !== 'object' && /^-?\d{1,19}$/.test(value) && BigInt.asIntN(bits, BigInt(String(value))) === BigInt(String(value)),
+});
+const WHOLE = wholeOf(64);
+const INT = wholeOf(32);
 /** @type {(name: string, fits: Kind['fits']) => Kind} */
 const listOf = (name, fits) => ({ name: `an array of ${name}`, fits: (value) => Array.isArray(value) && value.every(fits) });
 /** @type {(kind: Kind, names: string) => Record<string, Kind>} */
@@ -34,12 +40,17 @@ const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, ...allOf
 const OF_QUEUES = { ...OF_STREAMS, fromEarliest: { name: 'a boolean', fits: (value) => typeof value === 'boolean' } };
 const OF_SUBSCRIPTIONS = {
   ...OF_STREAMS,
-  partitions: listOf('whole numbers', WHOLE.fits),
-  offsets: listOf('positions', (each) => TEXT.fits(each?.topic) && WHOLE.fits(each.partition) && WHOLE.fits(each.offset)),
+  partitions: listOf('whole numbers', INT.fits),
+  offsets: listOf('positions', (each) => TEXT.fits(each?.topic) && INT.fits(each.partition) && WHOLE.fits(each.offset)),
   ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
-  ...allOf(WHOLE, 'timestampMs lastRecords memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
+  ...allOf(WHOLE, 'timestampMs lastRecords'),
+  ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
 };
-const OF_RECORDS = { topic: TEXT, select: TEXT, ...allOf(WHOLE, 'partition timestampMs') };
+const OF_RECORDS = { topic: TEXT, select: TEXT, partition: INT, timestampMs: WHOLE };
+const RECORD_MEMBERS = 'key keyJson keyBase64 value valueJson valueBase64 headers partition timestampMs'.split(' ');
+
+/** The starts that use each kind of position; the first is meant if none is given. */
+const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
 
 /**
  * Throws for members that the server would take for a broken message, and answer by closing the connection of all calls.
@@ -47,10 +58,39 @@ const OF_RECORDS = { topic: TEXT, select: TEXT, ...allOf(WHOLE, 'partition times
  */
 function check(members, kinds) {
   for (const [name, value] of Object.entries(members)) {
-    if (value == null || typeof value === 'function') continue;
+    if (value == null || (typeof value === 'function' && /^on[A-Z]/.test(name))) continue;
     if (!Object.hasOwn(kinds, name)) throw new TypeError(`${name} is unknown, expected one of ${Object.keys(kinds).join(', ')}`);
-    if (!kinds[name].fits(value)) throw new TypeError(`${name} is ${toJson(value)}, expected ${kinds[name].name}`);
+    if (!kinds[name].fits(value)) throw new TypeError(`${name} is ${toJson(value) ?? `a ${typeof value}`}, expected ${kinds[name].name}`);
   }
+}
+
+/** @type {(name: string) => string} */
+const folded = (name) => name.toLowerCase().replace(/[-_]/g, '');
+
+/**
+ * Throws for a member that would be ignored although it is a known one misspelt, or one that belongs elsewhere. Other extras pass.
+ * @type {(members: object, known: string[], misplaced: string[]) => void}
+ */
+function refuseIgnored(members, known, misplaced) {
+  for (const [name, value] of Object.entries(members)) {
+    if (value !== undefined && !known.includes(name) && [...known, ...misplaced].map(folded).includes(folded(name))) {
+      throw new TypeError(`${name} has no effect here, expected one of ${known.join(', ')}`);
+    }
+  }
+}
+
+/**
+ * The start of a subscription, which its position implies if it names none.
+ * @type {(options: Record<string, any>) => string | undefined}
+ */
+function startOf(options) {
+  let { start } = options;
+  for (const [name, starts] of Object.entries(STARTS)) {
+    if (options[name] == null || options[name].length === 0) continue;
+    start ??= starts[0];
+    if (!starts.includes(start)) throw new TypeError(`${name} has no effect with start ${start}; it needs start ${starts.join(' or ')}`);
+  }
+  return start;
 }
 
 const utf8 = new TextEncoder();
@@ -69,6 +109,7 @@ function read(fields, name) {
 function write(name, value) {
   if (value instanceof Uint8Array) return { [`${name}Base64`]: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join('')) };
   if (value != null && typeof value !== 'string') throw new TypeError(`a record's ${name} must be a string, a Uint8Array or null`);
+  if (value != null && !TEXT.fits(value)) throw new TypeError(`a record's ${name} has half of a character, as when an emoji is cut`);
   return { [name]: value ?? null };
 }
 
@@ -102,6 +143,8 @@ function toPlainRecord(record) {
   if (!formsOf(record, 'value').length) {
     throw new TypeError(`the record {${Object.keys(record).join(', ')}} has no value, valueJson or valueBase64; value: null deletes its key`);
   }
+  refuseIgnored(record, RECORD_MEMBERS, ['header', 'timestamp', ...Object.keys(CONDITIONS)]);
+  if (!headers.every((header) => TEXT.fits(header?.name))) throw new TypeError('each header must be {name, value}, with a string as its name');
   const named = headers.map((header) => ({ name: header.name, ...content(header, 'value') }));
   return { ...content(record, 'key'), ...content(record, 'value'), headers: named, partition, timestampMs };
 }
@@ -162,7 +205,7 @@ export class Millrace {
     if (this.#closed) throw this.#closed;
     check({ ...options, select: joined(options.select) }, OF_SUBSCRIPTIONS);
     const id = ++this.#lastId;
-    const reader = new Reader(options, (message) => this.#send({ ...message, streamId: id }), () => this.#readers.delete(id), () => this.#welcomed.features.includes('filters'));
+    const reader = new Reader({ ...options, start: startOf(options) }, (message) => this.#send({ ...message, streamId: id }), () => this.#readers.delete(id), () => this.#welcomed.features.includes('filters'));
     this.#readers.set(id, reader);
     if (this.#welcomed) reader.open();
     return reader;
@@ -189,7 +232,9 @@ export class Millrace {
    * @param {string | Uint8Array} key
    * @param {import('./millrace.js').LatestOptions} options
    */
-  async latest(topic, key, { partition, select } = {}) {
+  async latest(topic, key, options = {}) {
+    const { partition, select } = options;
+    refuseIgnored(options, ['partition', 'select'], ['where', 'filter', 'decode']);
     if (topic == null || key == null) throw new TypeError('latest needs a topic and a key');
     check({ topic, partition, select: joined(select) }, OF_RECORDS);
     const reply = await this.#request({ type: 'getLatest', topic, ...write('key', key), partition, select: joined(select) }, true);
@@ -217,7 +262,10 @@ export class Millrace {
     return written;
   }
 
-  async sendTransaction(recordsByTopic) {
+  async sendTransaction(recordsByTopic, unused) {
+    const [option] = Object.keys(unused ?? {});
+    if (option) throw new TypeError(`${option} has no effect: a transaction takes no conditions or options`);
+    for (const topic of Object.keys(recordsByTopic)) check({ topic }, OF_RECORDS);
     const topics = Object.entries(recordsByTopic).map(([topic, records]) => ({ topic, records: records.map(toPlainRecord) }));
     const committed = this.#lastCommit.then(() => this.#commit(topics));
     this.#lastCommit = committed.catch(() => {}); // for whoever called this one, not for the next
@@ -308,6 +356,7 @@ export class Millrace {
     if (isFinal) return void this.#end(error);
     for (const reader of this.#readers.values()) reader.disconnected();
     for (const request of this.#requests.values()) {
+      Object.assign(request, { isInDoubt: request.isSent, failedMs: null });
       if (!request.isSent || request.type === 'getLatest') {
         if (performance.now() - request.sinceMs > this.#options.maxBlockMs) this.#settle(request, error);
       } else if (!request.isRepeatable) {
@@ -391,10 +440,24 @@ export class Millrace {
 
   #reply(request, message) {
     if (message.type !== 'error') this.#settle(request, null, message);
+    else if (request.type === 'produceTransaction') this.#transactionFailed(request, message);
     // The server has tried a lookup for its whole timeout, or does not know the topic.
     else if (request.isRepeatable && request.type !== 'getLatest' && (message.retriable || message.name === 'UNKNOWN_OUTCOME')) {
       request.retry = setTimeout(() => this.#post(request), RETRY_MS);
     } else this.#settle(request, new MillraceError(message.name, message.message, message.retriable));
+  }
+
+  /** Sends a transaction again for a while. If an attempt may have been committed, a later refusal does not prove that nothing is written. */
+  #transactionFailed(request, { name, message, retriable }) {
+    request.isInDoubt ||= name === 'UNKNOWN_OUTCOME';
+    request.failedMs ??= performance.now();
+    const mayPass = (retriable || name === 'UNKNOWN_OUTCOME') && name !== 'UNKNOWN_TOPIC_OR_PARTITION';
+    if (mayPass && performance.now() - request.failedMs < TRANSACTION_RETRIES_MS) {
+      request.retry = setTimeout(() => this.#post(request), RETRY_MS);
+    } else if (request.isInDoubt) {
+      this.#transaction = { transactionalId: randomId(), previousCommitId: '' };
+      this.#settle(request, new MillraceError('UNKNOWN_OUTCOME', `the transaction may have been written; its last attempt failed: ${message}`));
+    } else this.#settle(request, new MillraceError(name, message, retriable));
   }
 
   #logIn(mechanisms) {
