@@ -40,6 +40,19 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class RecordWrites {
+  private static final QueryNames OF_JSON =
+      new QueryNames("acks", "timeoutMs", "ifKeyOffset", "ifEndOffset", "encode", "schemaId");
+  private static final QueryNames OF_BYTES =
+      new QueryNames(
+          "acks",
+          "timeoutMs",
+          "ifKeyOffset",
+          "ifEndOffset",
+          "encode",
+          "schemaId",
+          "key",
+          "partition");
+
   static final int MAX_TIMEOUT_MS = 600_000;
 
   /** The character that a decoder inserts for invalid bytes. */
@@ -56,6 +69,8 @@ final class RecordWrites {
 
   void handle(RoutingContext context, ClientAccess access) {
     HttpServerRequest request = context.request();
+    boolean isBytes = MediaTypes.of(request).equals(MediaTypes.BYTES);
+    (isBytes ? OF_BYTES : OF_JSON).check(context);
     // The session that gets the message checks its keys.
     String topic =
         TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys()).name().value();
@@ -66,7 +81,7 @@ final class RecordWrites {
     int timeoutMs = ReadQuery.number(request, "timeoutMs", 0, MAX_TIMEOUT_MS);
     ByteBuf bytes = BodyReader.bytes(context);
     ProduceRecords message =
-        MediaTypes.of(request).equals(MediaTypes.BYTES)
+        isBytes
             ? oneValue(request, topic, acks, timeoutMs, bytes)
             : fromJson(topic, acks, timeoutMs, bytes);
     int schemaId = ReadQuery.number(request, "schemaId", 0, Integer.MAX_VALUE);
@@ -157,6 +172,7 @@ final class RecordWrites {
   }
 
   void handleTransaction(RoutingContext context, ClientAccess access) {
+    QueryNames.NONE.check(context);
     ByteBuf body = BodyReader.bytes(context);
     int start = firstSign(body, body.readerIndex());
     if (start < 0 || body.getByte(start) != '{') {

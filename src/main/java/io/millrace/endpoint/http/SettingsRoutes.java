@@ -63,6 +63,7 @@ final class SettingsRoutes implements HttpRoutes {
   }
 
   private void alter(RoutingContext context, ClientAccess access) {
+    QueryNames.NONE.check(context);
     access.require(ALTER_CONFIGS);
     JsonMembers body = JsonMembers.of(context);
     Map<String, String> settings = body.nonEmptyTexts("settings");

@@ -188,6 +188,7 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void alter(RoutingContext context, ClientAccess access) {
+    QueryNames.NONE.check(context);
     TopicName name = topicName(context);
     JsonMembers body = JsonMembers.of(context);
     int partitions = body.integer("partitions", -1);
@@ -261,6 +262,7 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void delete(RoutingContext context, ClientAccess access) {
+    QueryNames.NONE.check(context);
     TopicImage topic = topic(context, DELETE, access);
     access
         .controller()
@@ -278,6 +280,7 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void acceptLoss(RoutingContext context, ClientAccess access) {
+    QueryNames.NONE.check(context);
     TopicName name = topicName(context);
     JsonMembers body = JsonMembers.of(context);
     int partition = body.integer("partition", Integer.MIN_VALUE);
