@@ -89,7 +89,6 @@ public final class LogAssembly {
     }
     abortOpenTransactions(time.wallClockMs());
     index(id, name, time);
-    disk.syncDirectory(target);
     return new CopiedLog(part.partition(), epoch, openTransactions.size(), damaged);
   }
 
@@ -213,11 +212,13 @@ public final class LogAssembly {
         BatchHeader.setLeaderEpoch(marker, marker.position(), epoch);
         last.write(marker, last.size());
       }
-      last.sync();
     }
   }
 
-  /** A recovery reads the copy back, and derives epochs, indexes and aborted transactions. */
+  /**
+   * A recovery reads the copy back, and derives epochs, indexes and aborted transactions. Closing
+   * the log syncs its last segment and its directory.
+   */
   private void index(TopicId id, TopicName name, TimeSource time) throws IOException {
     SegmentedLog log =
         SegmentedLog.open(

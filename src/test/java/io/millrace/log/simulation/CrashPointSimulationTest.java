@@ -135,6 +135,21 @@ final class CrashPointSimulationTest {
   }
 
   @Test
+  void shouldMissTheSyncsOfACopyForARestore() throws IOException {
+    // given
+    AssemblyCrashes assembly = new AssemblyCrashes(operation -> false);
+    assembly.run();
+
+    // then
+    assertThat(assembly.syncSites)
+        .isNotEmpty()
+        .allSatisfy(
+            site ->
+                assertThatThrownBy(new AssemblyCrashes(one -> one.site().equals(site))::run)
+                    .isInstanceOf(IOException.class));
+  }
+
+  @Test
   void shouldComeToEverySyncOfTheCode() throws IOException {
     // given
     Set<String> inCode =
@@ -164,6 +179,9 @@ final class CrashPointSimulationTest {
     TrashCrashes trash = new TrashCrashes(operation -> false);
     trash.run();
     trash.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
+    AssemblyCrashes assembly = new AssemblyCrashes(operation -> false);
+    assembly.run();
+    assembly.syncSites.forEach(site -> seen.addAll(CrashPoints.linesOf(site)));
     // then
     assertThat(seen).isEqualTo(inCode);
   }
