@@ -59,9 +59,10 @@ class IgnoredParametersIT {
         "GET | topics/t/records | from |",
         "GET | topics/t/find | offset |",
         "GET | topics/t/keys/seat | where |",
-        "PATCH | topics/t | validateOnly | {'settings':{'retention.ms':'0'}}",
+        "POST | topics/t/restore | before | {}",
+        "DELETE | trash | partition |",
         "DELETE | topics/t/records | before |",
-        "DELETE | topics/t | dry_run |"
+        "DELETE | topics/t | partition |"
       })
   void shouldRefuseAParameterByNameAndChangeNothing(
       String method, String path, String parameter, String body) throws Exception {

@@ -113,12 +113,11 @@ public final class HttpEndpoint extends ListenerVerticle {
     IncomingRequests incomingRequests =
         new IncomingRequests(listener.memory().incoming(), settings, listener.time());
     timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick));
-    makeRoutes(
-        sessionServices,
-        loop,
+    RequestBodies bodies =
         new RequestBodies(
-            listener.memory().incoming(), incomingRequests, book, PooledByteBufAllocator.DEFAULT));
-    Router router = router(loop);
+            listener.memory().incoming(), incomingRequests, book, PooledByteBufAllocator.DEFAULT);
+    makeRoutes(sessionServices, loop, bodies);
+    Router router = router(loop, bodies);
     options.setWebSocketSubProtocols(
         routes.stream().flatMap(route -> route.webSocketSubProtocols().stream()).toList());
     HttpServer http = vertx.createHttpServer(options);
@@ -190,7 +189,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     routes.add(new ConsoleRoutes(settings.get(ListenerSettings.CONSOLE_TRACE_URL)));
   }
 
-  private Router router(SessionLoop loop) {
+  private Router router(SessionLoop loop, RequestBodies bodies) {
     Router router = Router.router(vertx);
     routes.forEach(contributed -> contributed.prepare(router));
     router
@@ -203,6 +202,7 @@ public final class HttpEndpoint extends ListenerVerticle {
                 listener.logins(),
                 settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE));
     router.route().handler(this::markKnown);
+    DryRunGuard.mount(router, bodies);
     router.route().failureHandler(HttpErrors::respond);
     Resources resources = new Resources(router, loop.access());
     routes.forEach(contributed -> contributed.mount(resources));

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The names of the query parameters that a route obeys. A parameter that is one of them misspelt,
- * or that asks for a condition, filter, position or trial which the route lacks, is refused. Others
+ * or that asks for a condition, filter or position which the route lacks, is refused. Others
  * pass, such as those that defeat caches.
  */
 final class QueryNames {
@@ -31,9 +31,7 @@ final class QueryNames {
           "start",
           "before",
           "encode",
-          "schemaId",
-          "dryRun",
-          "validateOnly");
+          "schemaId");
 
   static final QueryNames NONE = new QueryNames();
 

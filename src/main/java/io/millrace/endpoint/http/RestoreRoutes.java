@@ -46,6 +46,7 @@ final class RestoreRoutes implements HttpRoutes {
   }
 
   private void restore(RoutingContext context, ClientAccess access) {
+    QueryNames.NONE.check(context);
     access.require(ALTER);
     String topic = context.pathParam("topic");
     JsonMembers body = JsonMembers.of(context);

@@ -63,7 +63,6 @@ final class SettingsRoutes implements HttpRoutes {
   }
 
   private void alter(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     access.require(ALTER_CONFIGS);
     JsonMembers body = JsonMembers.of(context);
     Map<String, String> settings = body.nonEmptyTexts("settings");

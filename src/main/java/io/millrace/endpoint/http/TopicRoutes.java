@@ -188,7 +188,6 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void alter(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     TopicName name = topicName(context);
     JsonMembers body = JsonMembers.of(context);
     int partitions = body.integer("partitions", -1);

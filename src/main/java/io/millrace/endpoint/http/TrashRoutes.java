@@ -14,6 +14,8 @@ import java.util.List;
 
 /** Routes that list and purge the trash of all nodes. */
 final class TrashRoutes implements HttpRoutes {
+  private static final QueryNames OF_PURGE = new QueryNames("topic", "all");
+
   private final AdminServices admin;
 
   TrashRoutes(AdminServices admin) {
@@ -34,6 +36,7 @@ final class TrashRoutes implements HttpRoutes {
   }
 
   private void purge(RoutingContext context, ClientAccess access) {
+    OF_PURGE.check(context);
     boolean isAll = context.queryParam("all").equals(List.of("true"));
     answer(context, new TrashAdmin(admin, access).purge(topic(context), isAll));
   }
