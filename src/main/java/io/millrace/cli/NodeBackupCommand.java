@@ -60,6 +60,7 @@ final class NodeBackupCommand implements Callable<Integer> {
     out.printf(
         "Read %,d records without damage; the logs and the metadata log reach their recorded ends.%n",
         logs.records());
+    out.println("No object store was verified, also none in the folder remote/.");
     return ExitCode.OK;
   }
 

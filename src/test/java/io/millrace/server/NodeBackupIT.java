@@ -35,9 +35,10 @@ class NodeBackupIT {
     Files.createSymbolicLink(link, Files.move(link, folder.resolve("elsewhere")));
 
     // when
-    backup("data", "copy").succeeded();
+    byte[] report = backup("data", "copy").succeeded();
 
     // then
+    assertThat(report).asString().contains("No object store was verified");
     backup("data", "copy").assertFailed(1, "exists");
     backup("data", "elsewhere/copy").assertFailed(1, "inside the data directory");
     assertThat(folder.resolve("elsewhere/copy.unfinished")).doesNotExist();
