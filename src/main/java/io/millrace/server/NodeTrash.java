@@ -5,6 +5,7 @@ import io.millrace.bus.report.TrashReport.Question;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.KeptDirectories;
 import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.directory.PurgedOffsets;
 import io.millrace.log.directory.TrashEntry;
 import io.millrace.log.directory.TrashEntry.Origin;
 import io.millrace.model.NodeId;
@@ -83,6 +84,7 @@ final class NodeTrash implements NodeReportVerticle.Source {
             ? directory.trash().purge(isWanted)
             : directory.trash().settledEntries().stream().filter(isWanted).toList();
     if (question.purges()) {
+      new PurgedOffsets(directory).raiseToLogStarts(question::isAbout);
       LOG.info(
           "purged the trash: topic={} entries={}",
           question.topic().isEmpty() ? "*" : question.topic(),

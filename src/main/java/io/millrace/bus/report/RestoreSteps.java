@@ -22,6 +22,9 @@ public final class RestoreSteps {
   /** Tells what the node has of the topics with a name. */
   public static final String SURVEY = "restore.survey";
 
+  /** Exempts all that the trash has now from its limits of space. */
+  public static final String PIN = "restore.pin";
+
   /** Begins a {@link CopyOrder}. */
   public static final String COPY = "restore.copy";
 
@@ -43,7 +46,7 @@ public final class RestoreSteps {
   private RestoreSteps() {}
 
   /**
-   * The subject of {@link #SURVEY} and {@link #TIDY}.
+   * The subject of {@link #SURVEY}, {@link #PIN} and {@link #TIDY}.
    *
    * @param imageVersion the metadata that the node must have first
    * @param sinceMs the time of the earliest removal that counts
@@ -109,6 +112,7 @@ public final class RestoreSteps {
         .put("lastEpoch", log.lastEpoch())
         .put("logStartOffset", log.logStartOffset())
         .put("highWatermark", log.highWatermark())
+        .put("purgedOffset", log.purgedOffset())
         .put("compacted", log.isCompacted())
         .put("spans", ReportJson.array(log.spans(), RestoreSteps::ofSpan));
   }
@@ -120,7 +124,8 @@ public final class RestoreSteps {
         json.getLong("logStartOffset"),
         json.getLong("highWatermark"),
         json.getBoolean("compacted"),
-        ReportJson.list(json.getJsonArray("spans"), RestoreSteps::span));
+        ReportJson.list(json.getJsonArray("spans"), RestoreSteps::span),
+        json.getLong("purgedOffset"));
   }
 
   public static String ofOrder(CopyOrder order) {

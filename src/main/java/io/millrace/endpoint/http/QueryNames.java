@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * The names of the query parameters that a route obeys. A parameter that is one of them misspelt,
- * or that asks for a condition, filter or position which the route lacks, is refused. Others
- * pass, such as those that defeat caches.
+ * or that asks for a condition, filter or position which the route lacks, is refused. Others pass,
+ * such as those that defeat caches.
  */
 final class QueryNames {
   private static final List<String> NEVER_IGNORED =

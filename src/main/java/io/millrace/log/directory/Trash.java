@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
  *     &lt;topic&gt;-&lt;partition&gt;/         its directory, or the segments that were removed
  * </pre>
  *
- * <p>After each removal and each {@link #maintain}, unless a topic is {@link #hold held}:
+ * <p>After each removal and each {@link #maintain}, unless a topic is {@link #hold held}, and
+ * without the entries that are {@link #pin pinned}:
  *
  * <pre>
  *   logs + trash &lt;= peak of the logs + max(peak / 10, extraBytes)
@@ -78,6 +79,7 @@ public final class Trash implements SpareSpace {
   private final Path root;
   private final Path shelf;
   private final TopicDelays delays;
+  private final TrashPin pinned;
   private final NavigableMap<Long, TrashFolder> folders = new ConcurrentSkipListMap<>();
   private final List<RemovalListener> listeners = new CopyOnWriteArrayList<>();
   private final Set<TrashFolder> undeletable = new HashSet<>();
@@ -103,6 +105,8 @@ public final class Trash implements SpareSpace {
         read(shelf.resolve(name), Long.parseLong(entry.group(1)));
       }
     }
+    this.pinned = new TrashPin(disk, shelf, lastNumber);
+    lastNumber = Math.max(lastNumber, pinned.lastNumber());
   }
 
   private void read(Path holder, long number) throws IOException {
@@ -175,6 +179,11 @@ public final class Trash implements SpareSpace {
     return () -> holds.remove(hold);
   }
 
+  /** Durably lets the present entries stay until they expire, are purged, or the disk is full. */
+  public synchronized void pin() throws IOException {
+    pinned.add(folders.values());
+  }
+
   private boolean isHeld(TrashFolder folder) {
     return holds.containsValue(folder.note().origin().id().topicId());
   }
@@ -186,8 +195,12 @@ public final class Trash implements SpareSpace {
 
   /** The longest time for which records of this origin stay after their removal. */
   public long keepMs(Origin origin) {
+    return Math.min(keepMs(), delays.of(origin));
+  }
+
+  public long keepMs() {
     Rules known = rules;
-    return known == null ? 0 : Math.min(known.limits().keepMs(), delays.of(origin));
+    return known == null ? 0 : known.limits().keepMs();
   }
 
   /** Notes the present settings of a topic that has a replica here. */
@@ -368,7 +381,7 @@ public final class Trash implements SpareSpace {
         limits.maxBytes(sizes.totalBytes(), sizes.peak(known.time().wallClockMs()).bytes());
     // Measured first, since a file system may free the space of deleted files later.
     long lackingBytes = limits.lackingBytes(disk.space(root));
-    long freed = evict(sizeBytes() - maxBytes, Eviction.SIZE);
+    long freed = evict(sizeBytes() - pinned.sizeBytes(folders.values()) - maxBytes, Eviction.SIZE);
     if (lackingBytes > freed) {
       evict(lackingBytes - freed, Eviction.LOW_SPACE);
     }
@@ -446,7 +459,7 @@ public final class Trash implements SpareSpace {
       laterBytes.put(id, later + size);
     }
     return folders.values().stream()
-        .filter(folder -> !isHeld(folder))
+        .filter(folder -> !isHeld(folder) && !pinned.covers(folder))
         .sorted(Comparator.comparingDouble(folder -> -regrowth.getOrDefault(folder, 0.0)))
         .toList();
   }

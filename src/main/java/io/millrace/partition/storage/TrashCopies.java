@@ -4,6 +4,7 @@ import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
+import io.millrace.log.directory.PurgedOffsets;
 import io.millrace.log.directory.RestoredCopies;
 import io.millrace.log.directory.TrashEntry;
 import io.millrace.log.segment.CompactionCheckpoint;
@@ -14,6 +15,7 @@ import io.millrace.model.Removal;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.TopicHints;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.restore.CopiedLog;
 import io.millrace.model.restore.CopyOrder;
@@ -33,11 +35,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
  * A node's files as a restore uses them: it tells which records the trash and the logs have, and
- * copies them for a new topic. It never changes the trash or a log.
+ * copies them for a new topic. It never changes their records.
  *
  * <p>Threading: safe from any thread. Blocking.
  */
@@ -98,7 +101,19 @@ public final class TrashCopies {
     } catch (NoSuchFileException moved) {
       return Optional.empty();
     }
+    ToLongFunction<PartitionId> purged = new PurgedOffsets(directory).read();
+    logs.replaceAll((id, log) -> log.purgedBelow(purged.applyAsLong(id)));
+    logs.replaceAll((id, log) -> hasNoTrash(id.topicId(), image) ? log.withoutDeleted() : log);
     return Optional.of(topics.values().stream().map(topic -> withLogs(topic, logs)).toList());
+  }
+
+  /** Whether the node or the topic asks that deleted records are gone at once. */
+  private boolean hasNoTrash(TopicId id, ClusterImage image) {
+    return directory.trash().keepMs() == 0
+        || image
+            .topic(id)
+            .filter(topic -> TopicHints.ownDeleteDelayMs(topic.settings().given()) == 0)
+            .isPresent();
   }
 
   private static KeptTopic withLogs(KeptTopic topic, Map<PartitionId, KeptLog> logs) {
@@ -172,6 +187,11 @@ public final class TrashCopies {
     copies.deleteSuperseded(name, image);
   }
 
+  /** Keeps the logs that a restore adds from pushing the present entries out of the trash. */
+  public void pin() throws IOException {
+    directory.trash().pin();
+  }
+
   /** Begins an order. Until it is closed, only a full disk or a purge takes its source away. */
   public Copying begin(CopyOrder order) {
     return new Copying(order, directory.trash().hold(order.source()));
@@ -221,7 +241,7 @@ public final class TrashCopies {
       }
       if (needed > space.usableBytes()) {
         throw new IOException(
-            "that takes %d free bytes, and the disk has %d; free space, or export the records from the trash to another disk"
+            "that takes %d free bytes, and the disk has %d; free space, as by purging restored topics from the trash, or export the records to another disk"
                 .formatted(needed, space.usableBytes()));
       }
     }
@@ -236,6 +256,12 @@ public final class TrashCopies {
 
     /** Durably lets the logs wait for the metadata to name them. */
     public void place() throws IOException {
+      // The first batch of a copy may begin with purged records.
+      Map<PartitionId, Long> starts = new HashMap<>();
+      for (CopyOrder.Part part : order.parts()) {
+        starts.put(new PartitionId(order.id(), part.partition()), part.span().start());
+      }
+      new PurgedOffsets(directory).raise(starts);
       for (CopyOrder.Part part : order.parts()) {
         copies.place(new PartitionId(order.id(), part.partition()));
       }

@@ -39,9 +39,11 @@ final class PartitionChoice {
     this.partition = all.iterator().next().partition();
     this.logStartOffset = all.stream().mapToLong(KeptLog::logStartOffset).max().orElseThrow();
     this.highWatermark = all.stream().mapToLong(KeptLog::highWatermark).max().orElseThrow();
-    this.hasDeletedRecords = spans.stream().anyMatch(span -> span.countBelow(logStartOffset) > 0);
+    long purged = all.stream().mapToLong(KeptLog::purgedOffset).max().orElseThrow();
+    this.hasDeletedRecords =
+        spans.stream().anyMatch(span -> span.countBelow(logStartOffset) > span.countBelow(purged));
     long first = spans.stream().mapToLong(OffsetSpan::start).reduce(logStartOffset, Math::min);
-    long from = withDeleted ? first : logStartOffset;
+    long from = withDeleted ? Math.max(first, purged) : logStartOffset;
     long end = spans.stream().mapToLong(OffsetSpan::end).reduce(highWatermark, Math::max);
     this.known = new OffsetSpan(from, Math.max(from, end));
     logs.forEach(
@@ -82,7 +84,7 @@ final class PartitionChoice {
     return partition;
   }
 
-  /** Whether a node has records below the log start offset. */
+  /** Whether a node has records below the log start offset that were not purged. */
   boolean hasDeletedRecords() {
     return hasDeletedRecords;
   }

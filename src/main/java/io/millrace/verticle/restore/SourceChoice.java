@@ -38,6 +38,9 @@ final class SourceChoice {
     boolean isAuto = request.source() == RestoreSource.AUTO;
     if (request.source() == RestoreSource.STORE
         || (isAuto && !image.supports(Feature.SAFE_REMOVAL))) {
+      if (image.supports(Feature.SAFE_REMOVAL) && !image.tiers().owner().isUnclaimed()) {
+        trash.pin();
+      }
       return TopicRestoreReport.ofStore(store.run());
     }
     image.require(Feature.SAFE_REMOVAL, "restore from the trash");
@@ -56,6 +59,7 @@ final class SourceChoice {
     List<TrashPlan> plans = trash.survey();
     // A backup of a deleted topic that was not tiered would be that of an older one with its name.
     if (hasStore && (plans.isEmpty() || !isOnlyInTrash(plans.get(0)))) {
+      trash.pin(); // A compacted topic is downloaded.
       try {
         return ofStore(store.run(), !plans.isEmpty());
       } catch (StreamException e) {

@@ -127,6 +127,7 @@ final class TrashRestore {
     calls.execute(
         new ControllerCommand.CreateTopic(
             request.name(), layout.partitions(), 1, layout.settings(), true));
+    pin();
     for (int attempt = 1; ; attempt++) {
       TopicId id = idWith(random.nextLong() >>> 1); // Its text then never begins with a dash.
       Set<NodeId> copying = new LinkedHashSet<>();
@@ -211,13 +212,20 @@ final class TrashRestore {
     }
   }
 
+  /** Pins the trash of all running nodes, since any of them may get a replica of the new topic. */
+  void pin() {
+    running().forEach(node -> nodes.ask(node, RestoreSteps.PIN, subject(request.topic())));
+  }
+
+  private List<NodeId> running() {
+    return calls.image().brokers().stream()
+        .filter(each -> !each.fenced())
+        .map(BrokerImage::id)
+        .toList();
+  }
+
   private void tidy() {
-    List<NodeId> running =
-        calls.image().brokers().stream()
-            .filter(each -> !each.fenced())
-            .map(BrokerImage::id)
-            .toList();
-    nodes.tell(running, RestoreSteps.TIDY, subject(request.name()));
+    nodes.tell(running(), RestoreSteps.TIDY, subject(request.name()));
   }
 
   private TopicRestoreReport report(List<TrashPlan> plans, List<Copy> copies) {

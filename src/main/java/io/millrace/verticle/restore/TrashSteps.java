@@ -71,6 +71,7 @@ public final class TrashSteps {
   public Map<String, NodeReportVerticle.Source> reports() {
     return Map.of(
         RestoreSteps.SURVEY, about -> onWorker(about, this::survey),
+        RestoreSteps.PIN, about -> onWorker(about, (subject, now) -> pin()),
         RestoreSteps.COPY, about -> Future.succeededFuture(begin(RestoreSteps.order(about))),
         RestoreSteps.STATUS, id -> ask(id, CopyJob::status),
         RestoreSteps.PLACE, id -> ask(id, CopyJob::place),
@@ -94,6 +95,11 @@ public final class TrashSteps {
         .survey(subject.topic(), subject.sinceMs(), now)
         .map(RestoreSteps::ofTopics)
         .orElseGet(() -> JsonObject.of(RestoreSteps.PENDING, "it is still removing records"));
+  }
+
+  private JsonObject pin() throws IOException {
+    copies.pin();
+    return new JsonObject();
   }
 
   private JsonObject tidy(Subject subject, ClusterImage now) throws IOException {

@@ -14,6 +14,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.directory.PurgedOffsets;
 import io.millrace.log.directory.TrashLimits;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.PartitionId;
@@ -107,6 +108,38 @@ class TrashCopiesTest {
             new KeptLog(
                 0, EPOCH, 32, 35, false, List.of(new OffsetSpan(0, 10), new OffsetSpan(20, 35))));
     assertThat(copies().survey(NAME.topic(), 0, DELETED)).as("before its removal").isEmpty();
+  }
+
+  private KeptLog surveyed() throws IOException {
+    return copies().survey(NAME.topic(), 0, StorageNode.ALONE).orElseThrow().get(0).logs().get(0);
+  }
+
+  @Test
+  void shouldOfferNoHiddenRecordsWhileTheTrashIsOff() throws IOException {
+    // given
+    node.directory.trash().configure(new TrashLimits(0, 0, 0, 1), TimeSource.SYSTEM);
+
+    // when
+    trim(13);
+
+    // then
+    assertThat(surveyed().spans()).containsExactly(new OffsetSpan(13, 35));
+  }
+
+  @Test
+  void shouldRememberAPurgeAfterAPowerLossAndRefuseIfItCannotBeRead() throws IOException {
+    // given
+    trim(3);
+    new PurgedOffsets(node.directory).raiseToLogStarts(NAME::equals);
+
+    // when
+    node.losePower();
+    node.start(StorageNode.ALONE);
+
+    // then
+    assertThat(surveyed().purgedOffset()).isEqualTo(3);
+    node.disk.flipByte(StorageNode.ROOT.resolve("trash/purged"), ID.toString().length());
+    assertThatThrownBy(this::surveyed).hasMessageContaining("delete it, and repeat the purges");
   }
 
   @ParameterizedTest

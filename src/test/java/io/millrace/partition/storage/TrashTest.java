@@ -450,6 +450,49 @@ final class TrashTest {
     assertThat(node.valuesBelow(TRASH)).hasSize(70);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldKeepPinnedEntriesBeyondTheLimitsOfSpaceUntilTheyExpire(boolean isPinDamaged)
+      throws IOException {
+    // given
+    node.remove(DELETED);
+    trash().pin();
+    node.losePower();
+    if (isPinDamaged) {
+      node.disk.flipByte(TRASH.resolve("pinned"), 1);
+    }
+    node.start(DELETED);
+    restart(TIGHT, CREATED_AGAIN);
+    node.disk.setSpace(new Disk.Space(100_000, 1_000));
+
+    // when
+    append(node.log(NEWER), 45, EPOCH);
+    deleteBefore(NEWER, 10);
+    maintain();
+
+    // then
+    assertThat(exported()).isEqualTo(offsets(0, 35));
+    time.advanceMs(DAY_MS);
+    maintain();
+    assertThat(events).endsWith("topic-deleted 0-35 EXPIRED");
+  }
+
+  @Test
+  void shouldNotPinLaterEntriesWhenThePinnedOnesAreGone() throws IOException {
+    // given
+    deleteBefore(ID, 10);
+    trash().pin();
+    trash().purge(entry -> true);
+    restart(ROOMY, ALONE);
+    node.disk.setSpace(new Disk.Space(100_000, 1_000));
+
+    // when
+    deleteBefore(ID, 20);
+
+    // then
+    assertThat(trash().entries()).isEmpty();
+  }
+
   @Test
   void shouldFreeAFifthOfTheVolume() throws IOException {
     // given
@@ -464,10 +507,14 @@ final class TrashTest {
     assertThat(exported()).isEqualTo(offsets(20, 35));
   }
 
-  @Test
-  void shouldGiveItsSpaceToAWriteAndThenEmptyItself() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldGiveItsSpaceToAWriteAndThenEmptyItself(boolean isPinned) throws IOException {
     // given
     deleteBefore(ID, 30);
+    if (isPinned) {
+      trash().pin();
+    }
     node.disk.setCapacityBytes(
         node.files(ROOT).values().stream().mapToLong(ByteBuffer::remaining).sum() + 50);
 
@@ -478,7 +525,8 @@ final class TrashTest {
     // then
     assertThat(Batches.valuesFrom(node.log(ID), 30)).isEqualTo(values(30, 47));
     assertThat(events).contains("delete-records 0-10 DISK_FULL");
-    assertThat(node.files(TRASH)).isEmpty();
+    assertThat(node.files(TRASH)).hasSize(isPinned ? 1 : 0);
+    assertThat(trash().entries()).isEmpty();
   }
 
   @Test

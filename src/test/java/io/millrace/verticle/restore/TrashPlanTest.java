@@ -113,6 +113,20 @@ class TrashPlanTest {
   }
 
   @Test
+  void shouldTakeFromNoNodeWhatOneHasPurged() {
+    // when
+    TrashPlan plan =
+        plan(
+            EXISTING,
+            OptionalLong.empty(),
+            log(5, 50, span(0, 70)),
+            log(5, 50, span(40, 70)).purgedBelow(30));
+
+    // then
+    assertThat(plan.partitions().get(0).best()).contains(new Offer(ONE, 5, span(30, 70)));
+  }
+
+  @Test
   void shouldJoinNothingToALogThatAnyReplicaHasCompacted() {
     // given
     KeptLog compacted = new KeptLog(0, 3, 30, 70, true, List.of(span(0, 70)));

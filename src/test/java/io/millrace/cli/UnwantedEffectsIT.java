@@ -1,0 +1,138 @@
+package io.millrace.cli;
+
+import static io.millrace.cli.CommandBroker.numbers;
+import static io.millrace.cli.CommandBroker.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores and dry runs, which must neither delete records nor bring back erased ones. */
+class UnwantedEffectsIT {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  @TempDir private static Path data;
+  private static CommandBroker broker;
+
+  @BeforeAll
+  static void startBroker() {
+    broker = new CommandBroker(data, "log.trash.min.free.percent", "0");
+  }
+
+  @AfterAll
+  static void stopBroker() {
+    broker.close();
+  }
+
+  private static void run(String... commands) {
+    for (String command : commands) {
+      broker.done(command.split(" "));
+    }
+  }
+
+  private static void fill(String topic) {
+    run("topic create " + topic + " --partitions 1");
+    broker.pass(utf8(numbers(0, 10)), "produce", topic);
+  }
+
+  private static void assertNothingToRestore(String topic) {
+    broker
+        .talk("topic", "restore", topic, "--as", topic + "-again")
+        .assertFailed(ExitCode.FAILED, "the trash has no records");
+  }
+
+  @Test
+  void shouldNotPushOneDeletedTopicOutOfTheTrashByRestoringAnother(@TempDir Path own) {
+    // given
+    try (CommandBroker tight =
+        new CommandBroker(
+            own, "log.trash.extra.bytes", "4000", "log.trash.min.free.percent", "0")) {
+      for (String topic : List.of("first", "second")) {
+        tight.done("topic", "create", topic, "--partitions", "1");
+        tight.pass(utf8(numbers(0, 2_000)), "produce", topic);
+      }
+      tight.done("topic", "delete", "first");
+      tight.done("topic", "delete", "second");
+      assertThat(tight.done("trash", "list")).contains("first-0", "second-0");
+
+      // when: deleting the copy makes the trash count it at once, and a listing waits for that
+      tight.done("topic", "restore", "second", "--as", "copy");
+      tight.done("topic", "delete", "copy");
+      tight.done("trash", "list");
+      tight.done("topic", "restore", "first");
+
+      // then
+      assertThat(tight.values("first")).isEqualTo(numbers(0, 2_000));
+    }
+  }
+
+  @Test
+  void shouldRestoreOnlyWhatWasDeletedAfterAPurge() {
+    // given
+    fill("purged");
+    run("topic delete-records purged --before 4", "trash purge purged");
+    assertNothingToRestore("purged");
+
+    // when
+    run(
+        "topic delete-records purged --before 7",
+        "topic restore purged --as saved",
+        "topic delete purged",
+        "topic restore purged --before 2001-01-01");
+
+    // then
+    assertThat(broker.values("saved")).isEqualTo(numbers(4, 10));
+    assertThat(broker.values("purged")).isEqualTo(numbers(4, 10));
+    assertNothingToRestore("saved");
+  }
+
+  @Test
+  void shouldRestoreNoHiddenRecordsOfATopicWithoutATrash() {
+    // given
+    fill("private");
+    run("topic alter private --config file.delete.delay.ms=0");
+
+    // when
+    run("topic delete-records private --before 4");
+
+    // then
+    assertNothingToRestore("private");
+  }
+
+  private static int send(String method, String path, String body) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + broker.http() + "/v1/" + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+  }
+
+  @Test
+  void shouldRefuseADryRunThatTheRouteWouldOverlook() throws Exception {
+    // given
+    fill("web");
+
+    // when
+    List<Integer> statuses =
+        List.of(
+            send("DELETE", "topics/web/records?validateOnly=true", ""),
+            send("DELETE", "topics/web/records", "{\"validateOnly\": true}"),
+            send("PATCH", "topics/web?dryRun=All", "{\"settings\":{\"retention.ms\":\"7\"}}"),
+            send("DELETE", "topics/web?dry-run", ""),
+            send("DELETE", "trash?all=true&dry_run=1", ""));
+
+    // then
+    assertThat(statuses).containsOnly(400);
+    assertThat(broker.values("web")).isEqualTo(numbers(0, 10));
+    assertThat(send("DELETE", "topics/web?dryRun=false", "{\"dryRun\":false}")).isEqualTo(200);
+  }
+}
