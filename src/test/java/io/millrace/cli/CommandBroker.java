@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
@@ -63,10 +62,7 @@ final class CommandBroker implements AutoCloseable {
 
   /** Does the same for a command that may say on standard error what it deletes. */
   String deleting(String... words) {
-    CommandResult result = talk(words);
-    assertThat(result.err().lines()).allMatch(line -> line.startsWith("deletes from "));
-    assertThat(result.exitCode()).isZero();
-    return result.out();
+    return talk(words).deleted();
   }
 
   /** The values of a topic's records, a line each. */

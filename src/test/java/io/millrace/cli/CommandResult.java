@@ -28,4 +28,11 @@ public record CommandResult(int exitCode, byte[] bytes, String err) {
     assertThat(exitCode).isZero();
     return bytes;
   }
+
+  /** Standard output of a command that must have succeeded, and may have said what it deletes. */
+  public String deleted() {
+    assertThat(err.lines()).allMatch(line -> line.startsWith("deletes from "));
+    assertThat(exitCode).isZero();
+    return out();
+  }
 }

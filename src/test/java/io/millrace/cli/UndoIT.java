@@ -140,7 +140,7 @@ class UndoIT {
     // given
     broker.done("topic", "create", topic, "--partitions", "3", "--config", "segment.bytes=1024");
     Map<Long, String> committed = writeTransactions(topic);
-    broker.done(("topic " + mistake).split(" "));
+    broker.deleting(("topic " + mistake).split(" "));
     Await.until(
         () -> {
           Await.require(

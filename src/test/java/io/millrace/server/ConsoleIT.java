@@ -109,6 +109,7 @@ class ConsoleIT {
   }
 
   @Test
+  @Order(4)
   void shouldRestoreADeletedTopicAndThenItsDeletedRecords() throws Exception {
     // given
     broker.post("/v1/topics/baggage", "{\"partitions\":1}");

@@ -322,7 +322,7 @@ class FilteredClientsIT {
             "",
             "topic  alter  %s  --config  cleanup.policy=compact  --config  delete.retention.ms=0  --config  segment.ms=1  --config  min.cleanable.dirty.ratio=0"
                 .formatted(topic))
-        .succeeded();
+        .deleted();
     Await.until(
         () -> {
           write(topic, "B1", "begins another segment");

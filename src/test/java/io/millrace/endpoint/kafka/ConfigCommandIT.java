@@ -72,7 +72,7 @@ class ConfigCommandIT {
     // given
     assertThat(shown("get log.retention.ms")).contains(RETENTION + " 7200000 start 7 cluster");
     assertThat(shown("set log.retention.ms=5 --dry-run"))
-        .isEqualTo("would be set for the cluster\n");
+        .isEqualTo("would delete no records now\nwould be set for the cluster\n");
     assertThat(shown("set max.connections=500 --node 7")).contains("set for node 7");
 
     // when
@@ -132,7 +132,8 @@ class ConfigCommandIT {
     assertThat(asAnn("GET").body()).contains("\"name\":\"max.connections\"", "\"scope\":\"node\"");
     assertThat(asAnn("PATCH").statusCode()).isEqualTo(403);
     assertThat(as(admin, "acl add ann ALTER_CONFIGS cluster:").exitCode()).isZero();
-    assertThat(asAnn("PATCH").body()).isEqualTo("{\"changed\":1}");
+    assertThat(asAnn("PATCH").body())
+        .isEqualTo("{\"changed\":1,\"deletesBytes\":\"0\",\"deletes\":[]}");
   }
 
   private static HttpResponse<String> asAnn(String method) throws Exception {
