@@ -79,7 +79,7 @@ final class DeletionOptions {
     tell(untold);
   }
 
-  private boolean asks() {
+  boolean asks() {
     return !yes && Terminal.canAsk();
   }
 

@@ -73,7 +73,8 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
   private Map<TopicPartition, Long> ends(Admin admin, List<TopicPartition> chosen)
       throws InterruptedException {
     if (before == null) {
-      return Map.of();
+      // Records that arrive while the user thinks were not in the question.
+return deletion.asks() ? AdminSession.offsets(admin, chosen, Admin.LATEST) : Map.of();
     }
     Map<TopicPartition, Long> ends = before.in(admin, chosen);
     // All records of a partition that has fewer are before the offset.
