@@ -74,7 +74,7 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
       throws InterruptedException {
     if (before == null) {
       // Records that arrive while the user thinks were not in the question.
-return deletion.asks() ? AdminSession.offsets(admin, chosen, Admin.LATEST) : Map.of();
+      return deletion.asks() ? AdminSession.offsets(admin, chosen, Admin.LATEST) : Map.of();
     }
     Map<TopicPartition, Long> ends = before.in(admin, chosen);
     // All records of a partition that has fewer are before the offset.
