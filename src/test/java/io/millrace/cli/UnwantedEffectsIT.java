@@ -117,6 +117,20 @@ class UnwantedEffectsIT {
   }
 
   @Test
+  void shouldNotDeleteAllRecordsWhenAskedForSome() throws Exception {
+    // given
+    fill("some");
+
+    // when
+    int inBody = send("DELETE", "topics/some/records", "{\"before\":5}");
+    int inQuery = send("DELETE", "topics/some/records?beforeOffset=5", "");
+
+    // then
+    assertThat(List.of(inBody, inQuery)).containsOnly(400);
+    assertThat(broker.values("some")).isEqualTo(numbers(0, 10));
+  }
+
+  @Test
   void shouldRefuseADryRunThatTheRouteWouldOverlook() throws Exception {
     // given
     fill("web");
@@ -127,6 +141,9 @@ class UnwantedEffectsIT {
             send("DELETE", "topics/web/records?validateOnly=true", ""),
             send("DELETE", "topics/web/records", "{\"validateOnly\": true}"),
             send("PATCH", "topics/web?dryRun=All", "{\"settings\":{\"retention.ms\":\"7\"}}"),
+            send("DELETE", "topics/web/records", "{\"dryRun\":[\"All\"]}"),
+            send("POST", "cluster/rebalance", "{\"dryRun\":true}"),
+            send("POST", "cluster/brokers/0/drain", "{\"dryRun\":true}"),
             send("DELETE", "topics/web?dry-run", ""),
             send("DELETE", "trash?all=true&dry_run=1", ""));
 

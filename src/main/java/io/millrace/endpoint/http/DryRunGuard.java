@@ -11,13 +11,15 @@ import java.util.regex.Pattern;
 
 /**
  * The refusal of changes that ask for a dry run where no route looks for that: in the query, or in
- * the body of a DELETE. They would otherwise be carried out.
+ * the body of a request that takes none. They would otherwise be carried out.
  */
 final class DryRunGuard {
-  private static final BodyLimit LIMIT = new BodyLimit(256 * 1024, "of a DELETE");
+  private static final BodyLimit LIMIT = new BodyLimit(256 * 1024, "of a request that takes no body");
   private static final String NAMES = "(?i)(dry[-_]?run|validate[-_]?only)";
   private static final Pattern IN_QUERY = Pattern.compile("(^|&)" + NAMES + "(?!=false)(=|&|$)");
-  private static final Pattern IN_BODY = Pattern.compile(NAMES + "\"?\\s*+[:=]\\s*+\"?true");
+  private static final Pattern IN_BODY = Pattern.compile(NAMES + "\"?\\s*+[:=][\\s\"\\[]*+(?!false|null|0|\\])");
+  private static final Pattern POST_WITHOUT_BODY =
+      Pattern.compile("/v1/cluster/(rebalance|brokers/[^/]+/(drain|forget))/?");
   private static final Set<HttpMethod> CHANGING =
       Set.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE);
 
@@ -30,7 +32,7 @@ final class DryRunGuard {
         .route()
         .handler(
             context -> {
-              if (context.request().method().equals(HttpMethod.DELETE)) {
+              if (takesNoBody(context)) {
                 reader.handle(context);
               } else {
                 context.next();
@@ -39,12 +41,18 @@ final class DryRunGuard {
     router.route().handler(DryRunGuard::check);
   }
 
+  private static boolean takesNoBody(RoutingContext context) {
+    HttpMethod method = context.request().method();
+    return method.equals(HttpMethod.DELETE)
+        || (method.equals(HttpMethod.POST) && POST_WITHOUT_BODY.matcher(context.normalizedPath()).matches());
+  }
+
   private static void check(RoutingContext context) {
     if (CHANGING.contains(context.request().method()) && asksForDryRun(context)) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
-          "a dry run cannot be asked for in the query or in a DELETE, so nothing was changed; see"
-              + " GET /v1/topics/{topic}/deletion-preview, or \"validateOnly\" in the body of a PATCH");
+          "a dry run cannot be asked for in the query or in this body, so nothing was changed; see"
+              + " GET /v1/topics/{topic}/deletion-preview, a GET of a drain or forget, or \"validateOnly\" in the body of a PATCH");
     }
     context.next();
   }
