@@ -40,6 +40,11 @@ final class EarlierTopicRestore {
   private static final Map<String, String> UNLIMITED =
       Map.of(TopicSettings.RETENTION_MS.name(), "-1", TopicSettings.RETENTION_BYTES.name(), "-1");
 
+  /** The source of the catalogs' contents. */
+  interface CatalogReader {
+    Catalog read(Catalog.Id id) throws IOException;
+  }
+
   private final Restore restore;
   private final BlockingCalls calls;
   private final ObjectStore store;
@@ -58,7 +63,7 @@ final class EarlierTopicRestore {
   RestoreReport run(TopicName source, TopicName name, long beforeMs) throws IOException {
     ClusterImage image = calls.image();
     List<Catalog.Id> ids = image.tiers().owner().isUnclaimed() ? List.of() : Catalogs.list(store);
-    Catalog chosen = choose(ids, source, beforeMs);
+    Catalog chosen = choose(ids, id -> Catalogs.read(store, id), source, beforeMs);
     TopicImage old = chosen.image().topic(source).orElseThrow();
     String prefix = folderPrefix(calls.image(), name, chosen.id().name() + old.id() + name);
     TierImage tiers = chosen.image().tiers();
@@ -89,18 +94,25 @@ final class EarlierTopicRestore {
     return restore.report(catalog, 0);
   }
 
-  private Catalog choose(List<Catalog.Id> newestFirst, TopicName source, long beforeMs)
+  /** The last backup with records of the last topic that had the name before this time. */
+  static Catalog choose(List<Catalog.Id> newestFirst, CatalogReader catalogs, TopicName source, long beforeMs)
       throws IOException {
+    TopicImage meant = null;
     for (Catalog.Id id : newestFirst) {
       if (id.timeMs() < beforeMs) {
-        Catalog catalog = Catalogs.read(store, id);
-        if (catalog
-            .image()
-            .topic(source)
-            .filter(topic -> Restore.hasRecords(catalog, topic))
-            .isPresent()) {
+        Catalog catalog = catalogs.read(id);
+        TopicImage topic = catalog.image().topic(source).orElse(null);
+        if (topic == null) {
+          continue;
+        } else if (meant != null && !meant.id().equals(topic.id())) {
+          throw new StreamException(
+              ErrorCode.NOT_FOUND,
+              "no backup from before %s has records of the topic that was then named '%s'; --before %s chooses an earlier topic of that name"
+                  .formatted(Instant.ofEpochMilli(beforeMs), source, Instant.ofEpochMilli(id.timeMs() + 1)));
+        } else if (Restore.hasRecords(catalog, topic)) {
           return catalog;
         }
+        meant = topic;
       }
     }
     throw new StreamException(
