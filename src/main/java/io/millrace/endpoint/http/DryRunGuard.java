@@ -14,10 +14,12 @@ import java.util.regex.Pattern;
  * the body of a request that takes none. They would otherwise be carried out.
  */
 final class DryRunGuard {
-  private static final BodyLimit LIMIT = new BodyLimit(256 * 1024, "of a request that takes no body");
+  private static final BodyLimit LIMIT =
+      new BodyLimit(256 * 1024, "of a request that takes no body");
   private static final String NAMES = "(?i)(dry[-_]?run|validate[-_]?only)";
   private static final Pattern IN_QUERY = Pattern.compile("(^|&)" + NAMES + "(?!=false)(=|&|$)");
-  private static final Pattern IN_BODY = Pattern.compile(NAMES + "\"?\\s*+[:=][\\s\"\\[]*+(?!false|null|0|\\])");
+  private static final Pattern IN_BODY =
+      Pattern.compile(NAMES + "\"?\\s*+[:=][\\s\"\\[]*+(?!false|null|0|\\])");
   private static final Pattern POST_WITHOUT_BODY =
       Pattern.compile("/v1/cluster/(rebalance|brokers/[^/]+/(drain|forget))/?");
   private static final Set<HttpMethod> CHANGING =
@@ -44,7 +46,8 @@ final class DryRunGuard {
   private static boolean takesNoBody(RoutingContext context) {
     HttpMethod method = context.request().method();
     return method.equals(HttpMethod.DELETE)
-        || (method.equals(HttpMethod.POST) && POST_WITHOUT_BODY.matcher(context.normalizedPath()).matches());
+        || (method.equals(HttpMethod.POST)
+            && POST_WITHOUT_BODY.matcher(context.normalizedPath()).matches());
   }
 
   private static void check(RoutingContext context) {

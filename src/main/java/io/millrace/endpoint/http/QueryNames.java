@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /**
  * The names of the query parameters that a route obeys. A parameter that is one of them misspelt,
  * or that asks for a condition, filter or position which the route lacks, is refused. Others pass,
- * such as those that defeat caches. No DELETE obeys its body, so the names in that are held to the same rule.
+ * such as those that defeat caches. No DELETE obeys its body, so the names in that are held to the
+ * same rule.
  */
 final class QueryNames {
   private static final List<String> NEVER_IGNORED =
@@ -80,7 +81,8 @@ final class QueryNames {
       if (matters(member.group(1), true)) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST,
-            "'%s' has no effect in the body of a DELETE, so nothing was deleted".formatted(member.group(1)));
+            "'%s' has no effect in the body of a DELETE, so nothing was deleted"
+                .formatted(member.group(1)));
       }
     }
   }

@@ -385,7 +385,7 @@ public final class Trash implements SpareSpace {
     if (lackingBytes > freed) {
       evict(lackingBytes - freed, Eviction.LOW_SPACE);
     }
-    int surplus = folders.size() - limits.maxEntries();
+    int surplus = folders.tailMap(pinned.lastNumber(), false).size() - limits.maxEntries();
     if (surplus > 0) {
       inOrderOfEviction().stream().limit(surplus).forEach(each -> evict(each, ALL, Eviction.COUNT));
     }

@@ -95,7 +95,8 @@ final class EarlierTopicRestore {
   }
 
   /** The last backup with records of the last topic that had the name before this time. */
-  static Catalog choose(List<Catalog.Id> newestFirst, CatalogReader catalogs, TopicName source, long beforeMs)
+  static Catalog choose(
+      List<Catalog.Id> newestFirst, CatalogReader catalogs, TopicName source, long beforeMs)
       throws IOException {
     TopicImage meant = null;
     for (Catalog.Id id : newestFirst) {
@@ -108,7 +109,10 @@ final class EarlierTopicRestore {
           throw new StreamException(
               ErrorCode.NOT_FOUND,
               "no backup from before %s has records of the topic that was then named '%s'; --before %s chooses an earlier topic of that name"
-                  .formatted(Instant.ofEpochMilli(beforeMs), source, Instant.ofEpochMilli(id.timeMs() + 1)));
+                  .formatted(
+                      Instant.ofEpochMilli(beforeMs),
+                      source,
+                      Instant.ofEpochMilli(id.timeMs() + 1)));
         } else if (Restore.hasRecords(catalog, topic)) {
           return catalog;
         }

@@ -478,6 +478,21 @@ final class TrashTest {
   }
 
   @Test
+  void shouldKeepADeletedTopicWhenPinnedEntriesHaveReachedTheLimitOfNumber() throws IOException {
+    // given
+    restart(new TrashLimits(DAY_MS, 1 << 20, 20, 1), ALONE);
+    deleteBefore(ID, 10);
+    trash().pin();
+
+    // when
+    node.remove(DELETED);
+    maintain();
+
+    // then
+    assertThat(node.valuesBelow(TRASH)).hasSize(35);
+  }
+
+  @Test
   void shouldNotPinLaterEntriesWhenThePinnedOnesAreGone() throws IOException {
     // given
     deleteBefore(ID, 10);

@@ -30,11 +30,17 @@ class EarlierTopicRestoreTest {
     ClusterImage image = ClusterImage.empty().withTopic(topic);
     TierPointer pointer = new TierPointer("f", 1, "f/m", 0, records, 0, records);
     Catalog.Id id = new Catalog.Id(1, timeMs, timeMs);
-    catalogs.put(id, new Catalog(id, image, List.of(), List.of()).withTiers(image.tiers().with(topic.partitionId(0), pointer)));
+    catalogs.put(
+        id,
+        new Catalog(id, image, List.of(), List.of())
+            .withTiers(image.tiers().with(topic.partitionId(0), pointer)));
   }
 
   private long chosen(long beforeMs) throws IOException {
-    return EarlierTopicRestore.choose(List.copyOf(catalogs.keySet()), catalogs::get, new TopicName("t"), beforeMs).id().timeMs();
+    return EarlierTopicRestore.choose(
+            List.copyOf(catalogs.keySet()), catalogs::get, new TopicName("t"), beforeMs)
+        .id()
+        .timeMs();
   }
 
   @Test
@@ -46,7 +52,8 @@ class EarlierTopicRestoreTest {
 
     // when // then
     assertThatThrownBy(() -> chosen(31))
-        .isInstanceOfSatisfying(StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND))
+        .isInstanceOfSatisfying(
+            StreamException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND))
         .hasMessageContaining("--before 1970-01-01T00:00:00.021Z");
     assertThat(chosen(21)).isEqualTo(10);
   }
