@@ -12,6 +12,7 @@ import io.millrace.replication.LeaderReplica;
 import io.millrace.replication.ReplicaFetch;
 import io.millrace.replication.ReplicaReply;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +31,7 @@ final class LeaderRole {
   private final PartitionLog log;
   private final LeaderReplica replica;
   private final ReturningReplicas returning;
+  private final FollowerStarts starts = new FollowerStarts();
   private PartitionImage image;
   private @Nullable IsrProposal lastProposal;
 
@@ -44,6 +46,7 @@ final class LeaderRole {
     this.log = log;
     this.image = image;
     this.returning = new ReturningReplicas(image);
+    starts.require(log.startOffset()); // An earlier leader may have deleted up to here.
     this.replica =
         new LeaderReplica(
             environment.self(),
@@ -54,6 +57,10 @@ final class LeaderRole {
             log.endOffset(),
             log.durableEndOffset(),
             environment.time().monotonicNanos());
+  }
+
+  FollowerStarts starts() {
+    return starts;
   }
 
   LeaderReplica replica() {
@@ -176,9 +183,9 @@ final class LeaderRole {
   Optional<IsrProposal> propose(long lagNanos) {
     long now = environment.time().monotonicNanos();
     returning.expire(now, lagNanos);
-    return replica
-        .propose(image.replicas(), environment.brokers(), now, lagNanos)
-        .map(this::remember);
+    List<NodeId> candidates =
+        image.replicas().stream().filter(node -> !starts.isBehind(node)).toList();
+    return replica.propose(candidates, environment.brokers(), now, lagNanos).map(this::remember);
   }
 
   boolean isSettled() {

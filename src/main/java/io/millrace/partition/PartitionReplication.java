@@ -54,14 +54,16 @@ public final class PartitionReplication {
         && image.inSyncReplicas().containsAll(image.replicas());
   }
 
-  /** The in-sync replicas beside this one; empty unless it leads. */
+  /** The followers that are in sync, or proposed for that; empty unless this replica leads. */
   public Optional<List<NodeId>> inSyncFollowers() {
     PartitionImage image = partition.image();
-    if (image == null || partition.leading() == null) {
+    LeaderRole leading = partition.leading();
+    if (image == null || leading == null) {
       return Optional.empty();
     }
     return Optional.of(
-        image.inSyncReplicas().stream()
+        image.replicas().stream()
+            .filter(leading.replica()::mayBeInSync)
             .filter(node -> !image.leader().equals(Optional.of(node)))
             .toList());
   }
@@ -209,6 +211,24 @@ public final class PartitionReplication {
     truncating = false;
     partition.onFailed(cause);
     partition.followLatest();
+  }
+
+  /** Called once for each fetch of a follower, however often it is then answered anew. */
+  public void onFetchArrived(NodeId follower, long brokerEpoch) {
+    LeaderRole leading = partition.leading();
+    if (leading != null) {
+      leading.starts().onFetch(follower, brokerEpoch);
+    }
+  }
+
+  /** Notes that a reply tells a follower of deleted records; true if so, and it must go now. */
+  public boolean tellStart(NodeId follower, ReplicaReply answer) {
+    LeaderRole leading = partition.leading();
+    return leading != null
+        && answer.leaderEpoch() == partition.leaderEpoch()
+        && answer.error() == ErrorCode.NONE
+        && answer.diverging().isEmpty()
+        && leading.starts().tell(follower, answer.logStartOffset());
   }
 
   /**

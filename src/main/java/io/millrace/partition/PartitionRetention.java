@@ -40,6 +40,10 @@ record PartitionRetention(Partition partition) {
     PartitionLog log = partition.log();
     long start = Math.max(target, Math.min(stable, partition.tier().startOffset()));
     LogTask<?> task = log.deleteRecordsBefore(start, Trim.DELETE_RECORDS);
+    LeaderRole leading = partition.leading();
+    if (leading != null) {
+      leading.starts().require(log.startOffset());
+    }
     partition.changed();
     partition.consumerFetches().fireAll();
     return new RecordDeletion.Raised(start, task);

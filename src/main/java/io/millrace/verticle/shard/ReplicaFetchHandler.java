@@ -169,6 +169,9 @@ final class ReplicaFetchHandler {
               entry.durableOffset(),
               entry.lastFetchedEpoch(),
               entry.highWatermark());
+      if (mayWait) { // Only the first pass may.
+        hosted.partition().replication().onFetchArrived(request.replica(), request.brokerEpoch());
+      }
       int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, request.maxBytes() - sizeBytes);
       ReplicaRead read =
           hosted
@@ -239,6 +242,7 @@ final class ReplicaFetchHandler {
         }
         hasNews = true;
       }
+      hasNews |= hosted.partition().replication().tellStart(request.replica(), answer);
       readNewHighWatermark |= answer.highWatermark() > entry.highWatermark();
       add(result(entry, answer, slice));
     }

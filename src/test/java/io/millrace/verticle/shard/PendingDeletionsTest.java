@@ -54,4 +54,46 @@ class PendingDeletionsTest {
         .map(RecordsDeleted::error)
         .containsExactly(ErrorCode.REQUEST_TIMED_OUT);
   }
+
+  @Test
+  void shouldLetNoFollowerJoinThatHasNotHeardOfADeletion() {
+    try (ShardPair joining = withCaughtUpFollower()) {
+      // when
+      joining.deleteRecords(0, 7, TIMEOUT_MS);
+      for (int ticks = 0; ticks < 200 && joining.proposals.isEmpty(); ticks++) {
+        joining.deliverAll();
+        joining.tick();
+      }
+
+      // then
+      assertThat(joining.proposals).isNotEmpty();
+      assertThat(joining.followerStartOffset(0)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void shouldWaitForAFollowerThatIsProposed() {
+    try (ShardPair joining = withCaughtUpFollower()) {
+      // given
+      joining.pass(2_000);
+      assertThat(joining.proposals).isNotEmpty();
+
+      // when
+      joining.deleteRecords(0, 7, TIMEOUT_MS);
+
+      // then
+      assertThat(joining.deleted).isEmpty();
+      joining.pass(TIMEOUT_MS);
+      assertThat(joining.deleted).containsExactly(new RecordsDeleted(0, ErrorCode.NONE, "", 7));
+    }
+  }
+
+  private static ShardPair withCaughtUpFollower() {
+    ShardPair pair = new ShardPair(1, Map.of("topic.defaults.min.insync.replicas", "1"), false);
+    pair.produce(0, 10);
+    pair.deliverAll();
+    assertThat(pair.followerEndOffset(0)).isEqualTo(10);
+    assertThat(pair.proposals).isEmpty();
+    return pair;
+  }
 }

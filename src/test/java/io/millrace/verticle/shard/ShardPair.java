@@ -76,10 +76,14 @@ final class ShardPair implements AutoCloseable {
 
   /** The follower has sent its first fetches when this returns; none has arrived. */
   ShardPair(int partitions, Map<String, String> brokerSettings) {
+    this(partitions, brokerSettings, true);
+  }
+
+  ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) {
     SettingValues settings = BrokerSettings.of(brokerSettings);
     leader = shard(LEADER, new InMemoryLogs(), settings);
     follower = shard(FOLLOWER, followerLogs, settings);
-    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image(partitions));
+    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image(partitions, isFollowerInSync));
     for (Shard shard : List.of(leader, follower)) {
       shard.run(() -> shard.onImage(update));
       while (tasks.waiting() > 0) {
@@ -123,11 +127,19 @@ final class ShardPair implements AutoCloseable {
         messages::add);
   }
 
-  private static ClusterImage image(int count) {
+  private static ClusterImage image(int count, boolean isFollowerInSync) {
     List<NodeId> both = List.of(LEADER, FOLLOWER);
     List<PartitionImage> partitions =
         IntStream.range(0, count)
-            .mapToObj(number -> new PartitionImage(number, Optional.of(LEADER), 1, 1, both, both))
+            .mapToObj(
+                number ->
+                    new PartitionImage(
+                        number,
+                        Optional.of(LEADER),
+                        1,
+                        1,
+                        both,
+                        isFollowerInSync ? both : List.of(LEADER)))
             .toList();
     return TestImage.of(
         1,
