@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
