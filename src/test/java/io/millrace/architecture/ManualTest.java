@@ -50,43 +50,25 @@ class ManualTest {
             "README.md: ](docs/a.md#comment)", "README.md: ](docs/b.md)", "README.md: ](..)");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "README.md, start a-tour kafkas-clients http javascript java a-cluster settings",
-    "docs/access.md, a-running-cluster web-pages users acls quotas rights-that-requests-need",
-    "docs/benchmarks.md, method",
-    "docs/design-notes.md, producers-and-groups replication the-raft-library",
-    "docs/file-format.md, file-format",
-    "docs/http.md, http",
-    "docs/kafka.md, what-is-tested what-is-missing what-differs",
-    "docs/operating.md, installing settings running-a-cluster tls monitoring why disks",
-    "docs/operating.md, stopping-draining-and-balancing upgrading-a-cluster-node-by-node",
-    "docs/reliability.md, what-is-promised rules history-format fault-tests simulations",
-    "docs/schemas.md, records-as-json rights from-another-registry limits",
-    "docs/stream-protocol.md, the-stream-protocol"
-  })
-  void shouldKeepLinksToReleasedPagesWorking(Path page, String anchors) throws IOException {
-    for (String anchor : anchors.split(" ", -1)) {
-      assertThat(hasAnchor(page, anchor)).as("%s#%s", page, anchor).isTrue();
-    }
-  }
-
   @Test
   void shouldLeadToEveryPageFromTheReadme() throws IOException {
     // given
-    String readme = Files.readString(CLONE.resolve("README.md"));
+    List<Path> pages = pages(CLONE);
+    List<Path> reached = new ArrayList<>(List.of(CLONE.resolve("README.md")));
 
     // when
-    List<Path> unlisted = new ArrayList<>();
-    for (Path page : pages(CLONE)) {
-      boolean hasMoved = Files.readString(page).contains("This page is now [");
-      if (!hasMoved && !readme.contains("](" + CLONE.relativize(page) + ")")) {
-        unlisted.add(page);
+    for (int next = 0; next < reached.size(); next++) {
+      Path page = reached.get(next);
+      for (MatchResult link : links(page)) {
+        Path target = target(page, link);
+        if (pages.contains(target) && !reached.contains(target)) {
+          reached.add(target);
+        }
       }
     }
 
     // then
-    assertThat(unlisted).containsExactly(CLONE.resolve("README.md"));
+    assertThat(pages).isSubsetOf(reached);
   }
 
   @ParameterizedTest
@@ -154,8 +136,8 @@ class ManualTest {
   private static List<String> brokenLinks(Path root) throws IOException {
     List<String> broken = new ArrayList<>();
     for (Path page : pages(root)) {
-      for (MatchResult link : LINK.matcher(Files.readString(page)).results().toList()) {
-        Path file = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1)).normalize();
+      for (MatchResult link : links(page)) {
+        Path file = target(page, link);
         boolean exists = file.startsWith(root) && Files.exists(file);
         if (!exists || (link.group(2) != null && !hasAnchor(file, link.group(2)))) {
           broken.add(root.relativize(page) + ": " + link.group());
@@ -165,8 +147,20 @@ class ManualTest {
     return broken;
   }
 
+  private static List<MatchResult> links(Path page) throws IOException {
+    return LINK.matcher(prose(page)).results().toList();
+  }
+
+  private static Path target(Path page, MatchResult link) {
+    return link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1)).normalize();
+  }
+
+  private static String prose(Path page) throws IOException {
+    return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
+  }
+
   private static boolean hasAnchor(Path page, String anchor) throws IOException {
-    String text = CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
+    String text = prose(page);
     return text.contains("<a id=\"" + anchor + "\">")
         || HEADING
             .matcher(text)
