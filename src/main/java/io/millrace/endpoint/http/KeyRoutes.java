@@ -10,6 +10,7 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.KeyLookup;
+import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
@@ -71,20 +72,27 @@ final class KeyRoutes implements HttpRoutes {
     int partition = ReadQuery.number(request, "partition", -1, Integer.MAX_VALUE);
     int timeoutMs = ReadQuery.number(request, "timeoutMs", 0, RecordWrites.MAX_TIMEOUT_MS);
     boolean decodes = ContentDecoder.isAsked("decode", request.getParam("decode"));
-    new KeyLookup(sessions, access, topic, request.getParam("select"), timeoutMs)
-        .find(
-            key(request.path(), request.getParam("encoding", "none")),
-            partition < 0 ? null : partition)
-        .map(
-            found ->
-                found.orElseThrow(
-                    () ->
-                        new StreamException(
-                            ErrorCode.NOT_FOUND,
-                            "the key is not in '" + topic.name() + "', or is deleted")))
+    KeyLookup lookup =
+        new KeyLookup(sessions, access, topic, request.getParam("select"), timeoutMs);
+    RecordEncoder encoder = new RecordEncoder(sessions, access, topic);
+    ByteBuffer key = key(request.path(), request.getParam("encoding", "none"));
+    Integer named = partition < 0 ? null : partition;
+    (decodes ? encoder.find(lookup, key, named) : lookup.find(key, named))
+        .map(found -> found.orElseThrow(() -> absent(topic, !decodes && encoder.encodesKeys())))
         .compose(found -> json(found, topic, decodes ? access : null))
         .onSuccess(json -> JsonReply.send(context, 200, json))
         .onFailure(context::fail);
+  }
+
+  private static StreamException absent(TopicImage topic, boolean mayBeEncoded) {
+    return new StreamException(
+        ErrorCode.NOT_FOUND,
+        "the key is not in '%s', or is deleted%s"
+            .formatted(
+                topic.name(),
+                mayBeEncoded
+                    ? "; the topic's keys have a schema, by which decode=schema looks them up"
+                    : ""));
   }
 
   /**

@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +170,14 @@ public final class RecordSchemas {
     return !latest.get().idsOf(topic.value() + "-key").isEmpty();
   }
 
+  /** The ids of the schemas of a topic's keys that are not deleted, the latest first. */
+  List<Integer> keySchemaIds(TopicName topic) {
+    return latest.get().liveVersions(topic.value() + "-key").stream()
+        .sorted(Comparator.comparingInt(SchemaVersion::version).reversed())
+        .map(SchemaVersion::id)
+        .toList();
+  }
+
   /** The schemas that all readers of a topic may see. */
   View viewOf(TopicName topic) {
     return new View(topic.value()::equals, this::parsed);
@@ -308,8 +317,16 @@ public final class RecordSchemas {
    *     not allow the value
    */
   public ByteBuffer encode(View view, String topic, int schemaId, ByteBuffer json) {
+    return encodeBy(view, topic + "-value", schemaId, json);
+  }
+
+  /** As {@link #encode}, for a key. */
+  ByteBuffer encodeKey(View view, String topic, int schemaId, ByteBuffer json) {
+    return encodeBy(view, topic + "-key", schemaId, json);
+  }
+
+  private ByteBuffer encodeBy(View view, String subject, int schemaId, ByteBuffer json) {
     SchemaImage image = latest.get();
-    String subject = topic + "-value";
     List<SchemaVersion> versions = image.liveVersions(subject);
     if (schemaId == 0 && versions.isEmpty()) {
       throw new StreamException(

@@ -1,0 +1,220 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.record.RecordHeader;
+import io.millrace.schema.format.SchemaPrefix;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.Json;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoder of one request's keys and values, which are JSON, by the schemas of their topic.
+ *
+ * <p>A stored key begins with the id of its schema, so one key has a form for each version of the
+ * subject {@code TOPIC-key}, and one without a schema. Lookups try the forms in turn. In a topic
+ * with a key index, a write takes the form that is stored, so that it replaces that record.
+ *
+ * <p>Threading: its loop's event loop. Buffers must not change until the futures complete.
+ */
+public final class RecordEncoder {
+  private final SessionLoop loop;
+  private final RecordSchemas schemas;
+  private final ClientAccess access;
+  private final TopicImage topic;
+  private final String name;
+
+  /**
+   * @param access of a client whose right to the topic has been checked
+   */
+  public RecordEncoder(SessionLoop loop, ClientAccess access, TopicImage topic) {
+    this.loop = loop;
+    this.schemas = loop.schemas();
+    this.access = access;
+    this.topic = topic;
+    this.name = topic.name().value();
+  }
+
+  /**
+   * A record with its value encoded.
+   *
+   * @param keyForms the preferred one first; none if the record has no key
+   */
+  private record Encoded(PlainRecord given, List<ByteBuffer> keyForms, @Nullable ByteBuffer value) {
+    long growthBytes() {
+      return keyForms.stream().mapToLong(form -> size(form) - size(given.getKey())).sum()
+          + size(value)
+          - size(given.getValue());
+    }
+
+    private static long size(@Nullable ByteBuffer bytes) {
+      return bytes == null ? 0 : bytes.remaining();
+    }
+
+    PlainRecord withKeyAmong(Set<ByteBuffer> stored) {
+      ByteBuffer key =
+          keyForms.isEmpty()
+              ? null
+              : keyForms.stream().filter(stored::contains).findFirst().orElse(keyForms.get(0));
+      return new PlainRecord(
+          key, value, given.getHeaders(), given.getTimestampMs(), given.getPartition());
+    }
+  }
+
+  /**
+   * Encodes records. A key stays as it is if the topic's keys have no schema, or it names one.
+   *
+   * @param schemaId of the values; 0 for the latest of the topic
+   * @param timeoutMs for the key index; 0 for the default
+   * @return fails with INVALID_RECORD if a schema does not allow a key or value
+   */
+  public Future<List<PlainRecord>> encode(List<PlainRecord> records, int schemaId, int timeoutMs) {
+    long deadlineNanos = Request.deadline(loop, timeoutMs);
+    return onceParsed(() -> encodeNow(records, schemaId))
+        .compose(
+            all ->
+                storedForms(all, deadlineNanos)
+                    .map(stored -> all.stream().map(one -> one.withKeyAmong(stored)).toList()));
+  }
+
+  private List<Encoded> encodeNow(List<PlainRecord> records, int schemaId) {
+    RecordSchemas.View view = schemas.view(access);
+    List<Integer> keyIds = schemas.keySchemaIds(topic.name());
+    List<Encoded> all = new ArrayList<>();
+    long growthBytes = 0;
+    for (PlainRecord record : records) {
+      ByteBuffer key = record.getKey();
+      ByteBuffer value = record.getValue();
+      try {
+        Encoded one =
+            new Encoded(
+                record,
+                key == null ? List.of() : forms(view, keyIds, key, PlainBatch.headers(record)),
+                value == null ? null : schemas.encode(view, name, schemaId, value));
+        growthBytes += one.growthBytes();
+        if (growthBytes > schemas.maxGrowthBytes()) {
+          throw new StreamException(
+              ErrorCode.MESSAGE_TOO_LARGE,
+              "the values grow by more than %s bytes when they are encoded; send fewer at a time"
+                  .formatted(schemas.maxGrowthBytes()));
+        }
+        all.add(one);
+      } catch (StreamException e) {
+        throw new StreamException(e.code(), "record " + all.size() + ": " + e.getMessage(), e);
+      }
+    }
+    return all;
+  }
+
+  private Future<Set<ByteBuffer>> storedForms(List<Encoded> records, long deadlineNanos) {
+    List<ByteBuffer> forms =
+        records.stream()
+            .filter(one -> one.keyForms().size() > 1)
+            .flatMap(one -> one.keyForms().stream())
+            .toList();
+    if (forms.isEmpty() || !topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
+      return Future.succeededFuture(Set.of());
+    }
+    return KeyHolders.find(loop, topic, forms, deadlineNanos).map(Map::keySet);
+  }
+
+  /**
+   * Looks up a key that is given as JSON or as a bare text.
+   *
+   * @return as {@link KeyLookup#find}
+   */
+  public Future<Optional<Found>> find(
+      KeyLookup lookup, ByteBuffer key, @Nullable Integer partition) {
+    List<Integer> keyIds = schemas.keySchemaIds(topic.name());
+    return onceParsed(() -> forms(schemas.view(access), keyIds, key, List.of()))
+        .recover(
+            cause ->
+                StreamException.of(cause).code() == ErrorCode.INVALID_RECORD
+                    ? Future.succeededFuture(List.of(key))
+                    : Future.failedFuture(cause))
+        .compose(forms -> first(lookup, forms.iterator(), partition));
+  }
+
+  private static Future<Optional<Found>> first(
+      KeyLookup lookup, Iterator<ByteBuffer> forms, @Nullable Integer partition) {
+    return lookup
+        .find(forms.next(), partition)
+        .compose(
+            found ->
+                found.isEmpty() && forms.hasNext()
+                    ? first(lookup, forms, partition)
+                    : Future.succeededFuture(found));
+  }
+
+  /** Whether the topic's keys have a schema. */
+  public boolean encodesKeys() {
+    return !schemas.keySchemaIds(topic.name()).isEmpty();
+  }
+
+  /** The key by each schema that allows it, then as it is; INVALID_RECORD if none does. */
+  private List<ByteBuffer> forms(
+      RecordSchemas.View view, List<Integer> ids, ByteBuffer key, List<RecordHeader> headers) {
+    if (ids.isEmpty() || SchemaPrefix.of(true, headers, key).isPresent()) {
+      return List.of(key);
+    }
+    List<ByteBuffer> forms = new ArrayList<>();
+    StreamException refusal = null;
+    List<ByteBuffer> readings = readings(key);
+    for (int id : ids) {
+      for (ByteBuffer json : readings) {
+        try {
+          forms.add(schemas.encodeKey(view, name, id, json.duplicate()));
+          break;
+        } catch (StreamException e) {
+          if (e.code() != ErrorCode.INVALID_RECORD) {
+            throw e;
+          }
+          refusal = refusal == null ? e : refusal;
+        }
+      }
+    }
+    if (forms.isEmpty() && refusal != null) {
+      throw new StreamException(
+          ErrorCode.INVALID_RECORD,
+          "the schema of '%s-key' does not allow the key: %s".formatted(name, refusal.getMessage()),
+          refusal);
+    }
+    forms.add(key);
+    return forms;
+  }
+
+  /** The key as JSON and, if it is UTF-8, as the content of a JSON string. */
+  private static List<ByteBuffer> readings(ByteBuffer key) {
+    String text = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
+    return StandardCharsets.UTF_8.encode(text).equals(key)
+        ? List.of(key, ByteBuffer.wrap(Json.encodeToBuffer(text).getBytes()))
+        : List.of(key);
+  }
+
+  private static <T> Future<T> onceParsed(Supplier<T> work) {
+    try {
+      return Future.succeededFuture(work.get());
+    } catch (UnparsedSchemaException e) {
+      Promise<Void> parsed = Promise.promise();
+      e.whenParsed(parsed::complete);
+      return parsed.future().compose(now -> onceParsed(work));
+    } catch (RuntimeException e) {
+      return Future.failedFuture(e);
+    }
+  }
+}
