@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import java.util.UUID;
+import java.nio.charset.StandardCharsets;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: its loop's event loop.
  */
 public final class KeyLookup {
+  private static final String UNWRITTEN_KEY = UUID.randomUUID().toString();
+
   private final SessionLoop loop;
   private final ClientAccess access;
   private final TopicImage topic;
@@ -76,6 +80,32 @@ public final class KeyLookup {
 
   /** As {@link #find}, without its checks. */
   Future<Optional<Found>> visible(ByteBuffer key, OptionalInt partition) {
+    Future<Optional<Found>> found = lookUp(key, partition);
+    if (!access.identity().isLimitedToRecords()) {
+      return found;
+    }
+    return found.transform(
+        result -> {
+          boolean mayBeHidden =
+              result.succeeded()
+                  ? result.result().isEmpty()
+                  : StreamException.of(result.cause()).code() == ErrorCode.KEY_INDEX_INCOMPLETE;
+          return mayBeHidden ? lookUpUnwrittenKey(partition).compose(absent -> found) : found;
+        });
+  }
+
+  /**
+   * Fails as the lookup of an absent key does. An index that could not read a batch answers only for
+   * keys that were written after it, which would tell a hidden key from an absent one. The key is
+   * random so that no client can write it.
+   */
+  private Future<LatestRecord> lookUpUnwrittenKey(OptionalInt partition) {
+    return loop.services()
+        .keys()
+        .latest(topic, partition, StandardCharsets.UTF_8.encode(UNWRITTEN_KEY), deadlineNanos);
+  }
+
+  private Future<Optional<Found>> lookUp(ByteBuffer key, OptionalInt partition) {
     return loop.services()
         .keys()
         .latest(topic, partition, key, deadlineNanos)
@@ -123,7 +153,7 @@ public final class KeyLookup {
               before ->
                   before.size() > 1
                       ? Future.succeededFuture(before)
-                      : visible(key, OptionalInt.of(partition))
+                      : lookUp(key, OptionalInt.of(partition))
                           .map(one -> Stream.concat(before.stream(), one.stream()).toList()));
     }
     return all.compose(

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.LatestRecord;
 import io.millrace.model.KeyOffsets;
@@ -15,6 +17,9 @@ import java.util.OptionalInt;
 /** The key indexes of a broker in memory, which read its logs anew for each question. */
 final class FakeKeys implements KeyClient {
   private final FakeBroker broker;
+
+  /** The offset below which {@link #latest} could not read any partition. */
+  long unreadEndOffset = -1;
 
   FakeKeys(FakeBroker broker) {
     this.broker = broker;
@@ -39,6 +44,17 @@ final class FakeKeys implements KeyClient {
   @Override
   public Future<LatestRecord> latest(
       TopicImage topic, OptionalInt partition, ByteBuffer key, long deadlineNanos) {
-    throw new UnsupportedOperationException("streams look up only offsets");
+    LatestRecord latest = new LatestRecord.Absent();
+    int last = partition.orElse(topic.partitions().size() - 1);
+    for (int at = partition.orElse(0); at <= last; at++) {
+      long offset = find(topic, OptionalInt.of(at), List.of(key), 0).result().get(0).offsets().get(0);
+      if (offset < unreadEndOffset) {
+        return Future.failedFuture(new StreamException(ErrorCode.KEY_INDEX_INCOMPLETE, "partition " + at));
+      } else if (offset >= 0) {
+        // Tests of lookups append each record as a batch of its own.
+        latest = new LatestRecord.Found(at, offset, broker.log(topic, at).batches.get((int) offset));
+      }
+    }
+    return Future.succeededFuture(latest);
   }
 }
