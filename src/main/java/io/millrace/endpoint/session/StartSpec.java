@@ -92,7 +92,7 @@ public sealed interface StartSpec {
       @Nullable Long timestampMs,
       @Nullable String resumeToken,
       @Nullable Long lastRecords) {
-    return switch (start) {
+    StartSpec spec = switch (start) {
       case "earliest" -> new Earliest();
       case "latest" -> new Latest();
       case "offsets" -> offsets(offsets, false);
@@ -114,6 +114,17 @@ public sealed interface StartSpec {
                   + (start.length() > 40 ? start.substring(0, 40) + "..." : start)
                   + "', expected earliest, latest, offsets, continue, timestamp, resume, last or table");
     };
+    refuseIf(!offsets.isEmpty() && !(spec instanceof Offsets), "offsets", "'offsets' or 'continue'");
+    refuseIf(timestampMs != null && !(spec instanceof Timestamp), "timestampMs", "'timestamp'");
+    refuseIf(lastRecords != null && !(spec instanceof Last), "lastRecords", "'last'");
+    refuseIf(resumeToken != null && !resumeToken.isEmpty() && !(spec instanceof Resume), "resumeToken", "'resume'");
+    return spec;
+  }
+
+  private static void refuseIf(boolean isUnused, String member, String starts) {
+    if (isUnused) {
+      throw invalid(member + " has no effect with this start; leave it out, or use start " + starts);
+    }
   }
 
   private static Offsets offsets(List<StartOffset> offsets, boolean goesOn) {

@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
@@ -60,6 +62,27 @@ final class StreamPositionsTest {
 
     // then
     assertThat(take()).contains(new Gap(1, "t", 0, 5L, 2L, "truncation"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"latest, offsets", "earliest, timestampMs", "offsets, resumeToken", "table, lastRecords"})
+  void shouldRefuseAPositionThatTheStartDoesNotUse(String start, String member) {
+    // given
+    Subscribe subscribe = SessionFixture.subscribe(1, "t", start);
+    subscribe.put(
+        member,
+        switch (member) {
+          case "offsets" -> List.of(new StartOffset("t", 0, 0L));
+          case "resumeToken" -> "token";
+          default -> 5L;
+        });
+
+    // when
+    fixture.send(subscribe);
+
+    // then
+    StreamSessionTest.assertError(take().get(0), ErrorCode.INVALID_START_OFFSET, member + " has no effect");
+    assertThat(fixture.transport.closedWith).isNull();
   }
 
   @Test
@@ -161,8 +184,8 @@ final class StreamPositionsTest {
   }
 
   private static Seek seek(long requestId, String start, long offset) {
-    return new Seek(
-        requestId, 1, start, List.of(new StartOffset("t", 0, offset)), null, null, null);
+    List<StartOffset> offsets = start.equals("offsets") ? List.of(new StartOffset("t", 0, offset)) : List.of();
+    return new Seek(requestId, 1, start, offsets, null, null, null);
   }
 
   private static <T> T only(List<SpecificRecord> messages, Class<T> type) {
