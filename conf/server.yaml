@@ -642,6 +642,9 @@
 # The part of stream.table.memory.bytes that one connection may use, 0 for an eighth. [long, bytes, 0 or more]
 #stream.table.connection.bytes: 0
 
+# The part of stream.table.memory.bytes for one user, or for its tickets with equal limits; 0 for a quarter. [long, bytes, 0 or more]
+#stream.table.client.bytes: 0
+
 # ---- Consumer groups ----
 
 # Minimum session timeout of a member of a classic group. [int, ms, 1 to 2147483647]

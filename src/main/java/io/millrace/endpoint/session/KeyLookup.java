@@ -1,7 +1,5 @@
 package io.millrace.endpoint.session;
 
-import java.util.UUID;
-import java.nio.charset.StandardCharsets;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
@@ -18,9 +16,11 @@ import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +95,9 @@ public final class KeyLookup {
   }
 
   /**
-   * Fails as the lookup of an absent key does. An index that could not read a batch answers only for
-   * keys that were written after it, which would tell a hidden key from an absent one. The key is
-   * random so that no client can write it.
+   * Fails as the lookup of an absent key does. An index that could not read a batch answers only
+   * for keys that were written after it, which would tell a hidden key from an absent one. The key
+   * is random so that no client can write it.
    */
   private Future<LatestRecord> lookUpUnwrittenKey(OptionalInt partition) {
     return loop.services()

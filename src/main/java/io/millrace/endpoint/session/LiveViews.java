@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The live views of one event loop: its tables that are filtered by value, with the rows that their
@@ -47,6 +48,7 @@ final class LiveViews {
   /** The rows that a client has of one partition, as of its cursor's position. */
   final class Rows {
     private final StreamSession session;
+    private final TableMemory.@Nullable Client client;
     private final StreamCursor cursor;
     private Set<String> keys = new HashSet<>();
     private int mostKeys;
@@ -54,6 +56,7 @@ final class LiveViews {
 
     private Rows(StreamSession session, StreamCursor cursor) {
       this.session = session;
+      this.client = TableMemory.Client.of(session.identity());
       this.cursor = cursor;
     }
 
@@ -92,7 +95,7 @@ final class LiveViews {
 
     private void add(String row) {
       if (!keys.contains(row)) {
-        memory.reserve(bytesOf(row), bytesBySession.getOrDefault(session, 0L));
+        memory.reserve(client, bytesOf(row), bytesBySession.getOrDefault(session, 0L));
         bytesBySession.merge(session, bytesOf(row), Long::sum);
         keys.add(row);
         mostKeys = Math.max(mostKeys, keys.size());
@@ -105,7 +108,7 @@ final class LiveViews {
 
     private void release(String row) {
       long sizeBytes = bytesOf(row);
-      memory.release(sizeBytes);
+      memory.release(client, sizeBytes);
       bytesBySession.computeIfPresent(
           session, (same, held) -> held == sizeBytes ? null : held - sizeBytes);
       Map<String, Set<StreamCursor>> byRow = Objects.requireNonNull(holders.get(cursor.partition));

@@ -92,38 +92,44 @@ public sealed interface StartSpec {
       @Nullable Long timestampMs,
       @Nullable String resumeToken,
       @Nullable Long lastRecords) {
-    StartSpec spec = switch (start) {
-      case "earliest" -> new Earliest();
-      case "latest" -> new Latest();
-      case "offsets" -> offsets(offsets, false);
-      case CONTINUE -> offsets(offsets, true);
-      case "timestamp" -> new Timestamp(required(timestampMs, "timestampMs"));
-      case "resume" -> {
-        if (resumeToken == null) {
-          throw invalid("start 'resume' needs resumeToken");
-        }
-        ResumeToken token = ResumeToken.parse(resumeToken);
-        Map<PartitionId, ResumeToken.Position> positions = new HashMap<>();
-        token.positions().forEach(position -> positions.put(position.partition(), position));
-        yield new Resume(token.clusterId(), positions);
-      }
-      case "last" -> new Last(required(lastRecords, "lastRecords"));
-      default ->
-          throw invalid(
-              "start is '"
-                  + (start.length() > 40 ? start.substring(0, 40) + "..." : start)
-                  + "', expected earliest, latest, offsets, continue, timestamp, resume, last or table");
-    };
-    refuseIf(!offsets.isEmpty() && !(spec instanceof Offsets), "offsets", "'offsets' or 'continue'");
+    StartSpec spec =
+        switch (start) {
+          case "earliest" -> new Earliest();
+          case "latest" -> new Latest();
+          case "offsets" -> offsets(offsets, false);
+          case CONTINUE -> offsets(offsets, true);
+          case "timestamp" -> new Timestamp(required(timestampMs, "timestampMs"));
+          case "resume" -> {
+            if (resumeToken == null) {
+              throw invalid("start 'resume' needs resumeToken");
+            }
+            ResumeToken token = ResumeToken.parse(resumeToken);
+            Map<PartitionId, ResumeToken.Position> positions = new HashMap<>();
+            token.positions().forEach(position -> positions.put(position.partition(), position));
+            yield new Resume(token.clusterId(), positions);
+          }
+          case "last" -> new Last(required(lastRecords, "lastRecords"));
+          default ->
+              throw invalid(
+                  "start is '"
+                      + (start.length() > 40 ? start.substring(0, 40) + "..." : start)
+                      + "', expected earliest, latest, offsets, continue, timestamp, resume, last or table");
+        };
+    refuseIf(
+        !offsets.isEmpty() && !(spec instanceof Offsets), "offsets", "'offsets' or 'continue'");
     refuseIf(timestampMs != null && !(spec instanceof Timestamp), "timestampMs", "'timestamp'");
     refuseIf(lastRecords != null && !(spec instanceof Last), "lastRecords", "'last'");
-    refuseIf(resumeToken != null && !resumeToken.isEmpty() && !(spec instanceof Resume), "resumeToken", "'resume'");
+    refuseIf(
+        resumeToken != null && !resumeToken.isEmpty() && !(spec instanceof Resume),
+        "resumeToken",
+        "'resume'");
     return spec;
   }
 
   private static void refuseIf(boolean isUnused, String member, String starts) {
     if (isUnused) {
-      throw invalid(member + " has no effect with this start; leave it out, or use start " + starts);
+      throw invalid(
+          member + " has no effect with this start; leave it out, or use start " + starts);
     }
   }
 

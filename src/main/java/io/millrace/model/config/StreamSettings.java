@@ -72,6 +72,10 @@ public final class StreamSettings {
       Setting.longInteger("stream.table.connection.bytes", 0, 0, Long.MAX_VALUE)
           .doc(
               "The part of stream.table.memory.bytes that one connection may use, 0 for an eighth.");
+  public static final Setting<Long> STREAM_TABLE_CLIENT_BYTES =
+      Setting.longInteger("stream.table.client.bytes", 0, 0, Long.MAX_VALUE)
+          .doc(
+              "The part of stream.table.memory.bytes for one user, or for its tickets with equal limits; 0 for a quarter.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(StreamSettings.class);
 

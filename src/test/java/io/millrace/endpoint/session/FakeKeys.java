@@ -1,10 +1,10 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
 import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.LatestRecord;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyOffsets;
+import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.record.RecordReader;
 import io.vertx.core.Future;
@@ -47,12 +47,15 @@ final class FakeKeys implements KeyClient {
     LatestRecord latest = new LatestRecord.Absent();
     int last = partition.orElse(topic.partitions().size() - 1);
     for (int at = partition.orElse(0); at <= last; at++) {
-      long offset = find(topic, OptionalInt.of(at), List.of(key), 0).result().get(0).offsets().get(0);
+      long offset =
+          find(topic, OptionalInt.of(at), List.of(key), 0).result().get(0).offsets().get(0);
       if (offset < unreadEndOffset) {
-        return Future.failedFuture(new StreamException(ErrorCode.KEY_INDEX_INCOMPLETE, "partition " + at));
+        return Future.failedFuture(
+            new StreamException(ErrorCode.KEY_INDEX_INCOMPLETE, "partition " + at));
       } else if (offset >= 0) {
         // Tests of lookups append each record as a batch of its own.
-        latest = new LatestRecord.Found(at, offset, broker.log(topic, at).batches.get((int) offset));
+        latest =
+            new LatestRecord.Found(at, offset, broker.log(topic, at).batches.get((int) offset));
       }
     }
     return Future.succeededFuture(latest);

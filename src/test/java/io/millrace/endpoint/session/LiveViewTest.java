@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -203,6 +204,43 @@ final class LiveViewTest {
     assertEnded(growing, "stream.table.memory.bytes");
     assertThat(steady.told(Error.class)).isEmpty();
     assertThat(fixture.loop.services().tableMemory().usedBytes()).isEqualTo(3 * ROW_BYTES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 400, stream.table.client.bytes", "8, 20, stream.table.memory.bytes"})
+  void shouldLeaveMemoryForOthersBesideEightFullConnections(int tickets, int rows, String limit) {
+    int rowBytes = LiveViews.ROW_BYTES + 8;
+    try (SessionFixture node =
+        new SessionFixture(WireFormat.AVRO, "stream.table.memory.bytes", "" + 8 * 400 * rowBytes)) {
+      // given
+      node.broker.appendKeyed(
+          node.broker.indexedTopic("t", 1),
+          0,
+          IntStream.range(0, 400).mapToObj(i -> (1000 + i) + "=" + i).toArray(String[]::new));
+      List<FilteredReader> greedy =
+          IntStream.range(0, 8)
+              .mapToObj(i -> page(node, "value < " + (500 + i % tickets)))
+              .toList();
+
+      // when
+      FilteredReader other = page(node, "value < " + rows);
+
+      // then
+      assertThat(other.told(Error.class)).isEmpty();
+      assertThat(other.all()).hasSize(rows);
+      assertEnded(greedy.get(7), limit);
+      greedy.forEach(view -> view.client.session.onClosed());
+      assertThat(page(node, "value < 500").told(CaughtUp.class)).hasSize(1);
+    }
+  }
+
+  private static FilteredReader page(SessionFixture node, String allowed) {
+    Scope ticket = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), allowed);
+    SessionFixture.Client page = node.another();
+    page.session.onLoggedIn(new Identity(new Principal("shop"), Identity.NEVER, ticket, null));
+    FilteredReader view = new FilteredReader(page, subscription("table", "value >= 0"));
+    node.tasks.runAll();
+    return view;
   }
 
   private static void assertEnded(FilteredReader view, String setting) {

@@ -1,7 +1,5 @@
 package io.millrace.endpoint.session;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.ErrorCode;
@@ -23,6 +21,8 @@ import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where a stream stands when the client says several things about it at once. */
 final class StreamPositionsTest {
@@ -65,7 +65,12 @@ final class StreamPositionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"latest, offsets", "earliest, timestampMs", "offsets, resumeToken", "table, lastRecords"})
+  @CsvSource({
+    "latest, offsets",
+    "earliest, timestampMs",
+    "offsets, resumeToken",
+    "table, lastRecords"
+  })
   void shouldRefuseAPositionThatTheStartDoesNotUse(String start, String member) {
     // given
     Subscribe subscribe = SessionFixture.subscribe(1, "t", start);
@@ -81,7 +86,8 @@ final class StreamPositionsTest {
     fixture.send(subscribe);
 
     // then
-    StreamSessionTest.assertError(take().get(0), ErrorCode.INVALID_START_OFFSET, member + " has no effect");
+    StreamSessionTest.assertError(
+        take().get(0), ErrorCode.INVALID_START_OFFSET, member + " has no effect");
     assertThat(fixture.transport.closedWith).isNull();
   }
 
@@ -184,7 +190,8 @@ final class StreamPositionsTest {
   }
 
   private static Seek seek(long requestId, String start, long offset) {
-    List<StartOffset> offsets = start.equals("offsets") ? List.of(new StartOffset("t", 0, offset)) : List.of();
+    List<StartOffset> offsets =
+        start.equals("offsets") ? List.of(new StartOffset("t", 0, offset)) : List.of();
     return new Seek(requestId, 1, start, offsets, null, null, null);
   }
 
