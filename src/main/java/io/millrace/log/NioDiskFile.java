@@ -11,7 +11,12 @@ import java.nio.file.Path;
  * A file of {@link NioDisk}, with positional calls on one channel, so that readers can share it.
  */
 final class NioDiskFile implements DiskFile {
-  private final Path path;
+  /**
+ * The most that one call moves to or from the heap. The JDK copies it through a direct buffer of that size, which it then keeps for the thread.
+ */
+private static final int HEAP_STEP_BYTES = 256 << 10;
+
+private final Path path;
   private final FileChannel channel;
 
   NioDiskFile(Path path, FileChannel channel) {
@@ -21,13 +26,13 @@ final class NioDiskFile implements DiskFile {
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
-    int total = 0;
+    int start = target.position(); int total = 0;
     while (target.hasRemaining()) {
-      int count = channel.read(target, position + total);
+      int count = channel.read(nextStep(target), position + total);
       if (count < 0) {
         break;
       }
-      total += count;
+      total += count; target.position(start + total);
     }
     return total;
   }
@@ -37,7 +42,7 @@ final class NioDiskFile implements DiskFile {
     long at = position;
     try {
       while (source.hasRemaining()) {
-        at += channel.write(source, at);
+        int start = source.position(); int count = channel.write(nextStep(source), at); source.position(start + count); at += count;
       }
     } catch (IOException e) {
       throw ResourceShortage.isFull(e, path, source.remaining())
@@ -46,7 +51,11 @@ final class NioDiskFile implements DiskFile {
     }
   }
 
-  @Override
+  private static ByteBuffer nextStep(ByteBuffer buffer) {
+ return buffer.isDirect() || buffer.remaining() <= HEAP_STEP_BYTES ? buffer : buffer.slice(buffer.position(), HEAP_STEP_BYTES);
+}
+
+@Override
   public long size() throws IOException {
     return channel.size();
   }
