@@ -12,11 +12,12 @@ import java.nio.file.Path;
  */
 final class NioDiskFile implements DiskFile {
   /**
- * The most that one call moves to or from the heap. The JDK copies it through a direct buffer of that size, which it then keeps for the thread.
- */
-private static final int HEAP_STEP_BYTES = 256 << 10;
+   * The most that one call moves to or from the heap. The JDK copies it through a direct buffer of
+   * that size, which it then keeps for the thread.
+   */
+  private static final int HEAP_STEP_BYTES = 256 << 10;
 
-private final Path path;
+  private final Path path;
   private final FileChannel channel;
 
   NioDiskFile(Path path, FileChannel channel) {
@@ -26,13 +27,15 @@ private final Path path;
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
-    int start = target.position(); int total = 0;
+    int start = target.position();
+    int total = 0;
     while (target.hasRemaining()) {
       int count = channel.read(nextStep(target), position + total);
       if (count < 0) {
         break;
       }
-      total += count; target.position(start + total);
+      total += count;
+      target.position(start + total);
     }
     return total;
   }
@@ -42,7 +45,10 @@ private final Path path;
     long at = position;
     try {
       while (source.hasRemaining()) {
-        int start = source.position(); int count = channel.write(nextStep(source), at); source.position(start + count); at += count;
+        int start = source.position();
+        int count = channel.write(nextStep(source), at);
+        source.position(start + count);
+        at += count;
       }
     } catch (IOException e) {
       throw ResourceShortage.isFull(e, path, source.remaining())
@@ -52,10 +58,12 @@ private final Path path;
   }
 
   private static ByteBuffer nextStep(ByteBuffer buffer) {
- return buffer.isDirect() || buffer.remaining() <= HEAP_STEP_BYTES ? buffer : buffer.slice(buffer.position(), HEAP_STEP_BYTES);
-}
+    return buffer.isDirect() || buffer.remaining() <= HEAP_STEP_BYTES
+        ? buffer
+        : buffer.slice(buffer.position(), HEAP_STEP_BYTES);
+  }
 
-@Override
+  @Override
   public long size() throws IOException {
     return channel.size();
   }

@@ -16,8 +16,10 @@ import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.endpoint.schema.SchemaLookups;
 import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
+import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.MemberClaims;
+import io.millrace.endpoint.session.NodeProducers;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.TableMemory;
@@ -68,6 +70,8 @@ final class Endpoints {
   private final SearchSlots searches = new SearchSlots();
   private final MemberClaims claims = new MemberClaims();
   private final TableMemory tableMemory;
+  private final NodeProducers producers;
+  private final DecodeMemory decodeMemory = new DecodeMemory(Runtime.getRuntime().maxMemory());
   private final SchemaParser schemaParser;
   private final SchemaLookups schemaLookups = new SchemaLookups();
   private final RecordSchemas recordSchemas;
@@ -104,6 +108,7 @@ final class Endpoints {
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
     this.memory = ConnectionMemory.of(settings);
     this.tableMemory = new TableMemory(settings);
+    this.producers = new NodeProducers(settings);
     this.fetchSessions = new FetchSessionSlots(settings);
     this.shareSessions = new Semaphore(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
@@ -199,6 +204,8 @@ final class Endpoints {
         recordSchemas,
         claims,
         tableMemory,
+        producers,
+        decodeMemory,
         access.logins(),
         access.quotas(),
         access.logins().journal(),

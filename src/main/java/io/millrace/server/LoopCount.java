@@ -5,8 +5,8 @@ import io.millrace.model.config.SettingValues;
 import io.netty.util.internal.PlatformDependent;
 
 /**
- * The number of event loops. By default half of the processors are left to all other threads, and each
- * loop has memory for its buffers and for the message that it is working on.
+ * The number of event loops. By default half of the processors are left to all other threads, and
+ * each loop has memory for its buffers and for the message that it is working on.
  *
  * @param reason why there are so many, for the log
  */
@@ -16,7 +16,11 @@ record LoopCount(int count, String reason) {
 
   static LoopCount ofProcess(SettingValues settings) {
     Runtime jvm = Runtime.getRuntime();
-    return of(settings.get(ServerSettings.EVENT_LOOPS), jvm.availableProcessors(), jvm.maxMemory(), PlatformDependent.maxDirectMemory());
+    return of(
+        settings.get(ServerSettings.EVENT_LOOPS),
+        jvm.availableProcessors(),
+        jvm.maxMemory(),
+        PlatformDependent.maxDirectMemory());
   }
 
   /**
@@ -26,9 +30,12 @@ record LoopCount(int count, String reason) {
     // Rounded, since some collectors report a little less heap than -Xmx.
     long ofHeap = Math.round((double) heapBytes / HEAP_BYTES_PER_LOOP);
     long fitting = Math.max(1, Math.min(ofHeap, directBytes / DIRECT_BYTES_PER_LOOP));
-    String memory = "%s MiB of heap and %s MiB of direct memory are enough for %s".formatted(heapBytes >> 20, directBytes >> 20, fitting);
+    String memory =
+        "%s MiB of heap and %s MiB of direct memory are enough for %s"
+            .formatted(heapBytes >> 20, directBytes >> 20, fitting);
     if (given > 0) {
-      return new LoopCount(given, "set by event.loops" + (given > fitting ? ", though " + memory : ""));
+      return new LoopCount(
+          given, "set by event.loops" + (given > fitting ? ", though " + memory : ""));
     }
     int half = Math.max(1, processors / 2);
     return half <= fitting

@@ -11,8 +11,10 @@ import io.millrace.bus.client.NodeReportClient.NodeReports;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
+import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.endpoint.session.LoopTasks;
 import io.millrace.endpoint.session.MemberClaims;
+import io.millrace.endpoint.session.NodeProducers;
 import io.millrace.endpoint.session.RecordSchemas;
 import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.TableMemory;
@@ -104,6 +106,8 @@ public abstract class EndpointFixture implements AutoCloseable {
             new LatestSchemas(), new SchemaParser(), task -> Future.succeededFuture(task.get())),
         new MemberClaims(),
         new TableMemory(settings),
+        new NodeProducers(settings),
+        new DecodeMemory(1 << 28),
         listener.logins(),
         listener.quotas(),
         listener.logins().journal(),

@@ -83,7 +83,7 @@ final class RecordWrites {
     ProduceRecords message =
         isBytes
             ? oneValue(request, topic, acks, timeoutMs, bytes)
-            : fromJson(topic, acks, timeoutMs, bytes);
+            : requests.decode(bytes, () -> fromJson(topic, acks, timeoutMs, bytes));
     int schemaId = ReadQuery.number(request, "schemaId", 0, Integer.MAX_VALUE);
     if (schemaId > 0 || ContentDecoder.isAsked("encode", request.getParam("encode"))) {
       try {
@@ -174,6 +174,10 @@ final class RecordWrites {
   void handleTransaction(RoutingContext context, ClientAccess access) {
     QueryNames.NONE.check(context);
     ByteBuf body = BodyReader.bytes(context);
+    write(context, access, requests.decode(body, () -> transaction(body)), body);
+  }
+
+  private SpecificRecord transaction(ByteBuf body) {
     int start = firstSign(body, body.readerIndex());
     if (start < 0 || body.getByte(start) != '{') {
       throw new StreamException(
@@ -187,7 +191,7 @@ final class RecordWrites {
         "{\"type\":\"produceTransaction\",\"requestId\":\"0\"" + (isEmpty ? "" : ","),
         StandardCharsets.US_ASCII);
     frame.writeBytes(body, start + 1, body.writerIndex() - start - 1);
-    write(context, access, codec.decode(WireFormat.JSON, frame.nioBuffer()), body);
+    return codec.decode(WireFormat.JSON, frame.nioBuffer());
   }
 
   private SingleReplyTransport write(

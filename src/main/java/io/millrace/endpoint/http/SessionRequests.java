@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
+import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
@@ -42,6 +43,11 @@ final class SessionRequests {
     transport.begin(session);
     session.onRequest(message, bytes);
     return transport;
+  }
+
+  /** Makes a message of a JSON body, within the node's memory for decoding. */
+  <T> T decode(ByteBuf body, Supplier<T> decoder) {
+    return sessions.services().decodeMemory().decode(body.readableBytes(), decoder);
   }
 
   private static void complete(Promise<JsonObject> reply, JsonObject message) {

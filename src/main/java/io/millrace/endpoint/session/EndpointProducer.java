@@ -96,9 +96,22 @@ final class EndpointProducer {
     pump.run();
   }
 
-  /** Whether it has nothing to write and nothing in flight. */
-  boolean isIdle() {
-    return !busy && queue.isEmpty() && deferred.isEmpty();
+  /** Ends a producer that has nothing to write and nothing in flight. */
+  private void retire() {
+    producers.forget(partition, this);
+    if (producerId != BatchHeader.NO_PRODUCER_ID) {
+      producers.releaseId(partition, new NodeProducers.IdleId(producerId, nextSequence));
+      producerId = BatchHeader.NO_PRODUCER_ID;
+    }
+  }
+
+  private boolean takeIdleId() {
+    NodeProducers.IdleId idle = producers.takeId(partition);
+    if (idle != null) {
+      producerId = idle.producerId();
+      nextSequence = idle.nextSequence();
+    }
+    return idle != null;
   }
 
   private void step() {
@@ -108,10 +121,13 @@ final class EndpointProducer {
     queue.removeIf(part -> !part.hasNext());
     queuedBytes = 0;
     if (queue.isEmpty()) {
+      if (deferred.isEmpty()) {
+        retire();
+      }
       return;
     }
     busy = true;
-    if (producerId == BatchHeader.NO_PRODUCER_ID) {
+    if (producerId == BatchHeader.NO_PRODUCER_ID && !takeIdleId()) {
       allocateId();
     } else {
       boolean alone = batchesOfOneRequest > 0;
@@ -245,9 +261,6 @@ final class EndpointProducer {
     busy = false;
     answer.run();
     pump.run();
-    if (isIdle() && loop.image().topic(partition.topicId()).isEmpty()) {
-      producers.forget(partition);
-    }
   }
 
   /** Answers all waiting requests. */

@@ -1,6 +1,5 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
@@ -11,25 +10,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The producers of one event loop for its clients' plain records: one {@link EndpointProducer} per
- * partition, with a common limit on the bytes that wait.
- *
- * <p>Invariant: {@code 0 <= waitingBytes <= stream.batch.buffer.bytes}, unless one request alone is
- * larger.
+ * partition that is being written to. All that outlasts a write is in {@link NodeProducers}.
  *
  * <p>Threading: its loop's event loop.
  */
 public final class EndpointProducers {
   private final SessionLoop loop;
   private final Map<PartitionId, EndpointProducer> byPartition = new HashMap<>();
-  private final Map<TopicId, Integer> turns = new HashMap<>();
+  private final NodeProducers node;
   private final Set<PlainPart> open = new LinkedHashSet<>();
   private long nextDeadlineNanos;
-  private long waitingBytes;
 
-  EndpointProducers(SessionLoop loop) {
+  EndpointProducers(SessionLoop loop, NodeProducers node) {
+    this.node = node;
     this.loop = loop;
   }
 
@@ -42,8 +39,7 @@ public final class EndpointProducers {
    * The next partition of a topic for records without a key; requests are distributed round robin.
    */
   int nextTurn(TopicId topic, int partitions) {
-    int turn = turns.merge(topic, 1, Integer::sum);
-    return Math.floorMod(turn, partitions);
+    return Math.floorMod(node.nextTurn(topic), partitions);
   }
 
   /**
@@ -52,24 +48,15 @@ public final class EndpointProducers {
    * @throws StreamException THROTTLED if too much waits already
    */
   public void reserve(long sizeBytes) {
-    int limit = loop.limits().batchBufferBytes();
-    if (waitingBytes > 0 && waitingBytes + sizeBytes > limit) {
-      throw new StreamException(
-          ErrorCode.THROTTLED,
-          waitingBytes
-              + " bytes of records wait to be written, the limit is "
-              + limit
-              + " (stream.batch.buffer.bytes); send the records again later");
-    }
-    waitingBytes += sizeBytes;
+    node.reserve(sizeBytes);
   }
 
   public void giveBack(long sizeBytes) {
-    waitingBytes -= sizeBytes;
+    node.release(sizeBytes);
   }
 
   long waitingBytes() {
-    return waitingBytes;
+    return node.waitingBytes();
   }
 
   /** Called when records were added that must be answered before their deadline. */
@@ -114,11 +101,7 @@ public final class EndpointProducers {
 
   /** Removes the state of deleted topics. */
   void onImage(ClusterImage image) {
-    turns.keySet().removeIf(topic -> image.topic(topic).isEmpty());
-    byPartition
-        .entrySet()
-        .removeIf(
-            entry -> entry.getValue().isIdle() && image.topic(entry.getKey().topicId()).isEmpty());
+    node.topics().removeIf(topic -> image.topic(topic).isEmpty());
   }
 
   /** The number of partitions with a producer. */
@@ -128,12 +111,24 @@ public final class EndpointProducers {
 
   /** The number of topics with a round robin position. */
   int turnsKept() {
-    return turns.size();
+    return node.topics().size();
   }
 
-  /** Removes a producer that has nothing to do and no sequence to keep. */
-  void forget(PartitionId partition) {
-    byPartition.remove(partition);
+  /** See {@link NodeProducers#takeId}. */
+  NodeProducers.@Nullable IdleId takeId(PartitionId partition) {
+    return node.takeId(partition);
+  }
+
+  /** Leaves an id to the next producer of this partition, on any loop. */
+  void releaseId(PartitionId partition, NodeProducers.IdleId id) {
+    if (loop.image().topic(partition.topicId()).isPresent()) {
+      node.releaseId(partition, id);
+    }
+  }
+
+  /** Removes a producer that has nothing to do. */
+  void forget(PartitionId partition, EndpointProducer producer) {
+    byPartition.remove(partition, producer);
   }
 
   /** Answers all waiting requests. */

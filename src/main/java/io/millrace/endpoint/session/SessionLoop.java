@@ -26,6 +26,7 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class SessionLoop implements AutoCloseable {
   private final FilteredTailers filteredTailers = new FilteredTailers(this);
   private final Scans scans = new Scans(this);
   private final ProgressRounds progressRounds = new ProgressRounds();
-  private final EndpointProducers producers = new EndpointProducers(this);
+  private final EndpointProducers producers;
   private final Set<StreamSession> sessions = new LinkedHashSet<>();
   private final SweepRounds sweepRounds;
   private final IsolationDetector isolation;
@@ -76,6 +77,7 @@ public final class SessionLoop implements AutoCloseable {
 
   public SessionLoop(SessionServices services, MessageDispatcher messages, RequestMeters meters) {
     this.services = services;
+    this.producers = new EndpointProducers(this, services.producers());
     this.liveViews = new LiveViews(services.tableMemory());
     this.meters = meters;
     this.messages = countingRefusals(messages);
@@ -211,6 +213,13 @@ public final class SessionLoop implements AutoCloseable {
 
   MessageCodec codec() {
     return codec;
+  }
+
+  /** Decodes a frame. Only JSON is copied for that, and needs the node's memory for decoding. */
+  SpecificRecord decode(WireFormat format, ByteBuffer frame) {
+    return format == WireFormat.JSON
+        ? services.decodeMemory().decode(frame.remaining(), () -> codec.decode(format, frame))
+        : codec.decode(format, frame);
   }
 
   MessageDispatcher messages() {

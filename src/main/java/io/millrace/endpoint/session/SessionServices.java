@@ -45,6 +45,8 @@ import java.util.function.Supplier;
  * @param schemas of the node
  * @param claims shared by all sessions of the node
  * @param tableMemory shared by all sessions of the node
+ * @param producers shared by all sessions of the node
+ * @param decodeMemory shared by all sessions of the node
  * @param logins shared by all sessions of the node
  * @param quotas shared by all listeners of the node
  * @param journal shared by all sessions of the node
@@ -73,6 +75,8 @@ public record SessionServices(
     RecordSchemas schemas,
     MemberClaims claims,
     TableMemory tableMemory,
+    NodeProducers producers,
+    DecodeMemory decodeMemory,
     ClientLogins logins,
     NodeQuotas quotas,
     AccessJournal journal,

@@ -93,7 +93,7 @@ public final class StreamSession implements FrameHandler {
     try {
       if (phase != Phase.CLOSED) {
         liveness.heard(loop.nowNanos());
-        dispatch(loop.codec().decode(format, frame.nioBuffer()), frame);
+        dispatch(loop.decode(format, frame.nioBuffer()), frame);
       }
     } catch (StreamException e) {
       onMalformed(e);

@@ -87,6 +87,11 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   private long nowNanos = 1;
 
   SessionFixture(WireFormat format, String... settings) {
+    this(format, new NodeProducers(BrokerSettings.of(SettingPairs.of(settings))), settings);
+  }
+
+  /** A loop of the node that has these producers. */
+  SessionFixture(WireFormat format, NodeProducers producers, String... settings) {
     this.format = format;
     SettingValues given = BrokerSettings.of(SettingPairs.of(settings));
     this.transport = new FakeTransport(format);
@@ -108,6 +113,8 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 new RecordSchemas(schemas, new SchemaParser(), this::parseLater),
                 new MemberClaims(),
                 new TableMemory(given),
+                producers,
+                new DecodeMemory(1 << 28),
                 null,
                 quotas.node(this),
                 new AccessJournal(AuditTrail.NONE),
