@@ -74,7 +74,7 @@ list_classes() {
   rm -rf "$work/data"
 }
 
-# write_archive FILE: of the classes that were listed. The collector has to be the one that a node has.
+# write_archive FILE: of the classes that were listed. It serves the serial collector and G1 alike.
 write_archive() {
   "$java" @"$home/conf/server.jvm.options" -Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$1.$$" \
     -Xlog:cds=error -Xlog:cds+dynamic=error -cp "$jar" >"$work/log" 2>&1 || fail 'the JVM wrote no archive'

@@ -33,7 +33,7 @@ start_broker() {
   : >"$work/broker.log"
   # Few records are kept, so that they stay in the page cache: the disk has nothing to do with access control.
   exec {measures}> >(
-    exec java @"$root/conf/server.jvm.options" "${opened[@]}" -cp "$work/classes:$root/target/millrace.jar" SwitchedBroker serve \
+    exec java @"$root/conf/server.jvm.options" -XX:+UseSerialGC "${opened[@]}" -cp "$work/classes:$root/target/millrace.jar" SwitchedBroker serve \
       --data "$work/data" --set security.mode=enforce --set tcp.port=32010 --set http.port=32011 --set kafka.port=32012 \
       --set topic.defaults.retention.bytes=1000000000 --set log.retention.check.interval.ms=1000 >"$work/broker.log" 2>&1
   )

@@ -14,6 +14,6 @@ mvn -B -q ${MAVEN_FLAGS:-} -Pbench process-classes dependency:build-classpath -D
 pattern=()
 [ $# -eq 0 ] || { pattern=("$1"); shift; }
 [ $# -gt 0 ] || set -- -f 2 -wi 2 -w 1 -i 3 -r 1
-# The broker's collector, as in conf/server.jvm.options.
+# The collector of a broker with a small heap.
 exec java -cp "target/jmh-classes:target/classes:$(<target/jmh-classpath)" org.openjdk.jmh.Main ${pattern[@]+"${pattern[@]}"} "$@" \
   -jvmArgs "-Xmx512m -XX:+UseSerialGC" -rf json -rff target/jmh.json

@@ -40,7 +40,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 /**
  * One step of growing a kind of state to the broker's refusal: StateGrowth KAFKA_PORT HTTP_PORT PID NOTES KIND STEP. The steps are grow,
  * load (after a restart), delete and again; NOTES is a file in which they leave figures for each other. Prints what it measured, and exits
- * with 1 if something did not hold.
+ * with 1 if something did not hold. The step "fill SECONDS" only loads the broker.
  */
 final class StateGrowth {
   private static final int CLIENTS = 16;
@@ -76,6 +76,7 @@ final class StateGrowth {
       }
       switch (args[5]) {
         case "grow" -> run.grow();
+        case "fill" -> run.fill(Long.parseLong(args[6]));
         case "load" -> run.load();
         case "delete" -> run.delete();
         case "again" -> run.again();
@@ -89,11 +90,27 @@ final class StateGrowth {
     }
   }
 
-  private void grow() throws Exception {
+  /** Grows the state until it is refused, and renews it for the rest of the time. Causes no collection by itself. */
+  private void fill(long seconds) throws Exception {
+    long began = System.nanoTime();
+    Action inTime = number -> System.nanoTime() - began < seconds * 1e9 && add(number);
+    begin();
+    int count = forEach(1, Integer.MAX_VALUE, inTime);
+    System.out.printf(Locale.ROOT, "%,d of %s after %.0f s: %d %% of the budget%n", count, kind, (System.nanoTime() - began) / 1e9,
+        100 * usedBytes() / metric("millrace_state_memory_limit_bytes"));
+    // The first half is sure to have been accepted.
+    forEach(0, Integer.MAX_VALUE, number -> inTime.on(number % (count / 2)));
+  }
+
+  private void begin() throws Exception {
     require(send("POST", "/v1/topics/" + TOPIC, "{\"partitions\":" + PARTITIONS + "}").statusCode() < 300, "no topic");
     require(!kafka(new FindCoordinatorRequestData().setKey("any").setKeyType((byte) (kind.equals("transactions") ? 1 : 0)), 3)
         .errorCounts().containsKey(Errors.POLICY_VIOLATION), "no coordinator");
     require(add(0), "the first one is refused");
+  }
+
+  private void grow() throws Exception {
+    begin();
     note("emptyHeap", heapBytes());
     note("emptyEstimate", usedBytes());
     long room = metric("millrace_state_memory_limit_bytes") - noted("emptyEstimate");

@@ -8,7 +8,7 @@ import java.util.List;
 final class ChildJvm {
   private static final List<String> OPTIONS =
       List.of(
-          // As in conf/server.jvm.options.
+          // As scripts/millrace starts a broker from a clone.
           "-XX:+UseSerialGC",
           "-Xms64m",
           "-Xmx256m",

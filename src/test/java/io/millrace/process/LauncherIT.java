@@ -1,5 +1,7 @@
 package io.millrace.process;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -38,6 +40,7 @@ class LauncherIT {
     Files.createFile(home.resolve("millrace.jar"));
     Path settings = Files.createDirectory(home.resolve("conf")).resolve("server.yaml");
     Files.copy(Path.of("conf/server.yaml"), settings);
+    Files.copy(Path.of("conf/server.jvm.options"), settings.resolveSibling("server.jvm.options"));
     assertThat(errorsOf("serve")).isEmpty();
 
     // when
@@ -47,5 +50,32 @@ class LauncherIT {
     assertThat(errorsOf("serve")).contains("conf/server.yaml are not read; add --config");
     assertThat(errorsOf("serve", "--config", settings.toString())).isEmpty();
     assertThat(errorsOf("topic", "list")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Xmx256m, '', Serial",
+    "-Xmx256m, -Xmx8g -XX:ActiveProcessorCount=1, G1",
+    "-XX:MaxRAMPercentage=25, -XX:MaxRAM=2g, Serial",
+    "-XX:MaxRAMPercentage=25 # -XX:+UseSerialGC, -XX:MaxRAM=4g, G1",
+    "-XX:+UseParallelGC, -Xmx8g, Parallel",
+    "-Xmx256m, -XX:+UseG1GC, G1"
+  })
+  void shouldChooseTheCollectorByTheHeap(String inFile, String inVariable, String collector)
+      throws Exception {
+    // given: the real java, which ends at -version
+    Path script = Files.createDirectory(home.resolve("bin")).resolve("millrace");
+    Files.copy(Path.of("scripts/millrace"), script);
+    Files.writeString(Files.createDirectory(home.resolve("conf")).resolve("server.jvm.options"), inFile + System.lineSeparator());
+    ProcessBuilder launcher = new ProcessBuilder("bash", script.toString(), "serve");
+    launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    launcher.environment().put("MILLRACE_JAR", Files.createFile(home.resolve("a.jar")).toString());
+    launcher.environment().put("MILLRACE_JAVA_OPTS", inVariable + " -Xlog:gc -version");
+
+    // when
+    byte[] printed = launcher.redirectErrorStream(true).start().getInputStream().readAllBytes();
+
+    // then
+    assertThat(printed).asString(StandardCharsets.UTF_8).contains("Using " + collector);
   }
 }
