@@ -1,5 +1,6 @@
 package io.millrace.process;
 
+import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -50,6 +51,7 @@ class ReadmeSnippetsIT {
 
   @Test
   void shouldAnswerTheCurlLines() throws Exception {
+    Tools.require("curl");
     // given
     List<String> commands = curlLines();
 
@@ -71,9 +73,7 @@ class ReadmeSnippetsIT {
 
   @Test
   void shouldShowTheRecordsInJavaScript() throws Exception {
-    assumeTrue(
-        bash("node --experimental-websocket -e WebSocket").waitFor() == 0,
-        "there is no Node with WebSocket");
+    Tools.requireNode();
     // given
     List<List<String>> blocks = Readme.blocks(Readme.CLIENTS, "js");
     assertThat(blocks).hasSize(1);

@@ -1,5 +1,7 @@
 package io.millrace.process;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandResult;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and read by another: the broker keeps no more for it than {@code connection.outstanding.bytes},
  * the other is not slowed down, and afterwards it gets everything.
  */
+@EnabledOnOs(OS.LINUX)
 final class StoppedReaderIT {
   private static final String TOPIC = "filled";
   private static final int VALUE_BYTES = 1_024;

@@ -1,5 +1,6 @@
 package io.millrace.process;
 
+import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -34,6 +35,7 @@ class TlsExamplesIT {
 
   @BeforeEach
   void startBroker() throws Exception {
+    Tools.require("openssl", "curl");
     run(block("sh", "openssl req -x509"));
     String[] settings =
         SETTING

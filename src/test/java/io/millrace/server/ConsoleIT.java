@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Tools;
 import static io.millrace.server.ConsolePage.PHONE;
 import static io.millrace.server.ConsolePage.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -59,7 +60,7 @@ class ConsoleIT {
 
   @BeforeAll
   static void logIn() throws Exception {
-    assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
+    Tools.require(BrowserPage.CHROMIUM);
     broker =
         new GuardedBroker(
             data,

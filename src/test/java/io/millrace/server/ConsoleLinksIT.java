@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -29,7 +30,7 @@ class ConsoleLinksIT {
 
   @BeforeAll
   static void logIn() throws Exception {
-    assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
+    Tools.require(BrowserPage.CHROMIUM);
     Path old = folder.resolve("old");
     source =
         new GuardedBroker(

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -52,7 +53,7 @@ class ConsoleTasksIT {
 
   @BeforeAll
   static void logIn() throws Exception {
-    assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
+    Tools.require(BrowserPage.CHROMIUM);
     broker =
         new GuardedBroker(
             folder.resolve("data"),

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -413,9 +414,7 @@ class FilteredClientsIT {
 
   @Test
   void shouldServeTheJavaScriptClient() throws Exception {
-    assumeTrue(
-        JavaScriptClientIT.node("-e", "WebSocket").waitFor() == 0,
-        "there is no Node with WebSocket");
+    Tools.requireNode();
     // given
     create("prices", 2);
 
@@ -433,7 +432,7 @@ class FilteredClientsIT {
 
   @Test
   void shouldKeepTheDeparturesBoardLive() throws Exception {
-    assumeTrue(Files.isExecutable(BrowserPage.CHROMIUM), "there is no " + BrowserPage.CHROMIUM);
+    Tools.require(BrowserPage.CHROMIUM);
     // given
     String command =
         Files.readAllLines(Path.of("README.md")).stream()

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -47,7 +48,7 @@ class JavaScriptClientIT {
 
   @Test
   void shouldReadEachRecordOnceWhileTheBrokerIsRestarted() throws Exception {
-    assumeTrue(node("-e", "WebSocket").waitFor() == 0, "there is no Node with WebSocket");
+    Tools.requireNode();
     // given
     Server server = start(0);
     try {

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A page in Debian's Chromium, driven by the browser's DevTools protocol. */
 public final class BrowserPage implements AutoCloseable {
-  public static final Path CHROMIUM = Path.of("/usr/bin/chromium");
+  public static final String CHROMIUM = "chromium";
   private static final long TIMEOUT_SECONDS = 20;
   private static final String LISTENING = "DevTools listening on ";
   private static final Map<String, Integer> KEYS =
@@ -66,7 +66,7 @@ public final class BrowserPage implements AutoCloseable {
     List<String> command =
         new ArrayList<>(
             List.of(
-                CHROMIUM.toString(),
+                CHROMIUM,
                 "--headless",
                 "--disable-gpu",
                 "--disable-quic",
