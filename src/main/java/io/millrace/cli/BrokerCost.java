@@ -42,7 +42,9 @@ record BrokerCost(boolean measured, double cpuSeconds, long residentBytes) {
           true, ticks / TICKS_PER_SECOND, Long.parseLong(fields[RESIDENT_PAGES]) * PAGE_BYTES);
     } catch (NoSuchFileException e) {
       throw new StreamException(
-          ErrorCode.NOT_FOUND, "there is no process " + pid + " to measure (--broker-pid)", e);
+          ErrorCode.NOT_FOUND,
+          "there is no process " + pid + " to measure (--broker-pid), or this is not Linux",
+          e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.model.Windows;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Disk} on the local file system. A directory is synced through a read channel on it,
- * which Linux and macOS allow.
+ * which Linux and macOS allow. On Windows, the durability of names is left to the file system.
  *
  * <p>Threading: safe from any thread. Interrupting a thread inside a call closes the file for all
  * users (a rule of java.nio), so the pools that use this class never interrupt running tasks.
@@ -29,6 +30,15 @@ public final class NioDisk implements Disk {
   private static final Set<StandardOpenOption> READING = Set.of(StandardOpenOption.READ);
   private static final Set<StandardOpenOption> WRITING =
       Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+
+  /** The disk for changing files below this path; all their users must share it. */
+  public static Disk at(Path path) {
+    return Windows.governs(path) ? new WindowsDisk(new NioDisk(), NioDisk::link) : new NioDisk();
+  }
+
+  private static void link(Path link, Path existing) throws IOException {
+    named(link, () -> Files.createLink(link, existing));
+  }
 
   /** A call that opens a file or changes a name. */
   @FunctionalInterface
@@ -88,6 +98,9 @@ public final class NioDisk implements Disk {
 
   @Override
   public void syncDirectory(Path directory) throws IOException {
+    if (Windows.governs(directory)) {
+      return;
+    }
     // Opening the directory may be retried, syncing it may not.
     try (FileChannel channel = named(directory, () -> FileChannel.open(directory, READING))) {
       channel.force(true);

@@ -13,6 +13,8 @@ import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.Windows;
 import io.millrace.model.config.ControllerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The rules for creating, changing and deleting topics, and the records that they write. */
 final class TopicRules {
@@ -216,20 +219,28 @@ final class TopicRules {
     return state -> state.cluster().topic(id).orElseThrow();
   }
 
-  /** Refuses a name whose directories would be those of another topic. */
+  /** Refuses a name whose directories would be devices, or those of another topic. */
   private Optional<Deny<TopicImage>> nameDenied(ClusterImage image, TopicName name) {
+    if (Windows.isThisSystem() && Windows.isDeviceName(new TopicPartition(name, 0).toString())) {
+      return Optional.of(
+          new Deny<>(
+              ErrorCode.INVALID_TOPIC,
+              "topic '%s' begins with the name of a device of Windows; choose another name"
+                  .formatted(name)));
+    }
     if (!ignoresCase) {
       return Optional.empty();
     }
-    return image.topics().stream()
-        .filter(other -> other.name().value().equalsIgnoreCase(name.value()))
+    return Stream.concat(
+            image.topics().stream().map(TopicImage::name), InternalTopics.createdOnDemand())
+        .filter(other -> !other.equals(name) && other.value().equalsIgnoreCase(name.value()))
         .findFirst()
         .map(
             other ->
                 new Deny<>(
                     ErrorCode.INVALID_TOPIC,
                     "topic '%s' collides with '%s', because the broker's disk ignores case; choose another name"
-                        .formatted(name, other.name())));
+                        .formatted(name, other)));
   }
 
   private Optional<Deny<TopicImage>> partitionsDenied(

@@ -1,6 +1,7 @@
 package io.millrace.model;
 
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The topics in which the server keeps its own state, under Kafka's names. Clients may read and
@@ -25,6 +26,11 @@ public final class InternalTopics {
   private static final Set<TopicName> ALL = Set.of(OFFSETS, TRANSACTIONS, SHARE_STATE);
 
   private InternalTopics() {}
+
+  /** The topics that the server creates when it first needs them. */
+  public static Stream<TopicName> createdOnDemand() {
+    return Stream.concat(ALL.stream(), Stream.of(SCHEMAS));
+  }
 
   public static boolean isInternal(TopicName name) {
     return ALL.contains(name);

@@ -8,9 +8,11 @@ import io.millrace.metadata.file.FrameFile;
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.WatchedDirectory;
+import io.millrace.model.Windows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
@@ -46,7 +48,7 @@ public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
   /** A data directory of the local file system. */
   public static NodeDisk local(Path path) {
     return new NodeDisk(
-        new NioDisk(),
+        NioDisk.at(path),
         path.toAbsolutePath().normalize(),
         NioMetadataDirectory::open,
         NodeDisk::localInodes);
@@ -57,12 +59,16 @@ public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
    * change of the owner changes the times of files, so neither is part of the mark.
    */
   private static String localInodes(Path directory) throws IOException {
-    if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
-      return "";
-    }
-    return Files.getAttribute(directory.resolve(Manifest.FILE), "unix:ino")
+    return numberOf(directory.resolve(Manifest.FILE))
         + ","
-        + Files.getAttribute(directory.resolve(DirectoryIdentity.FILE), "unix:ino");
+        + numberOf(directory.resolve(DirectoryIdentity.FILE));
+  }
+
+  /** Java shows no inodes on Windows, but there a copy gets a new time of creation. */
+  private static long numberOf(Path file) throws IOException {
+    return Windows.governs(file)
+        ? Files.readAttributes(file, BasicFileAttributes.class).creationTime().toMillis()
+        : (Long) Files.getAttribute(file, "unix:ino");
   }
 
   public Path metadataPath() {

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.log.Disk;
 import io.millrace.model.StreamException;
+import io.millrace.model.Windows;
 import io.millrace.record.CompressionType;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,9 @@ final class NativeCodecs {
   /** Loads the codecs; the data directory must be locked. Blocks. */
   static synchronized void load(Disk disk, Path dataDirectory) {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"), "millrace-" + UUID.randomUUID());
-    for (Path folder : List.of(temporary, dataDirectory.resolve("native"))) {
+    Path own = dataDirectory.resolve("native");
+    // Windows keeps a loaded library, so each start would leave a temporary folder behind.
+    for (Path folder : Windows.governs(own) ? List.of(own, temporary) : List.of(temporary, own)) {
       try {
         prepare(disk, folder);
         loadFrom(folder);

@@ -163,6 +163,7 @@ final class CodeRules {
           "log.AtomicFile",
           "log.NioDisk",
           "log.NioDiskFile",
+          "log.WindowsDisk",
           "log.directory.ReclaimingDisk",
           "metadata.file.NioMetadataDirectory",
           "tier.directory.DirectoryStore",

@@ -15,7 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicNameCaseTest {
   @ParameterizedTest
-  @CsvSource({"true, orders, true", "true, other, false", "false, orders, false"})
+  @CsvSource({
+    "true, orders, true",
+    "true, other, false",
+    "true, __Consumer_Offsets, true",
+    "true, _schemas, false",
+    "false, orders, false"
+  })
   void shouldRefuseOnlyANameThatTheDiskCannotTellApart(
       boolean ignoresCase, String name, boolean isRefused) {
     // given

@@ -1,7 +1,5 @@
 package io.millrace.process;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -12,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The launcher as the archive has it, with a java that ends at once. */
 class LauncherIT {
@@ -66,7 +66,9 @@ class LauncherIT {
     // given: the real java, which ends at -version
     Path script = Files.createDirectory(home.resolve("bin")).resolve("millrace");
     Files.copy(Path.of("scripts/millrace"), script);
-    Files.writeString(Files.createDirectory(home.resolve("conf")).resolve("server.jvm.options"), inFile + System.lineSeparator());
+    Files.writeString(
+        Files.createDirectory(home.resolve("conf")).resolve("server.jvm.options"),
+        inFile + System.lineSeparator());
     ProcessBuilder launcher = new ProcessBuilder("bash", script.toString(), "serve");
     launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
     launcher.environment().put("MILLRACE_JAR", Files.createFile(home.resolve("a.jar")).toString());

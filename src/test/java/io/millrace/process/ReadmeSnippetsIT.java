@@ -1,10 +1,9 @@
 package io.millrace.process;
 
-import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.TerminalRun;
+import io.millrace.testing.Tools;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

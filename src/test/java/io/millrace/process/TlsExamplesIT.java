@@ -1,8 +1,8 @@
 package io.millrace.process;
 
-import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Tools;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;

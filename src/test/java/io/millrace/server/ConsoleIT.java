@@ -1,17 +1,15 @@
 package io.millrace.server;
 
-import io.millrace.testing.Tools;
 import static io.millrace.server.ConsolePage.PHONE;
 import static io.millrace.server.ConsolePage.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
+import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

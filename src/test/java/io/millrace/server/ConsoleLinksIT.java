@@ -1,14 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.TestLoop;
+import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;

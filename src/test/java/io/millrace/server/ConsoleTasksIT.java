@@ -1,12 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.TestLoop;
+import io.millrace.testing.Tools;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

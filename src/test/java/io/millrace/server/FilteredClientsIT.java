@@ -1,10 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
@@ -24,6 +22,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.testing.Await;
 import io.millrace.testing.BrowserPage;
 import io.millrace.testing.SettingPairs;
+import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

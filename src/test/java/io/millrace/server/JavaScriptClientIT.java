@@ -1,13 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.testing.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.access.login.TestIssuer;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.SettingPairs;
+import io.millrace.testing.Tools;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

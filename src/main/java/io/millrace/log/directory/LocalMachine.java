@@ -23,6 +23,9 @@ public final class LocalMachine implements HostMachine {
   public static final String LOCK_FILE = ".lock";
   private static final Path LINUX_BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
+  /** The lock lies behind the process id, because Windows lets nobody else read locked bytes. */
+  private static final int OWNER_BYTES = 20;
+
   private final Path bootIdFile;
 
   public LocalMachine() {
@@ -67,14 +70,14 @@ public final class LocalMachine implements HostMachine {
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
     try {
-      return channel.tryLock();
+      return channel.tryLock(OWNER_BYTES, 1, false);
     } catch (OverlappingFileLockException heldByThisProcess) {
       return null;
     }
   }
 
   private static StreamException inUse(Path directory, FileChannel channel) throws IOException {
-    ByteBuffer owner = ByteBuffer.allocate(20);
+    ByteBuffer owner = ByteBuffer.allocate(OWNER_BYTES);
     channel.read(owner, 0);
     String pid = new String(owner.array(), 0, owner.position(), StandardCharsets.UTF_8).trim();
     return new StreamException(

@@ -4,6 +4,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.ResourceShortage;
 import io.millrace.model.SpareSpace;
 import io.millrace.model.StreamException;
+import io.millrace.model.Windows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link MetadataDirectory} on the local file system. */
 public final class NioMetadataDirectory implements MetadataDirectory {
@@ -160,7 +162,11 @@ public final class NioMetadataDirectory implements MetadataDirectory {
     }
   }
 
-  private FileChannel open() throws IOException {
+  /** Null on Windows, where Java cannot open a directory. */
+  private @Nullable FileChannel open() throws IOException {
+    if (Windows.governs(directory)) {
+      return null;
+    }
     try {
       return FileChannel.open(directory, StandardOpenOption.READ);
     } catch (IOException e) {
@@ -168,8 +174,10 @@ public final class NioMetadataDirectory implements MetadataDirectory {
     }
   }
 
-  private static void sync(FileChannel directory) throws IOException {
-    directory.force(true);
+  private static void sync(@Nullable FileChannel directory) throws IOException {
+    if (directory != null) {
+      directory.force(true);
+    }
   }
 
   @Override

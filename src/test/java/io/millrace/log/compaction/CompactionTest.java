@@ -3,14 +3,15 @@ package io.millrace.log.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.AppendOutcome.Duplicate;
 import io.millrace.log.AppendOutcome.Refused;
 import io.millrace.log.Batches;
 import io.millrace.log.LogTask;
 import io.millrace.log.ManualTime;
-import io.millrace.log.NioDisk;
 import io.millrace.log.PartitionLog.TimestampOffset;
 import io.millrace.log.ReadOutcome;
+import io.millrace.log.TestDisks;
 import io.millrace.log.inspect.Entry;
 import io.millrace.log.inspect.LogInspector;
 import io.millrace.model.ErrorCode;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@AlsoAsWindows
 final class CompactionTest {
   private static final long DELETE_RETENTION_MS = 1_000;
 
@@ -44,7 +46,7 @@ final class CompactionTest {
 
   private KeyedLog log(String... settings) {
     Map<String, String> usual = Map.of("delete.retention.ms", Long.toString(DELETE_RETENTION_MS));
-    return new KeyedLog(new NioDisk(), directory, time, SettingPairs.over(usual, settings));
+    return new KeyedLog(TestDisks.local(), directory, time, SettingPairs.over(usual, settings));
   }
 
   @ParameterizedTest
@@ -388,7 +390,7 @@ final class CompactionTest {
     log.compact();
     List<Entry> entries = new ArrayList<>();
     // when
-    new LogInspector(new NioDisk(), false).inspect(directory, entries::add);
+    new LogInspector(TestDisks.local(), false).inspect(directory, entries::add);
     // then
     long horizon = time.wallClockMs() + DELETE_RETENTION_MS;
     assertThat(entries).contains(new Entry.Compacted(2, horizon));

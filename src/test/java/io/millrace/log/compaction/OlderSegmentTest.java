@@ -2,9 +2,10 @@ package io.millrace.log.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Disk;
 import io.millrace.log.ManualTime;
-import io.millrace.log.NioDisk;
+import io.millrace.log.TestDisks;
 import io.millrace.log.inspect.VerifyResult;
 import io.millrace.log.segment.LogSurvey;
 import io.millrace.log.segment.LossAcceptance;
@@ -19,10 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files of a compacted log that are put back from a backup. */
+@AlsoAsWindows
 final class OlderSegmentTest {
   @TempDir Path directory;
   @TempDir Path aside;
-  private final Disk disk = new NioDisk();
+  private final Disk disk = TestDisks.local();
   private final ManualTime time = new ManualTime();
   private KeyedLog log;
 

@@ -3,7 +3,8 @@ package io.millrace.log.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.log.NioDisk;
+import io.millrace.log.AlsoAsWindows;
+import io.millrace.log.TestDisks;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@AlsoAsWindows
 final class DataDirectoryTest {
   private static final DirectoryIdentity IDENTITY =
       new DirectoryIdentity("AAAAAAAAAAAAAAAAAAAAAQ", new NodeId(3), "AAAAAAAAAAAAAAAAAAAAAg");
@@ -208,7 +210,7 @@ final class DataDirectoryTest {
     Path file = Files.writeString(temp.resolve("file"), "x");
     // when / then
     assertRefused(
-        () -> DataDirectory.open(new NioDisk(), file, new LocalMachine(bootIdFile)),
+        () -> DataDirectory.open(TestDisks.local(), file, new LocalMachine(bootIdFile)),
         ErrorCode.DATA_DIRECTORY_INVALID,
         "is a file, expected a directory");
   }
@@ -219,7 +221,7 @@ final class DataDirectoryTest {
     assertRefused(
         () ->
             DataDirectory.open(
-                new NioDisk(), temp.resolve("no/data"), new LocalMachine(bootIdFile)),
+                TestDisks.local(), temp.resolve("no/data"), new LocalMachine(bootIdFile)),
         ErrorCode.DATA_DIRECTORY_INVALID,
         "neither it nor its parent exists: " + temp.resolve("no"),
         "create the parent directory or mount its disk");
@@ -296,7 +298,7 @@ final class DataDirectoryTest {
   }
 
   private DataDirectory open() {
-    return DataDirectory.open(new NioDisk(), path, new LocalMachine(bootIdFile));
+    return DataDirectory.open(TestDisks.local(), path, new LocalMachine(bootIdFile));
   }
 
   private static void assertRefused(

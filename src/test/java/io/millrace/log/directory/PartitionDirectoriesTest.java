@@ -3,7 +3,8 @@ package io.millrace.log.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.log.NioDisk;
+import io.millrace.log.AlsoAsWindows;
+import io.millrace.log.TestDisks;
 import io.millrace.log.segment.PartitionMeta;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@AlsoAsWindows
 final class PartitionDirectoriesTest {
   private static final TopicPartition NAME = new TopicPartition(new TopicName("orders"), 0);
   private static final PartitionId FIRST = new PartitionId(new TopicId(1, 1), 0);
@@ -65,8 +67,8 @@ final class PartitionDirectoriesTest {
     directories.removeDeleted(directories.deleted());
 
     // then
-    assertThat(new NioDisk().list(root)).isEmpty();
-    assertThat(new NioDisk().list(target)).containsExactly("notes.txt");
+    assertThat(TestDisks.local().list(root)).isEmpty();
+    assertThat(TestDisks.local().list(target)).containsExactly("notes.txt");
   }
 
   @Test
@@ -92,9 +94,9 @@ final class PartitionDirectoriesTest {
     directories.delete(FIRST);
     // then
     assertThat(scan().present()).isEmpty();
-    assertThat(new NioDisk().list(root)).containsExactly(FIRST + ".deleted");
+    assertThat(TestDisks.local().list(root)).containsExactly(FIRST + ".deleted");
     directories.removeDeleted(directories.deleted());
-    assertThat(new NioDisk().list(root)).isEmpty();
+    assertThat(TestDisks.local().list(root)).isEmpty();
   }
 
   @Test
@@ -144,6 +146,6 @@ final class PartitionDirectoriesTest {
   }
 
   private PartitionDirectories scan() throws IOException {
-    return PartitionDirectories.scan(new NioDisk(), root);
+    return PartitionDirectories.scan(TestDisks.local(), root);
   }
 }

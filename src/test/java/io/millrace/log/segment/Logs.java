@@ -2,7 +2,7 @@ package io.millrace.log.segment;
 
 import io.millrace.log.Disk;
 import io.millrace.log.ManualTime;
-import io.millrace.log.NioDisk;
+import io.millrace.log.TestDisks;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -18,7 +18,7 @@ record Logs(OpenRequest request) {
   static final TopicId TOPIC_ID = new TopicId(1, 2);
 
   static Logs at(Path directory, ManualTime time) {
-    return on(new NioDisk(), directory, time);
+    return on(TestDisks.local(), directory, time);
   }
 
   static Logs on(Disk disk, Path directory, ManualTime time) {

@@ -3,6 +3,7 @@ package io.millrace.log.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.AppendOutcome.Appended;
 import io.millrace.log.AppendOutcome.Duplicate;
 import io.millrace.log.AppendOutcome.Refused;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@AlsoAsWindows
 class SegmentedLogTest {
   private static final long NO_LIMIT = Long.MAX_VALUE;
 

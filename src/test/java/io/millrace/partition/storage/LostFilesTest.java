@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
 import io.millrace.log.LogTask;
 import io.millrace.log.LostRecordsException;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a start makes of missing, cut and older files, and how each loss ends. */
+@AlsoAsWindows
 final class LostFilesTest {
   private static final Path CHECKPOINTS = ROOT.resolve("checkpoints");
   private static final Path RUNNING = ROOT.resolve("running");

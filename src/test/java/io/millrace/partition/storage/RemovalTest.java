@@ -16,6 +16,7 @@ import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.directory.PartitionCheckpoint;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which directories are deleted, which are set aside, and how they return. */
+@AlsoAsWindows
 final class RemovalTest {
   private static final PartitionId NEWER = new PartitionId(new TopicId(2, 2), 0);
   private static final ClusterImage DELETED =

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.AppendOutcome;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Batches;
+import io.millrace.log.Disk;
 import io.millrace.log.PartitionLog;
+import io.millrace.log.TestDisks;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
@@ -130,9 +132,10 @@ final class StorageNode {
   /** Begins a start, up to the node's registration. */
   StoredPartitions check() throws IOException {
     String bootId = "boot-" + boots;
+    Disk used = TestDisks.over(disk);
     directory =
         DataDirectory.open(
-            disk,
+            used,
             ROOT,
             new HostMachine() {
               @Override
@@ -148,7 +151,7 @@ final class StorageNode {
     if (trashLimits != null) {
       directory.trash().configure(trashLimits, time);
     }
-    stored = StoredPartitions.check(directory, disk, reserveBytes);
+    stored = StoredPartitions.check(directory, used, reserveBytes);
     logs = new DirectoryLogs(stored, SELF, LogLimits.DEFAULTS, TimeSource.SYSTEM);
     if (directory.identity().isEmpty()) {
       directory.establish(

@@ -15,6 +15,7 @@ import static io.millrace.partition.storage.StorageNode.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.log.AlsoAsWindows;
 import io.millrace.log.Batches;
 import io.millrace.log.Disk;
 import io.millrace.log.LogTask;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where removed records go, and how long they stay in the trash. */
+@AlsoAsWindows
 final class TrashTest {
   private static final long DAY_MS = 86_400_000;
   private static final TrashLimits ROOMY = new TrashLimits(DAY_MS, 1 << 20, 20, 100);
