@@ -43,7 +43,7 @@ final class KeyRequests {
   }
 
   /** The broker gives up a little before the client does, so that its reason arrives. */
-  private static int brokerTimeoutMs(long leftMs) {
+  static int brokerTimeoutMs(long leftMs) {
     return (int) Math.max(1, leftMs - leftMs / 10);
   }
 

@@ -1,10 +1,9 @@
 package io.millrace.client;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,11 +17,11 @@ final class PendingFlushes {
   private final List<Wait> forTopics = new ArrayList<>();
 
   private static final class Wait {
-    private final Set<TopicQueues> unknown;
+    private final List<BooleanSupplier> unknown;
     private final Runnable whenDone;
     private int batchesLeft;
 
-    private Wait(Set<TopicQueues> unknown, Runnable whenDone) {
+    private Wait(List<BooleanSupplier> unknown, Runnable whenDone) {
       this.unknown = unknown;
       this.whenDone = whenDone;
     }
@@ -39,7 +38,9 @@ final class PendingFlushes {
    * @param unknown the topics whose records wait for them to be known
    */
   void add(List<TopicQueues> unknown, Runnable whenDone) {
-    forTopics.add(new Wait(new HashSet<>(unknown), whenDone));
+    forTopics.add(
+        new Wait(
+            new ArrayList<>(unknown.stream().map(TopicQueues::whenPassed).toList()), whenDone));
     onTopicsChanged();
   }
 
@@ -48,7 +49,7 @@ final class PendingFlushes {
     List<Wait> complete = new ArrayList<>();
     for (Iterator<Wait> each = forTopics.iterator(); each.hasNext(); ) {
       Wait wait = each.next();
-      wait.unknown.removeIf(topic -> topic.isKnown() || !topic.hasParked());
+      wait.unknown.removeIf(BooleanSupplier::getAsBoolean);
       if (wait.unknown.isEmpty()) {
         each.remove();
         complete.add(wait);

@@ -93,7 +93,9 @@ final class ProducerTopics {
 
   /** The most memory that a record may need. */
   long memoryFor(ProducerRecord record) {
-    return Math.max(limits.arrayBytes(), sizeBound(record) + ProduceBatch.OVERHEAD_BYTES);
+    return Math.max(
+        Math.max(limits.arrayBytes(), TopicQueues.MIN_LOCATED_BYTES),
+        sizeBound(record) + ProduceBatch.OVERHEAD_BYTES);
   }
 
   private TopicQueues queuesOf(String topic) {
@@ -117,7 +119,7 @@ final class ProducerTopics {
   }
 
   /** The topic exists and has these partitions. */
-  void onTopic(String topic, String topicId, int partitions) {
+  void onTopic(String topic, String topicId, int partitions, boolean hasKeyIndex) {
     TopicQueues queues = topics.get(topic);
     if (queues == null || partitions == 0) {
       return;
@@ -133,6 +135,19 @@ final class ProducerTopics {
     }
     Known now = new Known(topicId, senders);
     known.put(topic, now);
+    if (hasKeyIndex
+        && partitions > 1
+        && partitioner == Partitioners.BY_KEY
+        && queues.locator() == null) {
+      queues.locateWith(
+          new KeyLocator(
+              queues,
+              sender.connection(),
+              loop,
+              retryBackoff,
+              settings.get(ClientSettings.REQUEST_TIMEOUT_MS),
+              onChange));
+    }
     queues.resolve(now.queues().subList(0, partitions));
     onChange.run();
   }
@@ -156,11 +171,17 @@ final class ProducerTopics {
     }
   }
 
-  /** Fails the records whose topic did not become known within max.block.ms. */
+  /**
+   * Fails the records whose topic did not become known within max.block.ms, or whose key was not
+   * located in time.
+   */
   void expire() {
     long nanos = TimeUnit.MILLISECONDS.toNanos(settings.get(ProducerSettings.MAX_BLOCK_MS));
     for (TopicQueues queues : topics.values()) {
-      if (queues.hasParked()) {
+      KeyLocator locator = queues.locator();
+      if (locator != null && queues.hasParked()) {
+        queues.expireParked(SendSettings.of(settings).deliveryTimeoutNanos(), locator.timedOut());
+      } else if (queues.hasParked()) {
         StreamException cause = directory.failureOf(queues.topic());
         queues.expireParked(
             nanos,

@@ -95,7 +95,13 @@ final class TopicDirectory {
     }
     asking = false;
     found.forEach(
-        topic -> topics.onTopic(topic.getName(), topic.getTopicId(), topic.getPartitions().size()));
+        topic ->
+            topics.onTopic(
+                topic.getName(),
+                topic.getTopicId(),
+                topic.getPartitions().size(),
+                Boolean.parseBoolean(
+                    topic.getSettings().getOrDefault("key.index.enable", "").strip())));
     again(wanted.isEmpty());
   }
 

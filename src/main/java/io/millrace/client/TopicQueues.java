@@ -8,16 +8,22 @@ import io.vertx.core.Completable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The partition queues of one topic: chooses the partition of each record, and holds the records
- * that come before the number of partitions is known, in their order.
+ * that come before the number of partitions is known, in their order. In a topic with a key index,
+ * all records wait like that for a {@link KeyLocator}.
  *
  * <p>Threading: any thread appends; the loop does the rest.
  */
 final class TopicQueues {
+  /** The least memory that a record counts for while its key is located. */
+  static final int MIN_LOCATED_BYTES = 256;
+
   private final String topic;
   private final Partitioner partitioner;
   private final BufferMemory memory;
@@ -26,14 +32,19 @@ final class TopicQueues {
   private volatile @Nullable List<PartitionQueue> queues; // Null until the topic is known.
   private volatile int filling = -1; // Where batches without a chosen partition go now.
 
+  private volatile @Nullable KeyLocator locator;
+
   // Guarded by parked.
   private final ArrayDeque<Parked> parked = new ArrayDeque<>();
   private @Nullable StreamException refusal; // Why no more records may wait.
+  private long everParked;
 
-  /** A record that waits for its topic to be known. */
-  private record Parked(
+  /** A record that waits for its topic to be known, or its key to be located. */
+  record Parked(
+      long number,
       ProducerRecord record,
       long sizeBound,
+      long reservedBytes,
       long sinceNanos,
       @Nullable Completable<RecordMetadata> whoWaits) {}
 
@@ -61,10 +72,10 @@ final class TopicQueues {
   boolean append(
       ProducerRecord record, long sizeBound, @Nullable Completable<RecordMetadata> whoWaits) {
     List<PartitionQueue> known = queues;
-    if (known == null) {
+    if (known == null || locator != null) {
       synchronized (parked) {
         known = queues;
-        if (known == null) {
+        if (known == null || locator != null) {
           return park(record, sizeBound, whoWaits);
         }
       }
@@ -77,10 +88,16 @@ final class TopicQueues {
     if (refusal != null) {
       throw refusal;
     }
-    if (!memory.tryReserve(sizeBound)) {
+    KeyLocator locating = locator;
+    long reservedBytes = locating == null ? sizeBound : Math.max(sizeBound, MIN_LOCATED_BYTES);
+    if (!memory.tryReserve(reservedBytes)) {
       return false;
     }
-    parked.add(new Parked(record, sizeBound, loop.nanoTime(), whoWaits));
+    parked.add(new Parked(everParked, record, sizeBound, reservedBytes, loop.nanoTime(), whoWaits));
+    everParked++;
+    if (locating != null && parked.size() == 1) {
+      loop.execute(locating::proceed);
+    }
     return true;
   }
 
@@ -146,10 +163,16 @@ final class TopicQueues {
    * @param known one queue for each partition
    */
   void resolve(List<PartitionQueue> known) {
+    KeyLocator locating = locator;
+    if (locating != null) {
+      queues = List.copyOf(known);
+      locating.proceed();
+      return;
+    }
     List<Runnable> failures = new ArrayList<>();
     synchronized (parked) {
       for (Parked waiting : parked) {
-        memory.release(waiting.sizeBound());
+        memory.release(waiting.reservedBytes());
         try {
           append(known, waiting.record(), waiting.sizeBound(), waiting.whoWaits(), Begin.ALWAYS);
         } catch (RuntimeException e) {
@@ -160,6 +183,74 @@ final class TopicQueues {
       queues = List.copyOf(known);
     }
     failures.forEach(Runnable::run);
+  }
+
+  /** Makes all further records wait for a locator; {@link #resolve} follows. */
+  void locateWith(KeyLocator keys) {
+    locator = keys;
+  }
+
+  @Nullable KeyLocator locator() {
+    return locator;
+  }
+
+  List<Parked> firstParked(int most) {
+    synchronized (parked) {
+      return parked.stream().limit(most).toList();
+    }
+  }
+
+  /**
+   * Appends the first parked record, unless it has expired.
+   *
+   * @param partition that holds its key; ANY_PARTITION to choose as usual
+   * @param whenSettled called once the record has its outcome
+   */
+  void release(Parked waiting, int partition, Runnable whenSettled) {
+    if (!takeFirst(waiting)) {
+      whenSettled.run();
+      return;
+    }
+    memory.release(waiting.reservedBytes());
+    Completable<RecordMetadata> who = waiting.whoWaits();
+    try {
+      append(
+          Objects.requireNonNull(queues),
+          partition < 0 ? waiting.record() : waiting.record().withPartition(partition),
+          waiting.sizeBound(),
+          (metadata, failure) -> {
+            whenSettled.run();
+            if (who != null) {
+              who.complete(metadata, failure);
+            }
+          },
+          Begin.ALWAYS);
+    } catch (RuntimeException e) {
+      whenSettled.run();
+      tell(waiting, ClientExceptions.of(e));
+    }
+  }
+
+  /** Fails the first parked record, unless it has expired. */
+  void fail(Parked waiting, StreamException cause) {
+    if (takeFirst(waiting)) {
+      drop(List.of(waiting), cause);
+    }
+  }
+
+  private boolean takeFirst(Parked waiting) {
+    synchronized (parked) {
+      Parked first = parked.peek();
+      return first != null && first.number() == waiting.number() && parked.poll() != null;
+    }
+  }
+
+  /** A test that holds once none of the records that are parked now waits any more. */
+  BooleanSupplier whenPassed() {
+    synchronized (parked) {
+      long end = everParked;
+      return () -> firstParked(1).stream().noneMatch(first -> first.number() < end);
+    }
   }
 
   /** Fails the records that wait for longer than {@code nanos} for their topic. */
@@ -192,7 +283,7 @@ final class TopicQueues {
   }
 
   private void drop(List<Parked> dropped, StreamException cause) {
-    dropped.forEach(waiting -> memory.release(waiting.sizeBound()));
+    dropped.forEach(waiting -> memory.release(waiting.reservedBytes()));
     dropped.forEach(waiting -> tell(waiting, cause));
   }
 

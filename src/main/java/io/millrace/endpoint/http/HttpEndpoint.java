@@ -179,7 +179,7 @@ public final class HttpEndpoint extends ListenerVerticle {
                 listener.time(),
                 listener.memory().outgoing(),
                 services.searches()),
-            new RecordWrites(new SessionRequests(loop), shared.schemas()),
+            new RecordWrites(loop),
             deletions,
             bodies,
             BodyLimit.of(settings, ListenerSettings.SOCKET_REQUEST_MAX_BYTES)));

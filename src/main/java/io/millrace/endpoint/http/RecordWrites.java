@@ -1,12 +1,14 @@
 package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.RecordSchemas;
-import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.endpoint.session.KeyPartitions;
+import io.millrace.endpoint.session.RecordEncoder;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.DecodeLimits;
@@ -17,13 +19,13 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
@@ -59,12 +61,12 @@ final class RecordWrites {
   private static final char REPLACEMENT = '\uFFFD';
 
   private final SessionRequests requests;
-  private final RecordSchemas schemas;
+  private final SessionLoop loop;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
 
-  RecordWrites(SessionRequests requests, RecordSchemas schemas) {
-    this.requests = requests;
-    this.schemas = schemas;
+  RecordWrites(SessionLoop loop) {
+    this.requests = new SessionRequests(loop);
+    this.loop = loop;
   }
 
   void handle(RoutingContext context, ClientAccess access) {
@@ -72,8 +74,8 @@ final class RecordWrites {
     boolean isBytes = MediaTypes.of(request).equals(MediaTypes.BYTES);
     (isBytes ? OF_BYTES : OF_JSON).check(context);
     // The session that gets the message checks its keys.
-    String topic =
-        TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys()).name().value();
+    TopicImage image = TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys());
+    String topic = image.name().value();
     if (request.getParam("ifKeyOffset") != null) {
       access.filteringKeys().require(Operation.READ, ResourceType.TOPIC, topic);
     }
@@ -85,21 +87,50 @@ final class RecordWrites {
             ? oneValue(request, topic, acks, timeoutMs, bytes)
             : requests.decode(bytes, () -> fromJson(topic, acks, timeoutMs, bytes));
     int schemaId = ReadQuery.number(request, "schemaId", 0, Integer.MAX_VALUE);
-    if (schemaId > 0 || ContentDecoder.isAsked("encode", request.getParam("encode"))) {
-      try {
-        message = encode(message, schemaId, schemas.view(access));
-      } catch (UnparsedSchemaException e) {
-        bytes.retain();
-        e.whenParsed(() -> handleAgain(context, access, bytes));
-        return;
-      }
+    if (schemaId == 0 && !ContentDecoder.isAsked("encode", request.getParam("encode"))) {
+      writeRecords(context, access, image, message, bytes);
+      return;
     }
-    SingleReplyTransport answer = write(context, access, underCondition(request, message), bytes);
-    if (acks == 0 && !answer.isDone()) {
+    bytes.retain();
+    new RecordEncoder(loop, access, image)
+        .encode(message.getRecords(), schemaId, timeoutMs)
+        .map(records -> new ProduceRecords(0L, topic, records, acks, timeoutMs))
+        .andThen(
+            encoded -> {
+              if (encoded.succeeded()) {
+                writeRecords(context, access, image, encoded.result(), bytes);
+              }
+            })
+        .onFailure(context::fail)
+        .onComplete(done -> bytes.release());
+  }
+
+  private void writeRecords(
+      RoutingContext context,
+      ClientAccess access,
+      TopicImage topic,
+      ProduceRecords message,
+      ByteBuf bytes) {
+    SpecificRecord asked = underCondition(context.request(), message);
+    if (message.getAcks() == 0 && KeyPartitions.areLookedUp(topic)) {
+      // Answered at once, the client's next request could overtake this one's lookup.
+      ProduceRecords awaited =
+          new ProduceRecords(
+              0L, message.getTopic(), message.getRecords(), 1, message.getTimeoutMs());
+      write(context, access, awaited, bytes, reply -> accept(context));
+      return;
+    }
+    SingleReplyTransport transport =
+        write(context, access, asked, bytes, reply -> answer(context, reply));
+    if (message.getAcks() == 0 && !transport.isDone()) {
       // Nothing reports the result, as the client asked with acks=0.
-      answer.end();
-      JsonReply.send(context, 202, new JsonObject().put("results", List.of()));
+      transport.end();
+      accept(context);
     }
+  }
+
+  private static void accept(RoutingContext context) {
+    JsonReply.send(context, 202, new JsonObject().put("results", List.of()));
   }
 
   /** The same records under the condition that the query has, if any. */
@@ -124,57 +155,15 @@ final class RecordWrites {
     }
   }
 
-  private void handleAgain(RoutingContext context, ClientAccess access, ByteBuf retained) {
-    try {
-      handle(context, access);
-    } catch (RuntimeException e) {
-      context.fail(e);
-    } finally {
-      retained.release();
-    }
-  }
-
-  /** Makes the values, which are JSON, what the schema says. */
-  private ProduceRecords encode(ProduceRecords message, int schemaId, RecordSchemas.View view) {
-    List<PlainRecord> records = new ArrayList<>();
-    long growthBytes = 0;
-    for (PlainRecord record : message.getRecords()) {
-      ByteBuffer value = record.getValue();
-      try {
-        if (value != null) {
-          growthBytes -= value.remaining();
-          value = schemas.encode(view, message.getTopic(), schemaId, value);
-          growthBytes += value.remaining();
-        }
-        if (growthBytes > schemas.maxGrowthBytes()) {
-          throw new StreamException(
-              ErrorCode.MESSAGE_TOO_LARGE,
-              "the values grow by more than %s bytes when they are encoded; send fewer at a time"
-                  .formatted(schemas.maxGrowthBytes()));
-        }
-        records.add(
-            new PlainRecord(
-                record.getKey(),
-                value,
-                record.getHeaders(),
-                record.getTimestampMs(),
-                record.getPartition()));
-      } catch (StreamException e) {
-        throw new StreamException(e.code(), "record " + records.size() + ": " + e.getMessage(), e);
-      }
-    }
-    return new ProduceRecords(
-        message.getRequestId(),
-        message.getTopic(),
-        records,
-        message.getAcks(),
-        message.getTimeoutMs());
-  }
-
   void handleTransaction(RoutingContext context, ClientAccess access) {
     QueryNames.NONE.check(context);
     ByteBuf body = BodyReader.bytes(context);
-    write(context, access, requests.decode(body, () -> transaction(body)), body);
+    write(
+        context,
+        access,
+        requests.decode(body, () -> transaction(body)),
+        body,
+        reply -> answer(context, reply));
   }
 
   private SpecificRecord transaction(ByteBuf body) {
@@ -195,10 +184,14 @@ final class RecordWrites {
   }
 
   private SingleReplyTransport write(
-      RoutingContext context, ClientAccess access, SpecificRecord message, ByteBuf bytes) {
+      RoutingContext context,
+      ClientAccess access,
+      SpecificRecord message,
+      ByteBuf bytes,
+      Handler<JsonObject> onStored) {
     access.quotas().require(QuotaKey.PRODUCER_BYTE_RATE);
     Promise<JsonObject> stored = Promise.promise();
-    stored.future().onSuccess(reply -> answer(context, reply)).onFailure(context::fail);
+    stored.future().onSuccess(onStored).onFailure(context::fail);
     return requests.send(context, access, message, bytes.retain(), stored);
   }
 

@@ -11,7 +11,6 @@ import io.millrace.model.Acks;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
-import io.millrace.model.KeyOffsets;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.ConditionFailed;
@@ -82,45 +81,32 @@ public final class ConditionalRequest {
           frame.release();
         };
     done.future().onSuccess(settled -> answer(settled, request, release));
-    partitionOfKey(usual.partition, deadlineNanos)
-        .map(found -> found == usual.partition ? usual : onlyPart(hashed -> newPart.apply(found)))
+    Promise<Boolean> turn = Promise.promise();
+    turn.future()
+        .map(
+            isMoved -> {
+              access.requireStill(WRITE, TOPIC, message.getTopic());
+              return isMoved ? onlyPart(newPart) : usual;
+            })
         .onSuccess(part -> loop.producers().of(topic.partitionId(part.partition)).add(part))
         .onFailure(
             cause -> {
               release.run();
               request.fail(cause);
+              done.tryFail(cause);
             });
-  }
-
-  /**
-   * The partition that has the key, unless a record names one: writers such as librdkafka hash keys
-   * differently, and in another partition the key would seem absent.
-   */
-  private Future<Integer> partitionOfKey(int usual, long deadlineNanos) {
-    List<PlainRecord> records = message.getRecords();
-    if (topic.partitions().size() == 1
-        || records.stream().anyMatch(record -> record.getPartition() != null)) {
-      return Future.succeededFuture(usual);
+    KeyedWrites keyed = session.streams().writes;
+    if (keyed.concerns(topic)) {
+      List<PlainRecord> records = message.getRecords();
+      boolean isNamed = records.stream().anyMatch(record -> record.getPartition() != null);
+      keyed.add(
+          List.of(new KeyPartitions(loop, topic, isNamed ? List.of() : records, true)),
+          deadlineNanos,
+          done.future(),
+          turn);
+    } else {
+      turn.complete(false);
     }
-    return loop.services()
-        .keys()
-        .find(topic, OptionalInt.empty(), List.of(records.get(0).getKey()), deadlineNanos)
-        .map(
-            all -> {
-              access.requireStill(WRITE, TOPIC, message.getTopic());
-              List<Integer> having =
-                  all.stream()
-                      .filter(one -> one.offsets().get(0) != KeyOffsets.ABSENT)
-                      .map(KeyOffsets::partition)
-                      .toList();
-              if (having.size() > 1) {
-                throw new StreamException(
-                    ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
-                    "the key is in several partitions of '%s'; name one in the records"
-                        .formatted(topic.name()));
-              }
-              return having.isEmpty() ? usual : having.get(0);
-            });
   }
 
   private ClientCondition condition() {

@@ -11,6 +11,7 @@ import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
 import io.millrace.record.KeyHash;
 import io.netty.buffer.ByteBuf;
+import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +37,7 @@ public final class PlainRequest {
   private final Acks acks;
   private Map<Integer, PlainPart> parts = Map.of();
   private int open;
+  private final Promise<Void> settled = Promise.promise();
 
   public PlainRequest(StreamSession session, ProduceRecords message, TopicImage topic, Acks acks) {
     this.session = session;
@@ -55,17 +57,38 @@ public final class PlainRequest {
     int size = frame.readableBytes();
     session.requireNotDraining();
     Request[] request = new Request[1];
-    parts =
-        split(
-            loop,
-            topic,
-            message.getRecords(),
-            partition ->
-                new PlainPart(
-                    partition, acks, deadline, part -> partDone(part, request[0], frame, size)));
+    IntFunction<PlainPart> newPart =
+        partition ->
+            new PlainPart(
+                partition, acks, deadline, part -> partDone(part, request[0], frame, size));
+    parts = split(loop, topic, message.getRecords(), newPart);
     loop.producers().reserve(costBytes(size, message.getRecords().size()));
     request[0] = Request.begin(session, message, size);
     frame.retain();
+    KeyedWrites keyed = session.streams().writes;
+    if (!keyed.concerns(topic)) {
+      passOn(loop);
+      return;
+    }
+    Promise<Boolean> turn = Promise.promise();
+    turn.future()
+        .onComplete(
+            areMoved -> {
+              parts = areMoved ? split(loop, topic, message.getRecords(), newPart) : parts;
+              passOn(loop);
+            },
+            cause -> {
+              release(frame, size);
+              request[0].refuseRecords(topic.name().value(), StreamException.of(cause));
+            });
+    keyed.add(
+        List.of(new KeyPartitions(loop, topic, message.getRecords(), false)),
+        deadline,
+        settled.future(),
+        turn);
+  }
+
+  private void passOn(SessionLoop loop) {
     open = parts.size();
     for (PlainPart part : List.copyOf(parts.values())) {
       loop.producers().of(topic.partitionId(part.partition)).add(part);
@@ -119,8 +142,7 @@ public final class PlainRequest {
     if (--open > 0) {
       return;
     }
-    session.loop().producers().giveBack(costBytes(size, message.getRecords().size()));
-    frame.release();
+    release(frame, size);
     Optional<PlainPart> failed =
         parts.values().stream().filter(part -> part.error() != ErrorCode.NONE).findFirst();
     if (failed.isPresent()) {
@@ -130,6 +152,12 @@ public final class PlainRequest {
     } else {
       request.succeed(new Produced(message.getRequestId(), ranges(parts.values())));
     }
+    settled.complete();
+  }
+
+  private void release(ByteBuf frame, int size) {
+    session.loop().producers().giveBack(costBytes(size, message.getRecords().size()));
+    frame.release();
   }
 
   private StreamException failure(PlainPart failed) {

@@ -13,6 +13,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.TopicProduced;
 import io.millrace.protocol.stream.message.TopicRecords;
 import io.vertx.core.Future;
@@ -33,6 +34,8 @@ import java.util.Optional;
  */
 public final class PlainTransaction {
   private final SessionLoop loop;
+  private final KeyedWrites keyed;
+  private final List<KeyPartitions> keys = new ArrayList<>();
   private final long deadlineNanos;
   private final Map<String, List<Part>> topics = new LinkedHashMap<>();
   private final Promise<Outcome> singleBatch = Promise.promise();
@@ -45,11 +48,14 @@ public final class PlainTransaction {
    *
    * @throws StreamException if a record is invalid, or a topic is unknown or given twice
    */
-  public PlainTransaction(SessionLoop loop, ClientAccess access, List<TopicRecords> all) {
-    this.loop = loop;
+  public PlainTransaction(StreamSession session, ClientAccess access, List<TopicRecords> all) {
+    this.loop = session.loop();
+    this.keyed = session.streams().writes;
     this.deadlineNanos = Request.deadline(loop, 0);
     for (TopicRecords one : all) {
-      if (topics.put(one.getTopic(), split(one, access)) != null) {
+      TopicImage topic = WrittenKeys.requireTopic(access, one.getTopic(), one.getRecords());
+      keys.add(new KeyPartitions(loop, topic, one.getRecords(), false));
+      if (topics.put(one.getTopic(), split(topic, one.getRecords())) != null) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST,
             "topic '" + one.getTopic() + "' is given twice; put all its records into one list");
@@ -57,13 +63,12 @@ public final class PlainTransaction {
     }
   }
 
-  private List<Part> split(TopicRecords records, ClientAccess access) {
-    TopicImage topic = WrittenKeys.requireTopic(access, records.getTopic(), records.getRecords());
+  private List<Part> split(TopicImage topic, List<PlainRecord> records) {
     List<Part> parts = new ArrayList<>();
     PlainRequest.split(
             loop,
             topic,
-            records.getRecords(),
+            records,
             partition -> new PlainPart(partition, Acks.ALL, deadlineNanos, this::onAppended))
         .forEach(
             (partition, part) ->
@@ -85,6 +90,27 @@ public final class PlainTransaction {
   }
 
   public Future<Outcome> write(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
+    if (keys.stream().noneMatch(one -> keyed.concerns(one.topic()))) {
+      return writeParts(offsets, commitId);
+    }
+    Promise<Boolean> turn = Promise.promise();
+    Future<Outcome> outcome =
+        turn.future()
+            .compose(
+                areMoved -> {
+                  if (areMoved) {
+                    keys.forEach(
+                        one ->
+                            topics.put(
+                                one.topic().name().value(), split(one.topic(), one.records())));
+                  }
+                  return writeParts(offsets, commitId);
+                });
+    keyed.add(keys, deadlineNanos, outcome, turn);
+    return outcome;
+  }
+
+  private Future<Outcome> writeParts(Optional<CommitOffsets> offsets, Optional<CommitId> commitId) {
     List<Part> parts = topics.values().stream().flatMap(List::stream).toList();
     if (offsets.isEmpty() && commitId.isEmpty() && parts.size() == 1) {
       Part only = parts.get(0);

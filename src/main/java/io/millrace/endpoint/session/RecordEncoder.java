@@ -130,7 +130,13 @@ public final class RecordEncoder {
     if (forms.isEmpty() || !topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
       return Future.succeededFuture(Set.of());
     }
-    return KeyHolders.find(loop, topic, forms, deadlineNanos).map(Map::keySet);
+    return KeyHolders.find(loop, topic, forms, deadlineNanos)
+        .map(Map::keySet)
+        .recover(
+            cause ->
+                KeyPartitions.isIndexMissing(cause)
+                    ? Future.succeededFuture(Set.of())
+                    : Future.failedFuture(cause));
   }
 
   /**

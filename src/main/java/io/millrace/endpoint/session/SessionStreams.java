@@ -28,8 +28,12 @@ public final class SessionStreams {
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
 
+  /** The writes of the session that wait for the partitions of their keys. */
+  final KeyedWrites writes;
+
   SessionStreams(StreamSession session) {
     this.session = session;
+    this.writes = new KeyedWrites(session.loop());
   }
 
   /**

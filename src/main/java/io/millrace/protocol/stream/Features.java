@@ -64,6 +64,9 @@ public final class Features {
   /** The server knows getLatest and produceIf. */
   public static final String KEYS = "keys";
 
+  /** The server knows locateKeys. */
+  public static final String LOCATE_KEYS = "locateKeys";
+
   /** The server restores a cluster or a topic from its object store. */
   public static final String RESTORE = "restore";
 

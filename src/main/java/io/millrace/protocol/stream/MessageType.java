@@ -61,6 +61,7 @@ import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupsListed;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestReply;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
@@ -69,6 +70,7 @@ import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.ListTrash;
+import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.LoginDescribed;
 import io.millrace.protocol.stream.message.LossAccepted;
 import io.millrace.protocol.stream.message.MetadataReply;
@@ -169,6 +171,8 @@ public enum MessageType {
   CONDITION_FAILED(ConditionFailed::new),
   GET_LATEST(GetLatest::new),
   LATEST_REPLY(LatestReply::new),
+  LOCATE_KEYS(LocateKeys::new),
+  KEYS_LOCATED(KeysLocated::new),
   PRODUCE_TRANSACTION(ProduceTransaction::new),
   TRANSACTION_PRODUCED(TransactionProduced::new),
   SUBSCRIBE(Subscribe::new),

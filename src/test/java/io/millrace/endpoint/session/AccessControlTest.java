@@ -79,6 +79,7 @@ class AccessControlTest {
           "'type':'getMetadata','topics':['?']",
           "'type':'getLatest','topic':'?','key':'k','select':'..'",
           "'type':'initProducer'",
+          "'type':'locateKeys','topic':'?','records':[]",
           "'type':'produceIf','topic':'?','records':[],'ifKeyOffset':'-1'",
           "'type':'listBlockingTransactions','topic':'?'",
           "'type':'listGroups'",

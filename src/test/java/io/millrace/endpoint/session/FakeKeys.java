@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /** The key indexes of a broker in memory, which read its logs anew for each question. */
 final class FakeKeys implements KeyClient {
@@ -21,6 +22,9 @@ final class FakeKeys implements KeyClient {
   /** The offset below which {@link #latest} could not read any partition. */
   long unreadEndOffset = -1;
 
+  /** The future that the next answers of {@link #find} wait for, or fail with. */
+  Future<?> delay = Future.succeededFuture();
+
   FakeKeys(FakeBroker broker) {
     this.broker = broker;
   }
@@ -28,7 +32,13 @@ final class FakeKeys implements KeyClient {
   @Override
   public Future<List<KeyOffsets>> find(
       TopicImage topic, OptionalInt partition, List<ByteBuffer> keys, long deadlineNanos) {
-    FakeBroker.Log log = broker.log(topic, partition.orElseThrow());
+    IntStream asked =
+        partition.isPresent() ? partition.stream() : IntStream.range(0, topic.partitions().size());
+    return delay.map(asked.mapToObj(at -> offsets(topic, at, keys)).toList());
+  }
+
+  private KeyOffsets offsets(TopicImage topic, int partition, List<ByteBuffer> keys) {
+    FakeBroker.Log log = broker.log(topic, partition);
     Map<ByteBuffer, Long> latest = new HashMap<>();
     for (ByteBuffer batch : log.batches) {
       try (RecordReader record = RecordReader.of(batch, 0, 0)) {
@@ -38,7 +48,7 @@ final class FakeKeys implements KeyClient {
       }
     }
     List<Long> offsets = keys.stream().map(key -> latest.getOrDefault(key, -1L)).toList();
-    return Future.succeededFuture(List.of(new KeyOffsets(partition.getAsInt(), log.end, offsets)));
+    return new KeyOffsets(partition, log.end, offsets);
   }
 
   @Override

@@ -5,9 +5,11 @@ import static io.millrace.model.access.Operation.DESCRIBE_CONFIGS;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
 import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PartitionDescription;
@@ -31,7 +33,14 @@ final class DescribedTopics {
         partitions,
         access.allows(DESCRIBE_CONFIGS, TOPIC, topic.name().value())
             ? topic.settings().given()
-            : Map.of());
+            : forWriters(topic));
+  }
+
+  /** The setting by which a producer knows that it has to locate its keys. */
+  private static Map<String, String> forWriters(TopicImage topic) {
+    return KeyPartitions.areLookedUp(topic)
+        ? Map.of(TopicSettings.KEY_INDEX_ENABLE.name(), "true")
+        : Map.of();
   }
 
   /** The topic of this name, or a description with the error. */

@@ -6,14 +6,20 @@ import io.millrace.bus.client.LatestRecord.Found;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.ConditionalRequest;
 import io.millrace.endpoint.session.KeyLookup;
+import io.millrace.endpoint.session.KeyPartitions;
+import io.millrace.endpoint.session.PlainRequest;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.access.Operation;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.GetLatest;
+import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestReply;
+import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.PlainHeader;
+import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.record.RecordReader;
 import io.netty.buffer.ByteBuf;
@@ -27,6 +33,27 @@ final class KeyHandlers {
   static void produceIf(
       StreamSession session, ProduceIf message, ByteBuf frame, ClientAccess access) {
     new ConditionalRequest(session, message, access).begin(frame);
+  }
+
+  static void locateKeys(
+      StreamSession session, LocateKeys message, ByteBuf frame, ClientAccess access) {
+    SessionLoop loop = session.loop();
+    List<PlainRecord> records = message.getRecords();
+    // A ticket that limits writes cannot send batches, so it has no use for the answer.
+    TopicImage topic = access.requireTopic(Operation.WRITE, message.getTopic());
+    session.requireNotDraining();
+    long costBytes = PlainRequest.costBytes(frame.readableBytes(), records.size());
+    loop.producers().reserve(costBytes);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    frame.retain();
+    request.answer(
+        new KeyPartitions(loop, topic, records, false)
+            .find(Request.deadline(loop, message.getTimeoutMs())),
+        partitions -> new KeysLocated(message.getRequestId(), partitions),
+        () -> {
+          loop.producers().giveBack(costBytes);
+          frame.release();
+        });
   }
 
   static void getLatest(

@@ -74,6 +74,7 @@ import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
 import io.millrace.protocol.stream.message.ListTrash;
+import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.Ping;
@@ -195,6 +196,7 @@ public final class MessageHandlers implements MessageDispatcher {
 
   private void addKeys() {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
+    add(LocateKeys.class, Needs.to(WRITE, TOPIC), KeyHandlers::locateKeys);
     add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), KeyHandlers::produceIf);
   }
 

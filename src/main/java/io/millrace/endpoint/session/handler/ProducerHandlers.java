@@ -85,7 +85,7 @@ final class ProducerHandlers {
       access.require(READ, GROUP, message.getGroup());
       message.getOffsets().forEach(one -> access.require(READ, TOPIC, one.getTopic()));
     }
-    PlainTransaction transaction = new PlainTransaction(loop, access, message.getTopics());
+    PlainTransaction transaction = new PlainTransaction(session, access, message.getTopics());
     long costBytes = PlainRequest.costBytes(frame.readableBytes(), records);
     loop.producers().reserve(costBytes);
     Request request = Request.begin(session, message, frame.readableBytes());

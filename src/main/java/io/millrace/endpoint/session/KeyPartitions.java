@@ -1,0 +1,170 @@
+package io.millrace.endpoint.session;
+
+import io.millrace.endpoint.BoundedCalls;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.record.KeyHash;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The partitions that hold the keys of records which name no partition, in a topic with a key
+ * index. Writers such as librdkafka hash keys differently, and a record in another partition would
+ * neither replace nor delete the one that is there.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class KeyPartitions {
+  /** The record goes where it would without an index. */
+  public static final int AS_USUAL = -1;
+
+  /** The record cannot have its effect, because several partitions hold its key. */
+  public static final int SEVERAL = -2;
+
+  private static final int PARTITIONS_AT_ONCE = 16;
+
+  /** Errors of an index that waiting does not end; INVALID_REQUEST if it was just turned off. */
+  private static final Set<ErrorCode> NO_INDEX =
+      EnumSet.of(
+          ErrorCode.KEY_INDEX_FULL, ErrorCode.KEY_INDEX_INCOMPLETE, ErrorCode.INVALID_REQUEST);
+
+  private final SessionLoop loop;
+  private final TopicImage topic;
+  private final List<PlainRecord> records;
+  private final boolean isConditional;
+
+  /**
+   * @param records must not change while they are looked up
+   * @param isConditional whether they are written under a condition on their key
+   */
+  public KeyPartitions(
+      SessionLoop loop, TopicImage topic, List<PlainRecord> records, boolean isConditional) {
+    this.loop = loop;
+    this.topic = topic;
+    this.records = records;
+    this.isConditional = isConditional;
+  }
+
+  /** Whether writes to a topic look up their keys first. */
+  public static boolean areLookedUp(TopicImage topic) {
+    return topic.partitions().size() > 1 && topic.settings().get(TopicSettings.KEY_INDEX_ENABLE);
+  }
+
+  TopicImage topic() {
+    return topic;
+  }
+
+  List<PlainRecord> records() {
+    return records;
+  }
+
+  /**
+   * Looks the keys up. A value whose key is in the partition of its hash needs no other partition.
+   *
+   * @return for each record a partition, {@link #AS_USUAL} or {@link #SEVERAL}
+   */
+  public Future<List<Integer>> find(long deadlineNanos) {
+    List<PlainRecord> open =
+        areLookedUp(topic) ? records.stream().filter(KeyPartitions::goesByKey).toList() : List.of();
+    Map<ByteBuffer, List<Integer>> holders = new HashMap<>();
+    Map<Integer, List<ByteBuffer>> byHash =
+        open.stream()
+            .filter(record -> !needsOnlyHolder(record))
+            .map(PlainRecord::getKey)
+            .distinct()
+            .collect(Collectors.groupingBy(this::hashed));
+    return BoundedCalls.forEach(
+            List.copyOf(byHash.entrySet()),
+            PARTITIONS_AT_ONCE,
+            own ->
+                loop.services()
+                    .keys()
+                    .find(topic, OptionalInt.of(own.getKey()), own.getValue(), deadlineNanos)
+                    .onSuccess(answers -> KeyHolders.note(own.getValue(), answers, holders)))
+        .map(
+            asked ->
+                open.stream()
+                    .filter(
+                        record -> needsOnlyHolder(record) || !holders.containsKey(record.getKey()))
+                    .map(PlainRecord::getKey)
+                    .toList())
+        .compose(rest -> KeyHolders.find(loop, topic, rest, deadlineNanos))
+        .recover(this::unanswered)
+        .map(found -> records.stream().map(record -> choose(record, found)).toList());
+  }
+
+  private Future<Map<ByteBuffer, List<Integer>>> unanswered(Throwable cause) {
+    if (isConditional || !(cause instanceof StreamException error)) {
+      return Future.failedFuture(cause);
+    }
+    return isIndexMissing(error)
+        ? Future.succeededFuture(Map.of())
+        : Future.failedFuture(
+            new StreamException(
+                error.code(),
+                "nothing was written, because the partitions of the keys in '%s' are not known (records that name their partition need no lookup): %s"
+                    .formatted(topic.name(), error.getMessage()),
+                error));
+  }
+
+  /** Whether plain writes go on without the answer of an index that has failed like this. */
+  static boolean isIndexMissing(Throwable cause) {
+    return NO_INDEX.contains(StreamException.of(cause).code());
+  }
+
+  private int choose(PlainRecord record, Map<ByteBuffer, List<Integer>> holders) {
+    List<Integer> holding = goesByKey(record) ? holders.get(record.getKey()) : null;
+    if (holding == null) {
+      return AS_USUAL;
+    } else if (holding.size() > 1 && needsOnlyHolder(record)) {
+      return SEVERAL;
+    }
+    return holding.contains(hashed(record.getKey())) ? AS_USUAL : holding.get(0);
+  }
+
+  private static boolean goesByKey(PlainRecord record) {
+    return record.getKey() != null && record.getPartition() == null;
+  }
+
+  private boolean needsOnlyHolder(PlainRecord record) {
+    return isConditional || record.getValue() == null;
+  }
+
+  private int hashed(ByteBuffer key) {
+    return KeyHash.partitionFor(key, topic.partitions().size());
+  }
+
+  /**
+   * Names the partitions that {@link #find} has returned in the records.
+   *
+   * @return the records that have got one
+   * @throws StreamException KEY_IN_SEVERAL_PARTITIONS
+   */
+  List<PlainRecord> assign(List<Integer> partitions) {
+    List<PlainRecord> moved = new ArrayList<>();
+    for (int index = 0; index < records.size(); index++) {
+      int partition = partitions.get(index);
+      if (partition == SEVERAL) {
+        throw new StreamException(
+            ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
+            "the key of record %s is in several partitions of '%s', which a lookup lists; name one in each record. Nothing was written"
+                .formatted(index, topic.name()));
+      } else if (partition != AS_USUAL) {
+        records.get(index).put("partition", partition);
+        moved.add(records.get(index));
+      }
+    }
+    return moved;
+  }
+}
