@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks everything: format, linters, static analysis, unit, property, simulation and architecture tests, the jar, integration tests against
 # it, clients that others wrote, three faults on a real cluster (as root on Linux, where network namespaces are allowed; else it says why
-# not), and the seeds of each fuzzer. Ends with the number of tests and the exit code that goes with it.
+# not), and the seeds of each fuzzer. Ends with what could not run, the number of tests, and the exit code that goes with it.
+# It needs a JDK and Maven. As root on Debian, it installs the other tools.
 #
 #   scripts/check.sh          at most 20 minutes
 #   scripts/check.sh --full   the same, then every long run in scripts/full.d, in the order of their names
@@ -9,6 +10,7 @@
 # Settings, as environment variables:
 #   FUZZ_SECONDS   how long each fuzzer also searches (default 0)
 #   MAVEN_FLAGS    more arguments for Maven, for instance "--offline"
+#   REQUIRE_TOOLS  with "yes", a missing tool is a failure, as in CI
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -19,7 +21,7 @@ case "${1:-}" in
   '') ;;
   --full) full=yes ;;
   -h | --help)
-    sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
+    sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "${BASH_SOURCE[0]}"
     exit 0
     ;;
   *)
@@ -47,7 +49,8 @@ newer_releases() {
     echo 'not known: Maven could not look them up'
 }
 
-declare -A running=()
+# The pids of the commands that run beside the steps, each at its own value as index.
+running=()
 trap '[[ ${#running[@]} -eq 0 ]] || kill -- "${running[@]/#/-}" 2>/dev/null || :' EXIT
 
 # start NAME NICENESS COMMAND...: runs a command beside the steps that follow, in a process group of its own; target/NAME.log has its output.
@@ -55,25 +58,40 @@ trap '[[ ${#running[@]} -eq 0 ]] || kill -- "${running[@]/#/-}" 2>/dev/null || :
 start() {
   set -m
   {
-    [[ $2 -eq 0 ]] || renice -n "$2" "$BASHPID" >/dev/null
+    [[ $2 -eq 0 ]] || renice -n "$2" -p "$(exec sh -c 'echo $PPID')" >/dev/null
     "${@:3}"
   } &>"target/$1.log" </dev/null &
-  running[$1]=$!
+  running[$!]=$!
+  printf -v "pid_of_$1" %s $!
   set +m
 }
 
 # await NAME: waits for such a command, and has its exit code.
 await() {
-  local code=0
-  wait "${running[$1]}" || code=$?
-  unset "running[$1]"
+  local code=0 pid=pid_of_$1
+  wait "${!pid}" || code=$?
+  unset "running[${!pid}]"
   return "$code"
 }
 
 # show NAME: the same, and prints its output.
 show() {
   await "$1" || result=1
-  cat "target/$1.log"
+  tee -a target/steps.log <"target/$1.log"
+}
+
+# noted COMMAND...: runs a command, and keeps its output for the list of what was not run. A pipe would wait for processes that it leaves.
+noted() {
+  "$@" > >(tee -a target/steps.log) 2>&1
+}
+
+# faults: their script needs a newer bash than macOS has, so it is not asked there.
+faults() {
+  if [[ $(uname) == Linux && $(id -u) -eq 0 ]]; then
+    scripts/faults.sh --quick
+  else
+    echo 'not run: faults on a cluster (needs root on Linux)'
+  fi
 }
 
 check_sources() {
@@ -97,7 +115,7 @@ client_artifacts() {
 fuzz() {
   local search=()
   [[ ${FUZZ_SECONDS:-0} -eq 0 ]] || search=(-Pfuzz "-Dfuzz.seconds=$FUZZ_SECONDS")
-  maven failsafe:integration-test@fuzz failsafe:verify@fuzz "${search[@]}" \
+  maven failsafe:integration-test@fuzz failsafe:verify@fuzz ${search[@]+"${search[@]}"} \
     -DtempDir=fuzz -Dfuzz.summary=target/fuzz-reports/failsafe-summary.xml
 }
 
@@ -109,10 +127,8 @@ show_fuzzers() {
 
 require_java
 require_maven
-require_linters
-offer_browser
-# Now, because apt runs only once at a time, and the clients will run beside another step.
-command -v kcat >/dev/null || try_install kcat kcat || echo 'not run: the checks with kcat' >&2
+# Now, because apt runs only once at a time. Each step that lacks one of them says so.
+for tool in shellcheck npm kcat curl openssl ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 
@@ -125,6 +141,7 @@ brief=-XX:TieredStopAtLevel=1
 export MAVEN_OPTS="$brief ${MAVEN_OPTS:-}"
 maven --quiet clean
 mkdir target
+offer_browser >target/steps.log
 start sources 19 check_sources
 start analysis 19 analyse
 
@@ -146,11 +163,11 @@ if [[ -f target/millrace.jar ]]; then
   scripts/class-archive.sh --if-needed || result=1
 
   step 'One group of four kinds of members'
-  scripts/compat/run.sh group || result=1
+  noted scripts/compat/run.sh group || result=1
 
   start clients 0 scripts/compat/run.sh light
   step 'Faults on a cluster of three nodes'
-  scripts/faults.sh --quick || result=1
+  noted faults || result=1
 
   step 'Clients that others wrote'
   show clients
@@ -176,11 +193,12 @@ if [[ $full == yes && $result -eq 0 ]]; then
   for long_run in scripts/full.d/*.sh; do
     [[ -e $long_run ]] || continue
     step "Long run: $(basename "$long_run" .sh)"
-    bash "$long_run" || result=$?
+    noted bash "$long_run" || result=$?
   done
 fi
 
 step 'Result'
+sed -n '/^not run: /p' target/steps.log
 [[ $result -eq 0 ]] || echo 'check.sh: failed, see above' >&2
 # The reports decide as well as the exit codes: a run in which no test passed is a failure.
 scripts/lib/count-tests.sh target/surefire-reports target/failsafe-reports target/fuzz-reports || result=1

@@ -21,7 +21,7 @@ if_needed=no
 case ${1:-} in
   --if-needed) if_needed=yes ;;
   '') ;;
-  *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 2 ;;
+  *) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "${BASH_SOURCE[0]}"; exit 2 ;;
 esac
 
 node=

@@ -103,6 +103,6 @@ command=${1:-}
 case $command in
   start | stop | restart | status | bootstrap | port | wipe) "$command" "$@" ;;
   kill) kill_node "$(number "${1:-}")" ;;
-  -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}" ;;
+  -h | --help) sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "${BASH_SOURCE[0]}" ;;
   *) fail "unknown command '$command'; scripts/cluster-local.sh --help lists them" ;;
 esac

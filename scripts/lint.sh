@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs ShellCheck on shell files, ESLint on JavaScript, and tsc --checkJs on the JavaScript that ships (src/main and docs). Files in
-# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck with apt, the others into target/lint.
+# scripts/check/older-files.txt are passed over. Installs what it lacks: ShellCheck with apt, the others into target/lint. Where it
+# cannot, it says "not run".
 #
 #   scripts/lint.sh
 set -euo pipefail
@@ -55,8 +56,6 @@ lint() {
 
 check_shell() { shellcheck --external-sources "$@"; }
 
-require_linters
-install_tools
 files=$(new_files)
 shell=()
 javascript=()
@@ -70,7 +69,12 @@ while IFS= read -r file; do
 done <<<"$files"
 
 result=0
-lint ShellCheck check_shell "${shell[@]}"
-lint ESLint eslint "${javascript[@]}"
-lint 'tsc --checkJs' check_types "${shipped[@]}"
+if can_run ShellCheck shellcheck; then
+  lint ShellCheck check_shell ${shell[@]+"${shell[@]}"}
+fi
+if can_run 'ESLint and tsc' npm; then
+  install_tools
+  lint ESLint eslint ${javascript[@]+"${javascript[@]}"}
+  lint 'tsc --checkJs' check_types ${shipped[@]+"${shipped[@]}"}
+fi
 [[ $result -eq 0 ]]

@@ -10,6 +10,8 @@ readonly DATA=millrace-data TOPIC=quickstart LOG=target/quickstart.log
 
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
+# shellcheck source=scripts/lib/processes.sh
+source scripts/lib/processes.sh
 
 say() { printf '%s\n' "$*"; }
 
@@ -20,14 +22,16 @@ build_if_needed() {
   command -v mvn >/dev/null || fail "no mvn found. Install Maven 3.8 or newer (Debian: apt-get install maven)."
   say "Building target/millrace.jar (about a minute, and longer the first time, while Maven fetches what it needs) ..."
   # A build is over before the second compiler has paid for itself.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -q -Pquick package || fail "the build failed; its messages are above."
+  # shellcheck disable=SC2086  # MAVEN_FLAGS is a list of words
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -q ${MAVEN_FLAGS:-} -Pquick package ||
+    fail "the build failed; its messages are above."
 }
 
 # broker_pid: the process of the broker that runs on $DATA, or nothing. The broker writes it into the file that it locks.
 broker_pid() {
   local pid
   pid=$(cat "$DATA/.lock" 2>/dev/null) || return 0
-  if [ -n "$pid" ] && ps -o args= -p "$pid" 2>/dev/null | grep -q 'millrace.*serve'; then echo "$pid"; fi
+  if [[ -n $pid && $(command_of "$pid") == *millrace*serve* ]]; then echo "$pid"; fi
 }
 
 stop_broker() {
@@ -74,24 +78,24 @@ by_airport() { awk -F'"origin":"' '{ split($2, rest, "\""); print rest[1] "\t" $
 stream_flights() {
   local count started took consumer
   gunzip -c data/flights.ndjson.gz >"$work/sent.ndjson"
-  count=$(wc -l <"$work/sent.ndjson")
+  count=$(($(wc -l <"$work/sent.ndjson")))
   scripts/millrace topic delete "$TOPIC" -b "$tcp" >/dev/null 2>&1 || :
   scripts/millrace topic create "$TOPIC" --partitions 6 -b "$tcp" >/dev/null
   say "2. Topic '$TOPIC' with 6 partitions is there."
 
   scripts/millrace consume "$TOPIC" --via websocket -b "$http" --from earliest --max "$count" --format raw >"$work/read.ndjson" 2>"$work/consumer.log" &
   consumer=$!
-  started=$(date +%s%N)
+  started=$SECONDS
   scripts/millrace produce "$TOPIC" --key-field origin --acks all -b "$tcp" "$work/sent.ndjson" >"$work/producer.log" 2>&1 \
     || fail "the producer failed: $(cat "$work/producer.log")"
   say "3. Sent $count flights by TCP, keyed by airport, every one acknowledged. A WebSocket consumer was reading meanwhile."
 
   wait "$consumer" || fail "the consumer failed: $(cat "$work/consumer.log")"
-  took=$((($(date +%s%N) - started) / 1000000))
+  took=$((SECONDS - started + 1))
   by_airport "$work/sent.ndjson" >"$work/sent.sorted"
   by_airport "$work/read.ndjson" >"$work/read.sorted"
   cmp "$work/sent.sorted" "$work/read.sorted" || fail "what came back differs from what was sent"
-  say "4. All $count came back ($(wc -c <"$work/read.ndjson") bytes, equal byte for byte, in order per airport), ${took} ms after the first was sent, two Java starts included."
+  say "4. All $count came back ($(($(wc -c <"$work/read.ndjson"))) bytes, equal byte for byte, in order per airport), within $took s, two Java starts included."
 }
 
 # say_how_to_go_on: what to type next; with the address only where it is not the one that commands try by themselves.

@@ -10,9 +10,10 @@ source scripts/lib/prerequisites.sh
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 read -ra flags <<<"${MAVEN_FLAGS:-}"
-mvn --batch-mode --quiet "${flags[@]}" -f scripts/check/pom.xml dependency:build-classpath -Dmdep.outputFile="$work/libraries"
+mvn --batch-mode --quiet ${flags[@]+"${flags[@]}"} -f scripts/check/pom.xml dependency:build-classpath -Dmdep.outputFile="$work/libraries"
 
-mapfile -t programs < <(find scripts -name '*.java')
+programs=()
+while IFS= read -r program; do programs+=("$program"); done < <(find scripts -name '*.java')
 # ConsoleLoad drives the browser with a class of the tests.
 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -encoding UTF-8 -d "$work" \
   -cp "target/millrace.jar:$(<"$work/libraries")" "${programs[@]}" src/test/java/io/millrace/testing/BrowserPage.java

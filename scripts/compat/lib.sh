@@ -35,7 +35,7 @@ compat_fail() {
 compat_serve() {
   local deadline=$((SECONDS + 60)) port=${bootstrap:-:0}
   : >"$scratch/broker.log"
-  "$root/scripts/millrace" serve --data "$scratch/data" --set kafka.port="${port##*:}" --set tcp.port=0 --set http.port=0 "${settings[@]}" \
+  "$root/scripts/millrace" serve --data "$scratch/data" --set kafka.port="${port##*:}" --set tcp.port=0 --set http.port=0 ${settings[@]+"${settings[@]}"} \
     >"$scratch/broker.log" 2>&1 &
   broker=$!
   until grep -q 'ready: ' "$scratch/broker.log"; do

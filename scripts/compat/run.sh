@@ -4,7 +4,7 @@
 #   scripts/compat/run.sh light     the first three of these, which need little CPU
 #   scripts/compat/run.sh group     the last of them
 #   scripts/compat/run.sh all       and clients of the schema registry; Apache Kafka's own: its Java client of six releases, log-ins, its command-line tools, also on three nodes; transactions; the group for longer
-# Says at the end what ran and what did not; exit code 1 if a check failed.
+# Says what ran and what did not; exit code 1 if a check failed.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source scripts/lib/prerequisites.sh
@@ -20,31 +20,24 @@ case "${1:-}" in
     ;;
 esac
 
-# have COMMAND PACKAGE: whether the command is there, after an attempt to install it.
-have() {
-  command -v "$1" >/dev/null || try_install "$2" "$1" >&2
-}
-
-# needs CLIENT: whether all is there that it runs with, after an attempt to install it; else it is noted in not_run.
+# needs CLIENT: whether all is there that it runs with, after an attempt to install it; else it says so.
 needs() {
-  local command commands
+  local commands
   case $1 in
     kcat) commands=(kcat) ;;
     kafkajs | schemas | mixed-group) commands=(npm) ;;
-    log-in | transactions) commands=(mvn kcat npm) ;;
-    *) commands=(mvn) ;;
+    log-in | transactions) commands=(mvn:maven kcat npm) ;;
+    *) commands=(mvn:maven) ;;
   esac
-  for command in "${commands[@]}"; do
-    have "$command" "${command/mvn/maven}" || { not_run+=("$1 (no $command)"); return 1; }
-  done
+  can_run "the checks of $1" "${commands[@]}" timeout:coreutils
 }
 
 result=0
-not_run=()
 runnable=()
 for client in "${clients[@]}"; do
   if needs "$client"; then runnable+=("$client"); fi
 done
+[ ${#runnable[@]} -gt 0 ] || exit 0
 
 # KafkaJS mostly waits, so it starts first, with a broker of its own, and what it says is shown in its turn, after kcat.
 beside=
@@ -71,7 +64,6 @@ for client in "${runnable[@]}"; do
     mixed-group-all) form=(long) ;;
     kafka-clients-quick | kafka-clients-light) form=(quick) ;;
   esac
-  "scripts/compat/$client/run.sh" "${form[@]}" || result=1
+  "scripts/compat/$client/run.sh" ${form[@]+"${form[@]}"} || result=1
 done
-[ ${#not_run[@]} -eq 0 ] || echo "not run: ${not_run[*]}"
 exit "$result"

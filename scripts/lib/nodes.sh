@@ -10,6 +10,8 @@
 # NODES_DIR/I.pid holds the pid of node I, NODES_DIR/I.log what it prints. Nothing is ever ended by name.
 
 nodes_home=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# shellcheck source=scripts/lib/processes.sh
+source "$nodes_home/scripts/lib/processes.sh"
 
 # local_port BASE I WHAT: the port of node I where all nodes share one address; fails if there is no such port.
 local_port() {
@@ -34,7 +36,7 @@ node_pid() {
   [[ -f $NODES_DIR/$1.pid ]] || return 0
   pid=$(<"$NODES_DIR/$1.pid")
   # The pid may have been given to somebody else since; or it ends while this looks, and cannot be read any more.
-  if { tr '\0' ' ' <"/proc/$pid/cmdline" | grep -q 'serve --data '"$(node_data "$1") "; } 2>/dev/null; then
+  if [[ $(command_of "$pid") == *"serve --data $(node_data "$1") "* ]]; then
     echo "$pid"
   fi
 }
@@ -58,11 +60,8 @@ start_node() {
   words+=("$nodes_home/scripts/millrace" serve --data "$(node_data "$i")")
   for line in "${settings[@]}"; do words+=(--set "$line"); done
   printf -- '---- start\n' >>"$NODES_DIR/$i.log"
-  # A session of its own: Ctrl-C in the terminal does not end it.
-  setsid "${words[@]}" >>"$NODES_DIR/$i.log" 2>&1 </dev/null &
+  detach "$NODES_DIR/$i.log" "${words[@]}"
   echo $! >"$NODES_DIR/$i.pid"
-  # The shell is not to report that a node was killed: that is what it is for.
-  disown $!
 }
 
 # says_ready I: whether node I has said since its last start that it is ready. Not by a pipe into "grep -q", which ends before what
@@ -95,13 +94,8 @@ signal_node() {
   kill "-$2" "$pid"
 }
 
-# is_ending I: whether the process of node I still closes its files and ports; its command line is gone before them. A zombie has closed them.
-is_ending() {
-  local process
-  process=/proc/$(<"$NODES_DIR/$1.pid")
-  [[ -z $(tr -d '\0' 2>/dev/null <"$process/cmdline") ]] &&
-    awk '/^State:/ { zombie = $2 == "Z" } /^Threads:/ { threads = $2 } END { exit zombie && threads <= 1 }' "$process/status"
-} 2>/dev/null
+# is_ending I: whether the process of node I still closes its files and ports.
+is_ending() { is_closing "$(<"$NODES_DIR/$1.pid")"; }
 
 # await_end I SECONDS: waits until node I has ended.
 await_end() {

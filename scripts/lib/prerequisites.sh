@@ -55,13 +55,22 @@ require_maven() {
   command -v mvn >/dev/null || install_or_fail maven 'Maven'
 }
 
-# require_linters: ShellCheck, and npm, which fetches the linters of JavaScript.
-require_linters() {
-  command -v shellcheck >/dev/null || install_or_fail shellcheck 'ShellCheck'
-  command -v npm >/dev/null || install_or_fail npm 'Node.js 18.18 or later with npm'
+# has_tool COMMAND PACKAGE: whether the command is there, after an attempt to install it. With REQUIRE_TOOLS=yes, a missing one ends the script.
+has_tool() {
+  if command -v "$1" >/dev/null || try_install "$2" "$1" >&2; then return 0; fi
+  [[ ${REQUIRE_TOOLS:-no} != yes ]] || fail "$1 is needed, because REQUIRE_TOOLS is yes"
+  return 1
 }
 
-# offer_browser: Chromium, for the test that looks at the console page; without it that test is skipped, and says so.
+# can_run WHAT COMMAND[:PACKAGE]...: whether these tools are there; else it says that WHAT is not run.
+can_run() {
+  local tool
+  for tool in "${@:2}"; do
+    has_tool "${tool%:*}" "${tool#*:}" || { echo "not run: $1 (needs ${tool%:*})" && return 1; }
+  done
+}
+
+# offer_browser: Chromium, for the tests that look at pages; without it they are skipped.
 offer_browser() {
-  [[ -x /usr/bin/chromium ]] || try_install chromium 'Chromium' || echo 'not run: the console page in a real browser' >&2
+  can_run 'the tests in a real browser' chromium || :
 }

@@ -84,8 +84,7 @@ finds_a_time() {
   local topic=time-$tag middle
   echo early | kc -P -t "$topic" -p 0
   sleep 0.05
-  middle=$(date +%s%3N)
-  sleep 0.05
+  middle=$(($(kc -C -t "$topic" -p 0 -o beginning -c 1 -f %T) + 25))
   echo late | kc -P -t "$topic" -p 0
   [ "$(kc -C -t "$topic" -p 0 -o "s@$middle" -e)" = late ]
 }
@@ -104,7 +103,7 @@ refuses_too_large() {
 
 reads_large_batches() {
   local topic=batch-$tag
-  head -c 700000 /dev/urandom | base64 -w 997 >"$scratch/sent"
+  head -c 700000 /dev/urandom | base64 | tr -d '\n' | fold -w 997 | grep . >"$scratch/sent"
   kc -P -t "$topic" -p 0 -X linger.ms=200 <"$scratch/sent"
   kc -C -t "$topic" -p 0 -o beginning -e -X fetch.message.max.bytes=1000 | cmp - "$scratch/sent"
 }
