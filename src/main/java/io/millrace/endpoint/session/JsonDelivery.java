@@ -22,7 +22,7 @@ final class JsonDelivery {
       throws IOException {
     SessionLoop loop = stream.session().loop();
     ByteBuffer batches = read(loop, slice);
-    RecordSchemas.View schemas = stream.session().decoder();
+    RecordSchemas.View schemas = stream.session().decoder(stream.id());
     try (JsonRecords records =
         new JsonRecords(
             batches,

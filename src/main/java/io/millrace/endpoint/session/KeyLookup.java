@@ -1,5 +1,12 @@
 package io.millrace.endpoint.session;
 
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.JsonRecordWriter;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
@@ -168,6 +175,24 @@ public final class KeyLookup {
         ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
         "the key is in the partitions %s of '%s', since its writers chose them differently; name one"
             .formatted(partitions, topic.name()));
+  }
+
+  /**
+   * The record that was found as a JSON object, with its partition.
+   *
+   * @param decodes whether its key and value are shown by their schemas
+   */
+  public Future<Buffer> toJson(Found found, boolean decodes) {
+    return RecordEncoder.onceParsed(
+        () -> {
+          ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
+          try (RecordReader record = read(found)) {
+            ByteBuf json = Unpooled.buffer();
+            ByteBufUtil.writeAscii(json, "{\"partition\":" + found.partition() + ",");
+            new JsonRecordWriter(decoder, Integer.MAX_VALUE).writeMembers(record, json);
+            return BufferInternal.buffer(json.writeByte('}'));
+          }
+        });
   }
 
   /** A reader at the record that was found; the caller closes it. */

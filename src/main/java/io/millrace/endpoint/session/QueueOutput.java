@@ -102,7 +102,7 @@ final class QueueOutput {
   private void sendJson(QueueDelivery delivery) {
     AcquiredJson records = json;
     if (records == null) {
-      records = new AcquiredJson(access, delivery, session.decoder());
+      records = new AcquiredJson(access, delivery, session.decoder(streamId));
       json = records;
     }
     if (records.hasMore()) {

@@ -212,7 +212,7 @@ public final class RecordEncoder {
         : List.of(key);
   }
 
-  private static <T> Future<T> onceParsed(Supplier<T> work) {
+  static <T> Future<T> onceParsed(Supplier<T> work) {
     try {
       return Future.succeededFuture(work.get());
     } catch (UnparsedSchemaException e) {

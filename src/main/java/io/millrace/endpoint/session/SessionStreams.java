@@ -1,5 +1,8 @@
 package io.millrace.endpoint.session;
 
+import java.util.Set;
+import java.util.HashSet;
+import io.millrace.protocol.stream.WireFormat;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
@@ -28,6 +31,12 @@ public final class SessionStreams {
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
 
+  /** The id of the next stream, if the client has asked for its records by their schema. */
+  private @Nullable Integer nextDecoded;
+
+  /** The ids of the open streams that show their records so. */
+  private final Set<Integer> decoded = new HashSet<>();
+
   /** The writes of the session that wait for the partitions of their keys. */
   final KeyedWrites writes;
 
@@ -47,10 +56,11 @@ public final class SessionStreams {
   public void subscribe(
       Subscribe subscribe, @Nullable Query query, boolean selfGranting, ClientAccess access) {
     int id = subscribe.getStreamId();
+    boolean decodes = takeDecoded(id);
     requireRoom(id, subscribe.getGroup() != null);
     start(
         id,
-        subscribe,
+ decodes,       subscribe,
         new StreamSubscription(session, subscribe, query, selfGranting, access.filteringKeys()));
   }
 
@@ -61,8 +71,31 @@ public final class SessionStreams {
    */
   public void subscribe(SubscribeQueue subscribe, ClientAccess access) {
     int id = subscribe.getStreamId();
+    boolean decodes = takeDecoded(id);
     requireRoom(id, true);
-    start(id, subscribe, new QueueStream(session, subscribe, access));
+    start(id, decodes, subscribe, new QueueStream(session, subscribe, access));
+  }
+
+  /**
+   * Makes the next stream show its records by their schema, if it has this id.
+   *
+   * @throws StreamException INVALID_REQUEST
+   */
+  public void decodeNext(int id) {
+    if (session.format() != WireFormat.JSON || open.containsKey(id)) {
+      throw new StreamException(ErrorCode.INVALID_REQUEST, "decodeStream needs a connection in JSON, and a stream that is not open yet");
+    }
+    nextDecoded = id;
+  }
+
+  private boolean takeDecoded(int id) {
+    boolean decodes = nextDecoded != null && nextDecoded == id;
+    nextDecoded = null;
+    return decodes;
+  }
+
+  boolean isDecoded(int id) {
+    return !decoded.isEmpty() && decoded.contains(id);
   }
 
   private void requireRoom(int id, boolean isMember) {
@@ -93,8 +126,11 @@ public final class SessionStreams {
     }
   }
 
-  private void start(int id, SpecificRecord subscribe, OpenStream stream) {
+  private void start(int id, boolean decodes, SpecificRecord subscribe, OpenStream stream) {
     open.put(id, stream);
+    if (decodes) {
+ decoded.add(id);
+}
     stream
         .start(ending.getOrDefault(id, Future.succeededFuture()))
         .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
@@ -102,6 +138,7 @@ public final class SessionStreams {
 
   private void onStartFailed(int id, SpecificRecord subscribe, OpenStream stream, Throwable cause) {
     if (open.remove(id, stream)) {
+decoded.remove(id);
       stream.close(true);
       session.fail(subscribe, cause);
       session.streamGone(CloseCode.SUBSCRIPTION_FAILED, String.valueOf(cause.getMessage()));
@@ -169,6 +206,7 @@ public final class SessionStreams {
   public void end(int id, String reason) {
     OpenStream stream = find(id);
     open.remove(id);
+decoded.remove(id);
     Future<Void> before = ending.getOrDefault(id, Future.succeededFuture());
     Future<Void> closed = stream.close(true);
     Future<Void> ended = before.transform(done -> closed);

@@ -53,7 +53,7 @@ final class SharedRecords implements AutoCloseable {
       return false;
     }
     WireFormat format = stream.session().format();
-    RecordSchemas.View own = stream.session().decoder();
+    RecordSchemas.View own = stream.session().decoder(stream.id());
     Form form =
         format == WireFormat.AVRO ? Form.AVRO : own == null ? Form.JSON : Form.JSON_BY_SCHEMAS;
     TailBatch batch = encoded.get(form);

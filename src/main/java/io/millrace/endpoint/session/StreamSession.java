@@ -451,8 +451,8 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Shows content that names its schema; null if the client has not asked for that. */
-  RecordSchemas.@Nullable View decoder() {
-    return decodesSchemas ? loop.schemas().view(access) : null;
+  RecordSchemas.@Nullable View decoder(int streamId) {
+    return decodesSchemas || streams.isDecoded(streamId) ? loop.schemas().view(access) : null;
   }
 
   /** The client's identity, as coordinators see it. */

@@ -67,6 +67,9 @@ public final class Features {
   /** The server knows locateKeys. */
   public static final String LOCATE_KEYS = "locateKeys";
 
+  /** The server knows encodeRecords, decodeStream and getLatestDecoded. */
+  public static final String RECORD_SCHEMAS = "recordSchemas";
+
   /** The server restores a cluster or a topic from its object store. */
   public static final String RESTORE = "restore";
 

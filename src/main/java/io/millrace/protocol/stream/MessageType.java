@@ -1,5 +1,10 @@
 package io.millrace.protocol.stream;
 
+import io.millrace.protocol.stream.message.RecordsEncoded;
+import io.millrace.protocol.stream.message.LatestDecoded;
+import io.millrace.protocol.stream.message.DecodeStream;
+import io.millrace.protocol.stream.message.EncodeRecords;
+import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
@@ -173,6 +178,11 @@ public enum MessageType {
   LATEST_REPLY(LatestReply::new),
   LOCATE_KEYS(LocateKeys::new),
   KEYS_LOCATED(KeysLocated::new),
+  GET_LATEST_DECODED(GetLatestDecoded::new),
+  ENCODE_RECORDS(EncodeRecords::new),
+  DECODE_STREAM(DecodeStream::new),
+  LATEST_DECODED(LatestDecoded::new),
+  RECORDS_ENCODED(RecordsEncoded::new),
   PRODUCE_TRANSACTION(ProduceTransaction::new),
   TRANSACTION_PRODUCED(TransactionProduced::new),
   SUBSCRIBE(Subscribe::new),

@@ -78,6 +78,8 @@ class AccessControlTest {
           "'type':'fetchOffsets','group':'g','partitions':[{'topic':'?','partition':0}]",
           "'type':'getMetadata','topics':['?']",
           "'type':'getLatest','topic':'?','key':'k','select':'..'",
+          "'type':'getLatestDecoded','topic':'?','key':'k','select':'..'",
+          "'type':'encodeRecords','topic':'?','records':[{'value':'1'}]",
           "'type':'initProducer'",
           "'type':'locateKeys','topic':'?','records':[]",
           "'type':'produceIf','topic':'?','records':[],'ifKeyOffset':'-1'",

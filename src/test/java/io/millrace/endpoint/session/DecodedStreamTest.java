@@ -1,5 +1,7 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.protocol.stream.message.DecodeStream;
+import io.millrace.protocol.stream.message.Unsubscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.access.Identity;
@@ -43,6 +45,34 @@ final class DecodedStreamTest {
                   new SchemaVersion("t-value", id, id, content)));
     }
     return image;
+  }
+
+  @Test
+  void shouldDecodeOnlyTheStreamThatAsksForIt() {
+    try (SessionFixture fixture = SessionFixture.greeted(WireFormat.JSON)) {
+      // given
+      TopicImage topic = fixture.broker.topic("t", 1);
+      fixture.schemas.set(image(), 2);
+      for (int id = 1; id <= 2; id++) {
+        fixture.send(new DecodeStream(id));
+        fixture.sendText(SUBSCRIBE.formatted(id, "latest"));
+      }
+      fixture.send(new Unsubscribe(2));
+      fixture.sendText(SUBSCRIBE.formatted(2, "latest"));
+      fixture.transport.takeText();
+
+      // when
+      fixture.send(new DecodeStream(2));
+      List<String> tooLate = fixture.transport.takeText();
+      fixture.broker.append(topic, 0, one(1));
+      fixture.parses.remove().run();
+
+      // then
+      assertThat(tooLate).singleElement().asString().contains("not open yet");
+      assertThat(fixture.transport.takeText())
+          .hasSize(2)
+          .allMatch(text -> text.contains("valueJson") == text.contains("\"streamId\":1"));
+    }
   }
 
   @Test

@@ -1,5 +1,11 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.protocol.stream.message.GetLatestDecoded;
+import io.millrace.protocol.stream.message.LatestDecoded;
+import io.millrace.endpoint.session.RecordEncoder;
+import java.util.Optional;
+import io.vertx.core.buffer.Buffer;
+import org.apache.avro.specific.SpecificRecord;
 import static io.millrace.model.access.Operation.READ;
 
 import io.millrace.bus.client.LatestRecord.Found;
@@ -63,11 +69,7 @@ final class KeyHandlers {
     TopicImage topic = access.requireTopic(READ, message.getTopic());
     KeyLookup lookup =
         new KeyLookup(loop, access, topic, message.getSelect(), message.getTimeoutMs());
-    // The answer counts as if it had the largest size, so that few large ones are under way.
-    long sizeBytes =
-        (long) frame.readableBytes()
-            + loop.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
-    Request request = Request.begin(session, message, (int) Math.min(Integer.MAX_VALUE, sizeBytes));
+    Request request = beginLookup(session, message, frame, topic);
     frame.retain();
     request.answer(
         Future.succeededFuture()
@@ -77,6 +79,27 @@ final class KeyHandlers {
                 ? new LatestReply(message.getRequestId(), -1, -1L, -1L, null, List.of())
                 : reply(message.getRequestId(), found.get()),
         frame::release);
+  }
+
+  static void getLatestDecoded(StreamSession session, GetLatestDecoded message, ByteBuf frame, ClientAccess client) {
+    ClientAccess access = client.filteringKeys();
+    TopicImage topic = access.requireTopic(READ, message.getTopic());
+    KeyLookup lookup = new KeyLookup(session.loop(), access, topic, message.getSelect(), message.getTimeoutMs());
+    RecordEncoder encoder = new RecordEncoder(session.loop(), access, topic);
+    Request request = beginLookup(session, message, frame, topic);
+    frame.retain();
+    request.answer(
+        encoder
+            .find(lookup, message.getKey(), message.getPartition())
+            .compose(found -> found.isEmpty() ? Future.succeededFuture(Optional.<Buffer>empty()) : lookup.toJson(found.get(), true).map(Optional::of)),
+        json -> new LatestDecoded(message.getRequestId(), json.map(Buffer::toString).orElse(null)),
+        frame::release);
+  }
+
+  /** The answer counts as if it had the largest size, so that few large ones are under way. */
+  private static Request beginLookup(StreamSession session, SpecificRecord message, ByteBuf frame, TopicImage topic) {
+    long sizeBytes = (long) frame.readableBytes() + session.loop().settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
+    return Request.begin(session, message, (int) Math.min(Integer.MAX_VALUE, sizeBytes));
   }
 
   private static LatestReply reply(long requestId, Found found) {

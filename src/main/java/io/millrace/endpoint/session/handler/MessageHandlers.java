@@ -1,5 +1,8 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.protocol.stream.message.GetLatestDecoded;
+import io.millrace.protocol.stream.message.EncodeRecords;
+import io.millrace.protocol.stream.message.DecodeStream;
 import static io.millrace.model.access.Operation.ALTER;
 import static io.millrace.model.access.Operation.ALTER_CONFIGS;
 import static io.millrace.model.access.Operation.CREATE;
@@ -120,6 +123,7 @@ public final class MessageHandlers implements MessageDispatcher {
   public MessageHandlers() {
     addTopics();
     addKeys();
+    addSchemas();
     add(
         Authenticate.class,
         Needs.NOTHING,
@@ -198,6 +202,12 @@ public final class MessageHandlers implements MessageDispatcher {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
     add(LocateKeys.class, Needs.to(WRITE, TOPIC), KeyHandlers::locateKeys);
     add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), KeyHandlers::produceIf);
+  }
+
+  private void addSchemas() {
+    add(DecodeStream.class, Needs.PRINCIPAL, SubscriptionHandlers::decodeStream);
+    add(EncodeRecords.class, Needs.to(WRITE, TOPIC), ProducerHandlers::encodeRecords);
+    add(GetLatestDecoded.class, Needs.to(READ, TOPIC), KeyHandlers::getLatestDecoded);
   }
 
   private void addCluster() {

@@ -1,5 +1,8 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.protocol.stream.message.EncodeRecords;
+import io.millrace.protocol.stream.message.RecordsEncoded;
+import io.millrace.endpoint.session.RecordEncoder;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.Operation.WRITE;
 import static io.millrace.model.access.ResourceType.GROUP;
@@ -60,6 +63,22 @@ final class ProducerHandlers {
     }
     PlainRequest plain = new PlainRequest(session, message, topic, acks);
     plain.begin(frame);
+  }
+
+  /** Encodes records by their schemas, for a write that the client sends afterwards. */
+  static void encodeRecords(StreamSession session, EncodeRecords message, ByteBuf frame, ClientAccess access) {
+    TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
+    RecordEncoder encoder = new RecordEncoder(session.loop(), access, topic);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    frame.retain();
+    request.answer(
+        encoder.encode(message.getRecords(), message.getSchemaId(), 0),
+        records -> {
+          // The form of a key tells how it is stored, which is only for those who may write it.
+          WrittenKeys.requireTopic(access, message.getTopic(), records);
+          return new RecordsEncoded(message.getRequestId(), records);
+        },
+        frame::release);
   }
 
   /** Writes plain records and positions of a group as one transaction. */

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.session.handler;
 
+import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.OffsetCommitter;
 import io.millrace.endpoint.session.RecordStream;
@@ -55,6 +56,11 @@ final class SubscriptionHandlers {
   static void subscribeQueue(
       StreamSession session, SubscribeQueue message, ByteBuf frame, ClientAccess access) {
     session.streams().subscribe(message, access);
+  }
+
+  /** Makes the next stream show its records by their schema. */
+  static void decodeStream(StreamSession session, DecodeStream message, ByteBuf frame, ClientAccess access) {
+    session.streams().decodeNext(message.getStreamId());
   }
 
   /** Reports the outcome of records of a queue. */
