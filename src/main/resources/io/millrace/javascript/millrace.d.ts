@@ -24,6 +24,41 @@ export interface ReceivedRecord {
   headers: Header[];
 }
 
+/** The option to read records by their schema. */
+export interface Decoding {
+  decode: 'schema';
+}
+
+/**
+ * The members that a record gets with decode: 'schema'. Its key and value are then the texts of keyJson and valueJson, where it has those.
+ * The type parameters are the application's claim, and are not checked.
+ */
+export interface Decoded<Value = unknown, Key = unknown> {
+  /** Absent for a tombstone, and for a value that neither a schema decodes nor is JSON. */
+  valueJson?: Value;
+  /** Absent for a key without a schema. */
+  keyJson?: Key;
+  schemaId?: number;
+  keySchemaId?: number;
+  /** The reason why a value that names a schema is not decoded. */
+  schemaError?: string;
+  keySchemaError?: string;
+  /** The Protobuf message, unless it is the first of its schema. */
+  messageType?: string;
+  keyMessageType?: string;
+  /** Protobuf fields that the schema lacks, in base64, by the JSON Pointer of their message. */
+  unknownFields?: Record<string, string>;
+  keyUnknownFields?: Record<string, string>;
+}
+
+/** The options to write records by their schema. */
+export interface Encoding {
+  /** With schema, values are encoded by the latest schema of the subject TOPIC-value, and keys by that of TOPIC-key if there is one. */
+  encode?: 'schema' | 'none';
+  /** The schema of the values, in place of the latest. */
+  schemaId?: number;
+}
+
 export interface NewRecord {
   key?: Bytes;
   value: Bytes;
@@ -57,8 +92,10 @@ export interface Options {
   clientId?: string;
   /** Called each time that there is no connection, with the reason; the client tries again by itself. */
   onDisconnected?: (error: Error) => void;
-  /** How long records wait for a connection before their send fails with the reason: by default 60,000. */
+  /** How long a call waits for a connection before it fails with the reason: by default 60,000. With 0 it waits for one attempt to connect. */
   maxBlockMs?: number;
+  /** How long a write, lookup or acknowledgement may take in all: by default 120,000, or a minute more than a larger maxBlockMs. */
+  timeoutMs?: number;
   /** How much may wait to be written; beyond it the error is BUFFER_EXHAUSTED. By default 32 MiB. */
   bufferBytes?: number;
   /** Where there is no global one, such as that of the package ws. */
@@ -91,6 +128,8 @@ export interface Subscription {
   group?: string;
   /** With a group: a permanent name, with which a new process gets the partitions of the last one back. */
   instanceId?: string;
+  /** With schema, records have the members of Decoded. */
+  decode?: 'schema' | 'none';
   /** How much may wait in this client: by default 1000 records or 1 MiB. */
   creditRecords?: number;
   creditBytes?: number;
@@ -110,6 +149,7 @@ export interface LatestOptions {
   partition?: number;
   /** As in a Subscription. */
   select?: string | string[];
+  decode?: 'schema' | 'none';
 }
 
 /**
@@ -124,7 +164,7 @@ export type Condition = { ifKeyOffset: bigint | number } | { ifEndOffset: bigint
  * it was given the partition meanwhile. The loop ends when all its topics are deleted, and with a MillraceError when the stream
  * cannot go on.
  */
-export interface Reader extends AsyncIterable<ReceivedRecord> {
+export interface Reader<Item = ReceivedRecord> extends AsyncIterable<Item> {
   /** Behind the records that the loop got: store them with its results to go on there with start continue. */
   readonly positions: Position[];
   /** How many records had no fields for where or select, being neither JSON nor of a known schema. */
@@ -133,13 +173,15 @@ export interface Reader extends AsyncIterable<ReceivedRecord> {
   close(): void;
 }
 
-/** The queue to work on; each field but onError is one of the message subscribeQueue in docs/reference/stream-protocol.md. */
+/** The queue to work on; each field but decode and onError is one of the message subscribeQueue in docs/reference/stream-protocol.md. */
 export interface QueueSubscription {
   /** The share group, which is the name of the queue. */
   group: string;
   topics: string[];
   /** Whether a new queue begins with the first record, whatever its share.auto.offset.reset says. */
   fromEarliest?: boolean;
+  /** As in a Subscription. */
+  decode?: 'schema' | 'none';
   /** How many records the worker holds, including those that wait for the loop: by default 1. It must finish so many within a lock. */
   creditRecords?: number;
   creditBytes?: number;
@@ -166,7 +208,7 @@ export interface QueueRecord extends ReceivedRecord {
 }
 
 /** The records of a queue, for one loop. Nothing is accepted by itself. After a lost connection, those that it held may be delivered again. */
-export interface QueueWorker extends AsyncIterable<QueueRecord> {
+export interface QueueWorker<Item = QueueRecord> extends AsyncIterable<Item> {
   /** Ends the loop and releases the records that are not acknowledged; leaving the loop does the same. */
   close(): void;
 }
@@ -185,12 +227,15 @@ export class Millrace {
   /** @param urls the HTTP address of a broker, or of several of a cluster: http://127.0.0.1:8080 */
   constructor(urls: string | URL | (string | URL)[], options?: Options);
 
+  subscribe<Value = unknown, Key = unknown>(subscription: Subscription & Decoding): Reader<ReceivedRecord & Decoded<Value, Key>>;
   subscribe(subscription: Subscription): Reader;
 
   /** Works on a queue, whose workers share its records one by one. */
+  work<Value = unknown, Key = unknown>(subscription: QueueSubscription & Decoding): QueueWorker<QueueRecord & Decoded<Value, Key>>;
   work(subscription: QueueSubscription): QueueWorker;
 
   /** The latest record of a key, in a topic with key.index.enable; null if the key is absent or deleted. */
+  latest<Value = unknown, Key = unknown>(topic: string, key: NonNullable<unknown>, options: LatestOptions & Decoding): Promise<(ReceivedRecord & Decoded<Value, Key>) | null>;
   latest(topic: string, key: string | Uint8Array, options?: LatestOptions): Promise<ReceivedRecord | null>;
 
   /**
@@ -198,13 +243,13 @@ export class Millrace {
    * UNKNOWN_OUTCOME: the records may have been written. With a condition all are written or none, and a conflict is the error
    * APPEND_CONDITION_FAILED.
    */
-  send(topic: string, records: RecordToSend[], condition?: Condition): Promise<{ partition: number; offset: bigint }[]>;
+  send(topic: string, records: RecordToSend[], options?: Encoding | (Condition & Encoding)): Promise<{ partition: number; offset: bigint }[]>;
 
   /**
-   * Writes records so that readers see all or none of them, and exactly once: a lost connection only delays it. It fails at once for a missing
-   * topic, and after two minutes of other refusals. Nothing is written then, unless the error is UNKNOWN_OUTCOME.
+   * Writes records so that readers see all or none of them, and exactly once: it is sent again after a lost connection. It fails at once for a missing
+   * topic, and otherwise at maxBlockMs or timeoutMs. Nothing is written then, unless the error is UNKNOWN_OUTCOME.
    */
-  sendTransaction(recordsByTopic: Record<string, RecordToSend[]>): Promise<void>;
+  sendTransaction(recordsByTopic: Record<string, RecordToSend[]>, options?: Pick<Encoding, 'encode'>): Promise<void>;
 
   close(): void;
 }

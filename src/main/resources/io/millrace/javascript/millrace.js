@@ -1,15 +1,22 @@
 /**
  * Client of Millrace for browsers and Node, without dependencies. It speaks the stream protocol in JSON over one WebSocket, and connects again
  * when that ends. Its types and how to use it: millrace.d.ts.
+ *
+ * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
+import { clientOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
+import { MillraceError, unsupported } from './errors.js';
+import { toLookup, toRecord } from './records.js';
+import { Requests, sizeOf, tooLarge } from './requests.js';
+import { Writes, randomId } from './writes.js';
+
+export { MillraceError };
+
 const RETRY_MS = 100;
 const RETRY_MAX_MS = 10_000;
 const PING_MS = 3_000;
 const MAX_SILENT_PINGS = 3;
 const COMMIT_MS = 5_000;
-const BUFFER_BYTES = 32 << 20;
-const MAX_BLOCK_MS = 60_000;
-const TRANSACTION_RETRIES_MS = 120_000;
 const MAX_ACKNOWLEDGED_RECORDS = 10_000;
 const MAX_DELAY_MS = 3_650 * 86_400_000;
 
@@ -17,163 +24,11 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
 const EXPIRED = 4014;
 
-/** Messages that only servers with the feature keys know. */
-const OF_KEYS = ['getLatest', 'produceIf'];
-
-/** @typedef {{name: string, fits: (value: any) => boolean}} Kind the values that a member of a message can have */
-/** @type {Kind} */
-const TEXT = { name: 'a string of whole characters', fits: (value) => typeof value === 'string' && !/\p{Surrogate}/u.test(value) };
-/** @type {(bits: number) => Kind} */
-const wholeOf = (bits) => ({
-  name: `a whole number of ${bits} bits`,
-  fits: (value) => typeof value !== 'object' && /^-?\d{1,19}$/.test(value) && BigInt.asIntN(bits, BigInt(String(value))) === BigInt(String(value)),
-});
-const WHOLE = wholeOf(64);
-const INT = wholeOf(32);
-/** @type {(name: string, fits: Kind['fits']) => Kind} */
-const listOf = (name, fits) => ({ name: `an array of ${name}`, fits: (value) => Array.isArray(value) && value.every(fits) });
-/** @type {(kind: Kind, names: string) => Record<string, Kind>} */
-const allOf = (kind, names) => Object.fromEntries(names.split(' ').map((name) => [name, kind]));
-
-const CONDITIONS = allOf(WHOLE, 'ifKeyOffset ifEndOffset');
-const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, ...allOf(WHOLE, 'creditRecords creditBytes') };
-const OF_QUEUES = { ...OF_STREAMS, fromEarliest: { name: 'a boolean', fits: (value) => typeof value === 'boolean' } };
-const OF_SUBSCRIPTIONS = {
-  ...OF_STREAMS,
-  partitions: listOf('whole numbers', INT.fits),
-  offsets: listOf('positions', (each) => TEXT.fits(each?.topic) && INT.fits(each.partition) && WHOLE.fits(each.offset)),
-  ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
-  ...allOf(WHOLE, 'timestampMs lastRecords'),
-  ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
-};
-const OF_RECORDS = { topic: TEXT, select: TEXT, partition: INT, timestampMs: WHOLE };
-const RECORD_MEMBERS = 'key keyJson keyBase64 value valueJson valueBase64 headers partition timestampMs'.split(' ');
-
-/** The starts that use each kind of position; the first is meant if none is given. */
-const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
-
-/**
- * Throws for members that the server would take for a broken message, and answer by closing the connection of all calls.
- * @type {(members: object, kinds: Record<string, Kind>) => void}
- */
-function check(members, kinds) {
-  for (const [name, value] of Object.entries(members)) {
-    if (value == null || (typeof value === 'function' && /^on[A-Z]/.test(name))) continue;
-    if (!Object.hasOwn(kinds, name)) throw new TypeError(`${name} is unknown, expected one of ${Object.keys(kinds).join(', ')}`);
-    if (!kinds[name].fits(value)) throw new TypeError(`${name} is ${toJson(value) ?? `a ${typeof value}`}, expected ${kinds[name].name}`);
-  }
-}
-
-/** @type {(name: string) => string} */
-const folded = (name) => name.toLowerCase().replace(/[-_]/g, '');
-
-/**
- * Throws for a member that would be ignored although it is a known one misspelt, or one that belongs elsewhere. Other extras pass.
- * @type {(members: object, known: string[], misplaced: string[]) => void}
- */
-function refuseIgnored(members, known, misplaced) {
-  for (const [name, value] of Object.entries(members)) {
-    if (value !== undefined && !known.includes(name) && [...known, ...misplaced].map(folded).includes(folded(name))) {
-      throw new TypeError(`${name} has no effect here, expected one of ${known.join(', ')}`);
-    }
-  }
-}
-
-/**
- * The start of a subscription, which its position implies if it names none.
- * @type {(options: Record<string, any>) => string | undefined}
- */
-function startOf(options) {
-  let { start } = options;
-  for (const [name, starts] of Object.entries(STARTS)) {
-    if (options[name] == null || options[name].length === 0) continue;
-    start ??= starts[0];
-    if (!starts.includes(start)) throw new TypeError(`${name} has no effect with start ${start}; it needs start ${starts.join(' or ')}`);
-  }
-  return start;
-}
-
-const utf8 = new TextEncoder();
-const toJson = (message) => JSON.stringify(message, (name, value) => (typeof value === 'bigint' ? String(value) : value));
-
-function randomId() {
-  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
-/** A field of bytes in JSON: text if it is UTF-8, otherwise base64. */
-function read(fields, name) {
-  const base64 = fields[`${name}Base64`];
-  return base64 === undefined ? fields[name] ?? null : Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
-}
-
-function write(name, value) {
-  if (value instanceof Uint8Array) return { [`${name}Base64`]: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join('')) };
-  if (value != null && typeof value !== 'string') throw new TypeError(`a record's ${name} must be a string, a Uint8Array or null`);
-  if (value != null && !TEXT.fits(value)) throw new TypeError(`a record's ${name} has half of a character, as when an emoji is cut`);
-  return { [name]: value ?? null };
-}
-
-/** @type {(fields: Record<string, any>, name: string) => string[]} */
-const formsOf = (fields, name) => [name, `${name}Json`, `${name}Base64`].filter((form) => fields[form] !== undefined);
-
-/**
- * A key or value as the server takes it, from whichever of its three forms is given.
- * @type {(fields: Record<string, any>, name: string) => object}
- */
-function content(fields, name) {
-  const [form = name, other] = formsOf(fields, name);
-  if (other) throw new TypeError(`a record has both ${form} and ${other}, expected one of them`);
-  if (form === name) return write(name, fields[name]);
-  if (form === `${name}Json`) {
-    const json = toJson(fields[form]);
-    if (json === undefined) throw new TypeError(`a record's ${form} cannot be written as JSON`);
-    return write(name, json);
-  }
-  if (!TEXT.fits(fields[form])) throw new TypeError(`a record's ${form} must be a string`);
-  try {
-    return { [form]: btoa(atob(fields[form])) };
-  } catch (cause) {
-    throw new TypeError(`a record's ${form} is not base64`, { cause });
-  }
-}
-
-function toPlainRecord(record) {
-  const { headers = [], partition, timestampMs } = record;
-  check({ partition, timestampMs }, OF_RECORDS);
-  if (!formsOf(record, 'value').length) {
-    throw new TypeError(`the record {${Object.keys(record).join(', ')}} has no value, valueJson or valueBase64; value: null deletes its key`);
-  }
-  refuseIgnored(record, RECORD_MEMBERS, ['header', 'timestamp', ...Object.keys(CONDITIONS)]);
-  if (!headers.every((header) => TEXT.fits(header?.name))) throw new TypeError('each header must be {name, value}, with a string as its name');
-  const named = headers.map((header) => ({ name: header.name, ...content(header, 'value') }));
-  return { ...content(record, 'key'), ...content(record, 'value'), headers: named, partition, timestampMs };
-}
-
-function toRecord(position, fields) {
-  const headers = (fields.headers ?? []).map((header) => ({ name: header.name, value: read(header, 'value') }));
-  return { ...position, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
-}
-
-/** @type {(what: string) => MillraceError} */
-const unsupported = (what) => new MillraceError('UNSUPPORTED_VERSION', `the broker runs a release without ${what}; upgrade it`);
-
-/** @type {(paths?: string | string[]) => string | undefined} */
-const joined = (paths) => (Array.isArray(paths) ? paths.join(',') : paths);
-
-export class MillraceError extends Error {
-  constructor(name, message, retriable = false) {
-    super(message);
-    this.name = name;
-    this.retriable = retriable;
-  }
-}
-
 export class Millrace {
   #urls;
   #options;
   #socket = null;
   #welcomed = null;
-  #isGoingAway = false;
   #closed = null;
   #error = null;
   #attempts = 0;
@@ -181,10 +36,8 @@ export class Millrace {
   #retry = null;
   #lastId = 0;
   #readers = new Map();
-  #requests = new Map();
-  #requestBytes = 0;
-  #transaction = { transactionalId: randomId(), previousCommitId: '' };
-  #lastCommit = Promise.resolve();
+  #requests;
+  #writes;
   #leave = () => {
     this.#readers.forEach((reader) => reader.leave());
     this.#socket?.close();
@@ -196,95 +49,64 @@ export class Millrace {
       url.protocol = url.protocol.replace('http', 'ws');
       return url;
     });
-    this.#options = { clientId: 'millrace.js', bufferBytes: BUFFER_BYTES, maxBlockMs: MAX_BLOCK_MS, ...options };
+    this.#options = clientOptions(options ?? {});
+    this.#requests = new Requests(this.#options, (text) => this.#write(text));
+    this.#writes = new Writes(this.#requests);
     globalThis.addEventListener?.('pagehide', this.#leave);
     this.#connect();
   }
 
-  subscribe(options) {
+  subscribe(options, surplus) {
+    refuseSurplus(surplus);
+    return this.#addReader(Reader, subscriptionOptions(options));
+  }
+
+  work(options, surplus) {
+    refuseSurplus(surplus);
+    return this.#addReader(QueueWorker, queueOptions(options));
+  }
+
+  #addReader(Kind, { decode, ...options }) {
     if (this.#closed) throw this.#closed;
-    check({ ...options, select: joined(options.select) }, OF_SUBSCRIPTIONS);
-    const id = ++this.#lastId;
-    const reader = new Reader({ ...options, start: startOf(options) }, (message) => this.#send({ ...message, streamId: id }), () => this.#readers.delete(id), () => this.#welcomed.features.includes('filters'));
-    this.#readers.set(id, reader);
+    const streamId = ++this.#lastId;
+    const isDecoded = decode === 'schema';
+    const send = (message) => this.#send({ ...message, streamId });
+    const has = (feature) => this.#welcomed.features.includes(feature);
+    const reader = new Kind(options, {
+      isDecoded,
+      send,
+      has,
+      open: (message) => {
+        const error = isDecoded && !has('recordSchemas') ? unsupported('recordSchemas') : tooLarge(sizeOf({ ...message, streamId }), this.#welcomed);
+        if (error) return void reader.end(error);
+        if (isDecoded) send({ type: 'decodeStream' });
+        send(message);
+      },
+      request: (message) => this.#requests.add({ ...message, streamId }),
+      forget: () => this.#readers.delete(streamId),
+    });
+    this.#readers.set(streamId, reader);
     if (this.#welcomed) reader.open();
     return reader;
   }
 
-  /** @param {import('./millrace.js').QueueSubscription} options */
-  work(options) {
-    if (this.#closed) throw this.#closed;
-    check(options, OF_QUEUES);
-    const streamId = ++this.#lastId;
-    const worker = new QueueWorker(options, {
-      send: (message) => this.#send({ ...message, streamId }),
-      request: (message) => this.#request({ ...message, streamId }, true),
-      forget: () => this.#readers.delete(streamId),
-      hasQueues: () => this.#welcomed.features.includes('queues'),
-    });
-    this.#readers.set(streamId, worker);
-    if (this.#welcomed) worker.open();
-    return worker;
+  async latest(topic, key, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    const { decode, ...rest } = lookupOptions(options);
+    const isDecoded = decode === 'schema';
+    const reply = await this.#requests.add({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
+    const found = isDecoded ? JSON.parse(reply.record ?? null) : { ...reply, key };
+    return !found || found.offset < 0 ? null : toRecord({ topic, partition: found.partition, offset: BigInt(found.offset) }, found, isDecoded);
   }
 
-  /**
-   * @param {string} topic
-   * @param {string | Uint8Array} key
-   * @param {import('./millrace.js').LatestOptions} options
-   */
-  async latest(topic, key, options = {}) {
-    const { partition, select } = options;
-    refuseIgnored(options, ['partition', 'select'], ['where', 'filter', 'decode']);
-    if (topic == null || key == null) throw new TypeError('latest needs a topic and a key');
-    check({ topic, partition, select: joined(select) }, OF_RECORDS);
-    const reply = await this.#request({ type: 'getLatest', topic, ...write('key', key), partition, select: joined(select) }, true);
-    const offset = BigInt(reply.offset);
-    return offset < 0n ? null : { ...toRecord({ topic, partition: reply.partition, offset }, reply), key };
+  async send(topic, records, options = {}, surplus = undefined) {
+    refuseSurplus(surplus);
+    return this.#writes.send(topic, records, options);
   }
 
-  async send(topic, records, condition = {}) {
-    // An offset that is undefined by mistake must not make the write unconditional.
-    const names = Object.keys(condition);
-    if (typeof condition !== 'object' || !names.every((name) => WHOLE.fits(condition[name]))) {
-      throw new TypeError(`the condition must be an object with an offset as ${Object.keys(CONDITIONS).join(' or ')}`);
-    }
-    check(condition, CONDITIONS);
-    if (!TEXT.fits(topic)) throw new TypeError(`topic is ${topic}, expected ${TEXT.name}`);
-    const reply = await this.#request({ type: names.length ? 'produceIf' : 'produceRecords', topic, records: records.map(toPlainRecord), ...condition });
-    const { type, results, message } = reply;
-    if (type === 'conditionFailed') {
-      throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
-    }
-    const written = [];
-    for (const { partition, baseOffset, count, indexes } of results) {
-      for (let i = 0; i < count; i++) written[indexes.length ? indexes[i] : i] = { partition, offset: BigInt(baseOffset) + BigInt(i) };
-    }
-    return written;
-  }
-
-  async sendTransaction(recordsByTopic, unused) {
-    const [option] = Object.keys(unused ?? {});
-    if (option) throw new TypeError(`${option} has no effect: a transaction takes no conditions or options`);
-    for (const topic of Object.keys(recordsByTopic)) check({ topic }, OF_RECORDS);
-    const topics = Object.entries(recordsByTopic).map(([topic, records]) => ({ topic, records: records.map(toPlainRecord) }));
-    const committed = this.#lastCommit.then(() => this.#commit(topics));
-    this.#lastCommit = committed.catch(() => {}); // for whoever called this one, not for the next
-    return committed;
-  }
-
-  /** One at a time, each naming the last one that was committed, so that a late copy of a request cannot write anything. */
-  async #commit(topics) {
-    const commitId = randomId();
-    const write = () => this.#request({ type: 'produceTransaction', topics, ...this.#transaction, commitId }, true);
-    try {
-      await write();
-    } catch (error) {
-      // The server forgets ids that are not used for days; it has written nothing then.
-      if (error.name !== 'PRODUCER_FENCED' || !this.#transaction.previousCommitId) throw error;
-      this.#transaction = { transactionalId: randomId(), previousCommitId: '' };
-      await write();
-    }
-    this.#transaction.previousCommitId = commitId;
+  async sendTransaction(recordsByTopic, options, surplus) {
+    refuseSurplus(surplus);
+    return this.#writes.sendTransaction(recordsByTopic, options);
   }
 
   close() {
@@ -297,7 +119,7 @@ export class Millrace {
     clearTimeout(this.#retry);
     globalThis.removeEventListener?.('pagehide', this.#leave);
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
-    for (const request of this.#requests.values()) this.#settle(request, reason);
+    this.#requests.close(reason);
     this.#socket?.close(1000);
   }
 
@@ -350,19 +172,11 @@ export class Millrace {
   #disconnected(error, code) {
     this.#socket = null;
     this.#welcomed = null;
-    this.#isGoingAway = false;
     if (this.#closed) return;
     const isFinal = FINAL_CODES.includes(code) || (code === EXPIRED && typeof (this.#options.ticket ?? this.#options.token) !== 'function');
     if (isFinal) return void this.#end(error);
     for (const reader of this.#readers.values()) reader.disconnected();
-    for (const request of this.#requests.values()) {
-      Object.assign(request, { isInDoubt: request.isSent, failedMs: null });
-      if (!request.isSent || request.type === 'getLatest') {
-        if (performance.now() - request.sinceMs > this.#options.maxBlockMs) this.#settle(request, error);
-      } else if (!request.isRepeatable) {
-        this.#settle(request, new MillraceError('UNKNOWN_OUTCOME', 'the connection ended before the reply; the records may have been written'));
-      }
-    }
+    this.#requests.onDisconnected(error);
     this.#retry = setTimeout(() => this.#connect(), this.#retryMs * (0.5 + Math.random() / 2));
     this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MAX_MS);
     this.#options.onDisconnected?.(error);
@@ -376,88 +190,24 @@ export class Millrace {
     if (this.#socket.readyState === 1) this.#socket.send(text);
   }
 
-  #request(message, isRepeatable = false) {
-    if (this.#closed) return Promise.reject(this.#closed);
-    const requestId = String(++this.#lastId);
-    const text = toJson({ ...message, requestId });
-    const bytes = utf8.encode(text).length;
-    if (this.#requestBytes + bytes > this.#options.bufferBytes) {
-      const waiting = `${this.#requestBytes} bytes of other records wait to be written, and bufferBytes is ${this.#options.bufferBytes}`;
-      return Promise.reject(new MillraceError('BUFFER_EXHAUSTED', waiting, true));
-    }
-    this.#requestBytes += bytes;
-    return new Promise((resolve, reject) => {
-      const request = { requestId, type: message.type, text, bytes, isRepeatable, isSent: false, sinceMs: performance.now(), retry: null, resolve, reject };
-      this.#requests.set(requestId, request);
-      // A server that stops refuses new requests: they wait for the next connection.
-      if (this.#welcomed && !this.#isGoingAway) this.#post(request);
-    });
-  }
-
-  #post(request) {
-    clearTimeout(request.retry);
-    if (!this.#welcomed) return; // sent again after the next welcome
-    const { maxFrameBytes, features } = this.#welcomed;
-    if (OF_KEYS.includes(request.type) && !features.includes('keys')) {
-      this.#settle(request, unsupported('latest values and conditional writes'));
-    } else if (request.bytes > maxFrameBytes) {
-      this.#settle(request, new MillraceError('FRAME_TOO_LARGE', `the records have ${request.bytes} bytes as JSON, the server takes ${maxFrameBytes}`));
-    } else {
-      request.isSent = true;
-      this.#write(request.text);
-    }
-  }
-
-  #settle(request, error, reply) {
-    clearTimeout(request.retry);
-    this.#requests.delete(request.requestId);
-    this.#requestBytes -= request.bytes;
-    if (error) request.reject(error);
-    else request.resolve(reply);
-  }
-
   #receive(message) {
     const { type, requestId, streamId } = message;
-    const request = this.#requests.get(requestId);
+    if (this.#requests.onReply(message)) return;
     if (type === 'authentication') {
       if (!message.done) this.#logIn(message.mechanisms);
     } else if (type === 'welcome') {
       this.#welcomed = message;
       this.#retryMs = RETRY_MS;
       for (const reader of this.#readers.values()) reader.open();
-      for (const waiting of this.#requests.values()) this.#post(waiting);
+      this.#requests.onWelcome(message);
     } else if (type === 'goaway') {
-      this.#isGoingAway = true;
-    } else if (request) {
-      this.#reply(request, message);
+      this.#requests.onGoingAway();
     } else if (streamId != null) {
       // An error with a requestId is that of a commit, which the next one makes up for.
       if (requestId == null || type === 'committed') this.#readers.get(streamId)?.receive(message);
-    } else if (type === 'error') {
+    } else if (type === 'error' && requestId == null) {
       this.#error = new MillraceError(message.name, message.message, message.retriable);
     }
-  }
-
-  #reply(request, message) {
-    if (message.type !== 'error') this.#settle(request, null, message);
-    else if (request.type === 'produceTransaction') this.#transactionFailed(request, message);
-    // The server has tried a lookup for its whole timeout, or does not know the topic.
-    else if (request.isRepeatable && request.type !== 'getLatest' && (message.retriable || message.name === 'UNKNOWN_OUTCOME')) {
-      request.retry = setTimeout(() => this.#post(request), RETRY_MS);
-    } else this.#settle(request, new MillraceError(message.name, message.message, message.retriable));
-  }
-
-  /** Sends a transaction again for a while. If an attempt may have been committed, a later refusal does not prove that nothing is written. */
-  #transactionFailed(request, { name, message, retriable }) {
-    request.isInDoubt ||= name === 'UNKNOWN_OUTCOME';
-    request.failedMs ??= performance.now();
-    const mayPass = (retriable || name === 'UNKNOWN_OUTCOME') && name !== 'UNKNOWN_TOPIC_OR_PARTITION';
-    if (mayPass && performance.now() - request.failedMs < TRANSACTION_RETRIES_MS) {
-      request.retry = setTimeout(() => this.#post(request), RETRY_MS);
-    } else if (request.isInDoubt) {
-      this.#transaction = { transactionalId: randomId(), previousCommitId: '' };
-      this.#settle(request, new MillraceError('UNKNOWN_OUTCOME', `the transaction may have been written; its last attempt failed: ${message}`));
-    } else this.#settle(request, new MillraceError(name, message, retriable));
   }
 
   #logIn(mechanisms) {
@@ -476,8 +226,7 @@ const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
 class Reader {
   #options;
   #send;
-  #forget;
-  #hasFilters;
+  #stream;
   #isOpen = false;
   #wasOpen = false;
   #isEnded = false;
@@ -508,11 +257,11 @@ class Reader {
   undecodableRecords = 0;
   #undecodableOfStream = 0;
 
-  constructor(options, send, forget, hasFilters) {
-    this.#options = { creditRecords: 1000, creditBytes: 1 << 20, ...options, select: joined(options.select) };
-    this.#hasFilters = hasFilters;
-    this.#send = send;
-    this.#forget = forget;
+  /** @param {Stream} stream */
+  constructor(options, stream) {
+    this.#options = options;
+    this.#stream = stream;
+    this.#send = stream.send;
     if (options.group && !options.instanceId) this.#memberId = randomId();
   }
 
@@ -524,7 +273,7 @@ class Reader {
     clearTimeout(this.#retry);
     const { where, select, start, ...rest } = this.#options;
     const isFiltered = where != null || select != null || start === 'table';
-    if (isFiltered && !this.#hasFilters()) return void this.end(unsupported('filters and tables'));
+    if (isFiltered && !this.#stream.has('filters')) return void this.end(unsupported('filters'));
     const message = isFiltered ? { type: 'subscribeFiltered', ...this.#options } : { type: 'subscribe', start, ...rest };
     this.#undecodableOfStream = 0;
     this.#isRestarting = false;
@@ -532,7 +281,7 @@ class Reader {
     else if (!this.#options.group && this.#wasOpen) {
       Object.assign(message, { start: start === 'table' ? start : 'continue', offsets: this.positions, timestampMs: null, lastRecords: null, resumeToken: null });
     }
-    this.#send(message);
+    this.#stream.open(message);
   }
 
   disconnected() {
@@ -574,7 +323,7 @@ class Reader {
         if (this.#options.onCaughtUp) this.#enqueue([{ type: 'caughtUp' }], (waiting) => waiting.type === 'caughtUp');
         break;
       case 'unsubscribed': // such as by the end of the topic: what came before it is still read
-        this.#forget();
+        this.#stream.forget();
       // falls through
       case 'records':
       case 'gap':
@@ -698,7 +447,7 @@ class Reader {
     // The record in hand may not be processed: the group continues with it.
     if (this.#options.group && this.#inHand) this.#commit([this.#inHand]);
     this.#send({ type: 'unsubscribe' });
-    this.#forget();
+    this.#stream.forget();
     if (this.#current) this.#current.isDropped = true;
     this.#queue = [{ type: 'unsubscribed', error }];
     this.#wake();
@@ -741,7 +490,7 @@ class Reader {
       if (this.#isBehind(message, position.offset)) continue;
       this.#move(message, position.offset + 1n);
       this.#inHand = position;
-      yield toRecord(position, fields);
+      yield toRecord(position, fields, this.#stream.isDecoded);
       this.#inHand = null;
       this.#commitAtTimes();
     }
@@ -753,11 +502,13 @@ class Reader {
 }
 
 /**
- * @typedef {object} WorkerStream the messages of one stream
+ * @typedef {object} Stream the messages of one stream
+ * @property {boolean} isDecoded whether its records come by their schema
+ * @property {(message: object) => void} open sends the subscription, or ends the stream if the server cannot take it
  * @property {(message: object) => void} send drops the message if there is no connection
  * @property {(message: object) => Promise<any>} request sends it again on the next connection
  * @property {() => void} forget
- * @property {() => boolean} hasQueues whether the server that is connected has queues
+ * @property {(feature: string) => boolean} has whether the server that is connected has a feature
  *
  * @typedef {object} Item the acknowledgement of a range of records, as in the message acknowledge
  * @property {string} topic
@@ -797,7 +548,7 @@ class QueueWorker {
 
   /**
    * @param {import('./millrace.js').QueueSubscription} options
-   * @param {WorkerStream} stream
+   * @param {Stream} stream
    */
   constructor(options, stream) {
     this.#options = { ...options, creditRecords: Number(options.creditRecords ?? 1) };
@@ -806,9 +557,9 @@ class QueueWorker {
 
   open() {
     clearTimeout(this.#retry);
-    if (!this.#stream.hasQueues()) return void this.end(new MillraceError('UNSUPPORTED_VERSION', 'the cluster has no queues: upgrade all of its brokers'));
+    if (!this.#stream.has('queues')) return void this.end(new MillraceError('UNSUPPORTED_VERSION', 'the cluster has no queues: upgrade all of its brokers'));
     this.#credit = this.#isStuck ? 0 : this.#options.creditRecords;
-    this.#stream.send({ type: 'subscribeQueue', ...this.#options, creditRecords: this.#credit });
+    this.#stream.open({ type: 'subscribeQueue', ...this.#options, creditRecords: this.#credit });
   }
 
   disconnected() {
@@ -867,7 +618,7 @@ class QueueWorker {
       return this.#add({ ...place, first: offset, last: offset, deliveryCount, type, delayMs });
     };
     return {
-      ...toRecord({ ...place, offset }, fields),
+      ...toRecord({ ...place, offset }, fields, this.#stream.isDecoded),
       deliveryCount,
       lockMs,
       accept: () => acknowledge('accept'),

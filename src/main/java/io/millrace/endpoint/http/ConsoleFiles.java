@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class ConsoleFiles {
   private static final String FOLDER = "/io/millrace/console/";
   private static final String PAGE = "index.html";
-  private static final String CLIENT = "../javascript/millrace.js";
+  private static final String CLIENT_FOLDER = "../javascript/";
+  private static final String CLIENT = "millrace.js";
 
   /** In the place of the version in the page's addresses. */
   private static final String VERSION = "VERSION";
@@ -125,7 +126,8 @@ final class ConsoleFiles {
             .replace(VERSION, version)
             .replace(TRACE_URL, traceUrl.replace("&", "&amp;").replace("\"", "&quot;"));
     page = File.of(PAGE, text.getBytes(StandardCharsets.UTF_8));
-    client = File.of(CLIENT, content(CLIENT));
+    String bundle = ModuleBundle.of(CLIENT, name -> new String(content(CLIENT_FOLDER + name), StandardCharsets.UTF_8));
+    client = File.of(CLIENT, bundle.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Reads and compresses all files, which takes some milliseconds. */

@@ -1,0 +1,206 @@
+/**
+ * The checks of the arguments of calls. They throw a TypeError for a member that would be ignored, and for one that the server would take for a
+ * broken message, which it answers by closing the connection of all calls.
+ */
+
+/** @typedef {Record<string, any>} Members an argument that is not checked yet */
+/** @typedef {{name: string, fits: (value: any) => boolean}} Kind the values that a member can have */
+
+const BUFFER_BYTES = 32 << 20;
+const MAX_BLOCK_MS = 60_000;
+const MAX_REPLY_MS = 60_000;
+
+/** @type {Kind} */
+export const TEXT = { name: 'a string of whole characters', fits: (value) => typeof value === 'string' && !/\p{Surrogate}/u.test(value) };
+/** @type {(bits: number) => Kind} */
+const wholeOf = (bits) => ({
+  name: `a whole number of ${bits} bits`,
+  fits: (value) => typeof value !== 'object' && /^-?\d{1,19}$/.test(value) && BigInt.asIntN(bits, BigInt(String(value))) === BigInt(String(value)),
+});
+export const WHOLE = wholeOf(64);
+export const INT = wholeOf(32);
+/** @type {Kind} */
+const AMOUNT = { name: 'a number from 0', fits: (value) => Number(value) >= 0 };
+/** @type {Kind} */
+const CODING = { name: '"schema" or "none"', fits: (value) => value === 'schema' || value === 'none' };
+/** @type {(type: string) => Kind} */
+const ofType = (type) => ({ name: `a ${type}`, fits: (value) => typeof value === type });
+/** @type {(name: string, fits: Kind['fits']) => Kind} */
+export const listOf = (name, fits) => ({ name: `an array of ${name}`, fits: (value) => Array.isArray(value) && [...value].every(fits) });
+/** @type {(kind: Kind, names: string) => Record<string, Kind>} */
+const allOf = (kind, names) => Object.fromEntries(names.split(' ').map((name) => [name, kind]));
+
+export const CONDITIONS = allOf(WHOLE, 'ifKeyOffset ifEndOffset');
+const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, decode: CODING, ...allOf(WHOLE, 'creditRecords creditBytes') };
+const OF_QUEUES = { ...OF_STREAMS, fromEarliest: ofType('boolean'), onError: ofType('function') };
+const OF_SUBSCRIPTIONS = {
+  ...OF_STREAMS,
+  partitions: listOf('whole numbers', INT.fits),
+  offsets: listOf('positions', (each) => TEXT.fits(each?.topic) && INT.fits(each.partition) && WHOLE.fits(each.offset)),
+  ...allOf(TEXT, 'pattern start where select resumeToken onSlow onOutOfRange memberId instanceId assignor'),
+  ...allOf(WHOLE, 'timestampMs lastRecords'),
+  ...allOf(INT, 'memberEpoch autoCommitIntervalMs maxPollIntervalMs rebalanceTimeoutMs'),
+  ...allOf(ofType('function'), 'onGap onCaughtUp onReset'),
+};
+const OF_LOOKUPS = { partition: INT, select: TEXT, decode: CODING };
+
+/** The starts that use each kind of position; the first is meant if none is given. */
+const STARTS = { offsets: ['continue', 'offsets', 'table'], timestampMs: ['timestamp'], lastRecords: ['last'], resumeToken: ['resume', 'table'] };
+
+/** @type {(message: unknown) => string} */
+export const toJson = (message) => JSON.stringify(message, (name, value) => (typeof value === 'bigint' ? String(value) : value));
+
+/** @type {(name: string, value: unknown, kind: Kind) => void} */
+export function requireKind(name, value, kind) {
+  if (kind.fits(value)) return;
+  throw new TypeError(`${name} is ${typeof value === 'function' ? 'a function' : toJson(value)?.slice(0, 200)}, expected ${kind.name}`);
+}
+
+/** @type {Kind} */
+export const OBJECT = { name: 'an object', fits: (value) => Object.prototype.toString.call(value) === '[object Object]' };
+
+/**
+ * Throws for a member that is unknown or of the wrong kind. Handlers of the application's own events pass.
+ * @type {(members: Members, kinds: Record<string, Kind>) => void}
+ */
+export function check(members, kinds) {
+  for (const [name, value] of Object.entries(members)) {
+    if (value == null) continue;
+    if (Object.hasOwn(kinds, name)) requireKind(name, value, kinds[name]);
+    else if (typeof value === 'function' && /^on[A-Z]/.test(name)) refuseIgnored({ [name]: value }, Object.keys(kinds), []);
+    else throw new TypeError(`${name} is unknown, expected one of ${Object.keys(kinds).join(', ')}`);
+  }
+}
+
+/** @type {(name: string) => string} */
+const folded = (name) => name.toLowerCase().replace(/[-_]/g, '');
+
+/**
+ * Whether two names differ only by one letter that is wrong, missing, added or swapped with the next.
+ * @type {(one: string, other: string) => boolean}
+ */
+function isTypo(one, other) {
+  let at = 0;
+  while (at < one.length && one[at] === other[at]) at++;
+  const [a, b] = [one.slice(at), other.slice(at)];
+  return a.slice(1) === b.slice(1) || a.slice(1) === b || a === b.slice(1) || a === b[1] + b[0] + b.slice(2);
+}
+
+/**
+ * Throws for a member that would be ignored although it is a known one misspelt, or one that belongs elsewhere. Other extras pass.
+ * @type {(members: Members, known: string[], misplaced: string[]) => void}
+ */
+export function refuseIgnored(members, known, misplaced) {
+  for (const name of Object.keys(members)) {
+    if (members[name] === undefined || known.includes(name)) continue;
+    /** @param {string} meant */
+    const isMeant = (meant) => folded(meant) === folded(name) || (members[meant] === undefined && isTypo(folded(meant), folded(name)));
+    if (known.some(isMeant) || misplaced.some(isMeant)) throw new TypeError(`${name} has no effect here, expected one of ${known.join(', ')}`);
+  }
+}
+
+/** @type {(paths?: string | string[]) => string | undefined} */
+const joined = (paths) => (Array.isArray(paths) ? paths.join(',') : paths);
+
+/**
+ * The options of a client, with their defaults. Extras pass, since applications hand over their whole configuration.
+ * @type {(options: Members) => Members}
+ */
+export function clientOptions(options) {
+  const { clientId, bufferBytes, maxBlockMs, timeoutMs } = options;
+  check({ clientId, bufferBytes, maxBlockMs, timeoutMs }, { clientId: TEXT, ...allOf(AMOUNT, 'bufferBytes maxBlockMs timeoutMs') });
+  const ofCalls = ['encode', 'decode', 'where', 'select', 'offsets'].find((name) => options[name] != null);
+  if (ofCalls) throw new TypeError(`${ofCalls} has no effect on a client; give it to each call`);
+  const blockMs = Number(maxBlockMs ?? MAX_BLOCK_MS);
+  return {
+    ...options,
+    clientId: clientId ?? 'millrace.js',
+    bufferBytes: bufferBytes ?? BUFFER_BYTES,
+    maxBlockMs: blockMs,
+    timeoutMs: Number(timeoutMs ?? Math.max(blockMs, MAX_BLOCK_MS) + MAX_REPLY_MS),
+  };
+}
+
+/**
+ * The start of a subscription, which its position implies if it names none.
+ * @type {(options: Members) => string | undefined}
+ */
+function startOf(options) {
+  let { start } = options;
+  for (const [name, starts] of Object.entries(STARTS)) {
+    if (options[name] == null || options[name].length === 0) continue;
+    start ??= starts[0];
+    if (!starts.includes(start)) throw new TypeError(`${name} has no effect with start ${start}; it needs start ${starts.join(' or ')}`);
+  }
+  return start;
+}
+
+/** @type {(position: Members) => Members} */
+const onlyPosition = ({ topic, partition, offset }) => ({ topic, partition, offset });
+
+/** @type {(given: Members) => Members} */
+export function subscriptionOptions(given) {
+  requireKind('the subscription', given, OBJECT);
+  const options = { ...given, select: joined(given.select) };
+  check(options, OF_SUBSCRIPTIONS);
+  const credit = { creditRecords: given.creditRecords ?? 1000, creditBytes: given.creditBytes ?? 1 << 20 };
+  return withoutNulls({ ...options, ...credit, start: startOf(given), offsets: given.offsets?.map(onlyPosition) });
+}
+
+/** @type {(options: Members) => Members} */
+export function queueOptions(options) {
+  requireKind('the subscription', options, OBJECT);
+  check(options, OF_QUEUES);
+  requireKind('group', options.group, TEXT);
+  requireKind('topics', options.topics, OF_QUEUES.topics);
+  return withoutNulls(options);
+}
+
+/**
+ * The members that have a value. The server refuses a name that it does not know even if it is null.
+ * @type {(members: Members) => Members}
+ */
+const withoutNulls = (members) => Object.fromEntries(Object.entries(members).filter(([, value]) => value != null));
+
+/** @type {(given: Members) => Members} */
+export function lookupOptions(given) {
+  requireKind('the options', given, OBJECT);
+  refuseIgnored(given, Object.keys(OF_LOOKUPS), ['where', 'filter', 'fields', 'encode', 'encoding', ...Object.keys(CONDITIONS)]);
+  const options = { partition: given.partition, select: joined(given.select), decode: given.decode };
+  check(options, OF_LOOKUPS);
+  return options;
+}
+
+/**
+ * The options of send. The schemaId is null for records that are written as they are, and 0 for the topic's latest schema.
+ * @type {(options: Members) => {condition: Members, schemaId: number | null}}
+ */
+export function sendOptions(options) {
+  requireKind('the condition', options, OBJECT);
+  check(options, { ...CONDITIONS, encode: CODING, schemaId: { name: 'the id of a schema', fits: (id) => INT.fits(id) && id > 0 } });
+  const { encode, schemaId, ...condition } = options;
+  // An offset that is undefined by mistake must not make the write unconditional.
+  for (const [name, offset] of Object.entries(condition)) requireKind(name, offset, WHOLE);
+  if (encode === 'none' && schemaId != null) throw new TypeError('schemaId has no effect with encode none');
+  return { condition, schemaId: schemaId ?? (encode === 'schema' ? 0 : null) };
+}
+
+/**
+ * Whether the options of a transaction ask for schemas. An index passes for them, as forEach and map give one.
+ * @type {(options?: Members) => boolean}
+ */
+export function encodesTransaction(options) {
+  const other = Object.keys(options ?? {}).find((name) => name !== 'encode');
+  if (other) throw new TypeError(`${other} has no effect: a transaction takes no condition, and no option but encode`);
+  check({ encode: options?.encode }, { encode: CODING });
+  return options?.encode === 'schema';
+}
+
+/**
+ * Throws for an argument after the last one of a call, such as a condition behind the options.
+ * @type {(surplus: unknown) => void}
+ */
+export function refuseSurplus(surplus) {
+  const [name] = OBJECT.fits(surplus) ? Object.keys(Object(surplus)) : [];
+  if (name) throw new TypeError(`${name} has no effect in an argument of its own; put all options into one object`);
+}

@@ -1,0 +1,19 @@
+/** The errors of the client. */
+
+export class MillraceError extends Error {
+  /**
+   * @param {string} name
+   * @param {string} message
+   */
+  constructor(name, message, retriable = false) {
+    super(message);
+    this.name = name;
+    this.retriable = retriable;
+  }
+}
+
+/** The features that a broker of an older release may lack, by their names in its welcome. */
+const FEATURES = { filters: 'filters and tables', keys: 'latest values and conditional writes', recordSchemas: 'encode and decode for this client' };
+
+/** @type {(feature: keyof typeof FEATURES) => MillraceError} */
+export const unsupported = (feature) => new MillraceError('UNSUPPORTED_VERSION', `the broker runs a release without ${FEATURES[feature]}; upgrade it`);

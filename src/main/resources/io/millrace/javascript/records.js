@@ -1,0 +1,144 @@
+/** The conversion of records between the form that applications use and that of the stream protocol in JSON. */
+import { CONDITIONS, INT, OBJECT, TEXT, WHOLE, check, listOf, refuseIgnored, requireKind, toJson } from './arguments.js';
+
+/** @typedef {Record<string, any>} Fields */
+
+const VALUE_FORMS = ['value', 'valueJson', 'valueBase64'];
+const RECORD_MEMBERS = ['key', 'keyJson', 'keyBase64', ...VALUE_FORMS, 'headers', 'partition', 'timestampMs'];
+const MISPLACED_IN_RECORDS = ['header', 'timestamp', 'encode', ...Object.keys(CONDITIONS)];
+const OF_RECORDS = { partition: INT, timestampMs: WHOLE };
+const RECORDS = listOf('records', OBJECT.fits);
+const HEADERS = listOf('headers', (header) => TEXT.fits(header?.name));
+const DECODED_MEMBERS = 'keyJson keySchemaId keySchemaError keyMessageType keyUnknownFields valueJson schemaId schemaError messageType unknownFields'.split(' ');
+
+/**
+ * A field of bytes: a text if it is UTF-8 or decoded by its schema.
+ * @type {(fields: Fields, name: string) => string | Uint8Array | null}
+ */
+function read(fields, name) {
+  if (fields[name] !== undefined) return fields[name];
+  const base64 = fields[`${name}Base64`];
+  if (base64 !== undefined) return Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+  return JSON.stringify(fields[`${name}Json`]) ?? null;
+}
+
+/** @type {(name: string, value: unknown) => Fields} */
+function write(name, value) {
+  if (value instanceof Uint8Array) return { [`${name}Base64`]: btoa(Array.from(value, (byte) => String.fromCharCode(byte)).join('')) };
+  if (value != null && typeof value !== 'string') throw new TypeError(`a record's ${name} must be a string, a Uint8Array or null; ${name}Json takes other values`);
+  if (value != null && !TEXT.fits(value)) throw new TypeError(`a record's ${name} has half of a character (a lone surrogate), as when an emoji is cut`);
+  return { [name]: value ?? null };
+}
+
+/**
+ * The JSON that a key or value holds; undefined if it holds none.
+ * @type {(bytes: unknown) => unknown}
+ */
+function parsed(bytes) {
+  try {
+    return typeof bytes === 'string' ? JSON.parse(bytes) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * A value as JSON. Throws for the parts that JSON.stringify would replace by null or {}.
+ * @type {(form: string, value: unknown) => string}
+ */
+function exactJson(form, value) {
+  const json = JSON.stringify(value, (name, part) => {
+    if (part instanceof Map || part instanceof Set || part instanceof Promise || (typeof part === 'number' && !Number.isFinite(part))) {
+      throw new TypeError(`a record's ${form} has ${part}${name && ` as ${name}`}, which JSON cannot hold`);
+    }
+    return typeof part === 'bigint' ? String(part) : part;
+  });
+  if (json === undefined) throw new TypeError(`a record's ${form} cannot be written as JSON`);
+  return json;
+}
+
+/**
+ * A key or value as the server takes it, from whichever of its three forms is given. A decoded record that is sent on has two forms, which agree.
+ * @type {(fields: Fields, name: string) => Fields}
+ */
+function content(fields, name) {
+  const jsonForm = `${name}Json`;
+  const [form = name, ...others] = [name, jsonForm, `${name}Base64`].filter((each) => fields[each] !== undefined);
+  const other = others.find((each) => each !== jsonForm || exactJson(each, fields[each]) !== toJson(parsed(fields[name])));
+  if (other) throw new TypeError(`a record has both ${form} and ${other}, expected one of them`);
+  if (form === name) return write(name, fields[name]);
+  if (form === jsonForm) return write(name, exactJson(form, fields[form]));
+  requireKind(`a record's ${form}`, fields[form], TEXT);
+  try {
+    return { [form]: btoa(atob(fields[form])) };
+  } catch (cause) {
+    throw new TypeError(`a record's ${form} is not base64`, { cause });
+  }
+}
+
+/** @type {(header: Fields) => Fields} */
+function toPlainHeader(header) {
+  refuseIgnored(header, ['name', ...VALUE_FORMS], []);
+  return { name: header.name, ...content(header, 'value') };
+}
+
+/** @type {(record: Fields, isEncoded: boolean) => Fields} */
+function toPlainRecord(record, isEncoded) {
+  const { headers = [], partition, timestampMs } = record;
+  check({ partition, timestampMs }, OF_RECORDS);
+  if (VALUE_FORMS.every((form) => record[form] === undefined)) {
+    throw new TypeError(`the record {${Object.keys(record).join(', ')}} has no value, valueJson or valueBase64; value: null deletes its key`);
+  }
+  refuseIgnored(record, RECORD_MEMBERS, MISPLACED_IN_RECORDS);
+  refuseLostSchema(record, isEncoded);
+  if (!HEADERS.fits(headers)) throw new TypeError('each header must be {name, value} in an array, with a string as its name');
+  return { ...content(record, 'key'), ...content(record, 'value'), headers: headers.map(toPlainHeader), partition, timestampMs };
+}
+
+/**
+ * Throws if a record says something about its schema that the write would drop.
+ * @type {(record: Fields, isEncoded: boolean) => void}
+ */
+function refuseLostSchema(record, isEncoded) {
+  if (record.valueJson === undefined && record.keyJson === undefined) return;
+  const isSentOn = isEncoded && record.offset !== undefined;
+  const id = ['schemaId', 'keySchemaId'].find((name) => record[name] != null);
+  if (id && !isSentOn) throw new TypeError(`${id} has no effect in a record; give encode: 'schema' or schemaId in the options of the call`);
+  const lost = ['messageType', 'unknownFields', 'keyMessageType', 'keyUnknownFields'].find((name) => record[name] != null);
+  if (lost) throw new TypeError(`${lost} cannot be written; to copy such a record, read it without decode`);
+}
+
+/**
+ * The records for a topic as the server takes them.
+ * @type {(topic: string, records: Fields[], isEncoded: boolean) => {topic: string, records: Fields[]}}
+ */
+export function toTopicRecords(topic, records, isEncoded) {
+  requireKind('topic', topic, TEXT);
+  requireKind('records', records, RECORDS);
+  return { topic, records: records.map((record) => toPlainRecord(record, isEncoded)) };
+}
+
+/**
+ * The topic and key of a lookup. A key that has a schema may be any JSON.
+ * @type {(topic: string, key: unknown, isDecoded: boolean) => Fields}
+ */
+export function toLookup(topic, key, isDecoded) {
+  if (topic == null || key == null) throw new TypeError('latest needs a topic and a key');
+  requireKind('topic', topic, TEXT);
+  const isBytes = typeof key === 'string' || key instanceof Uint8Array;
+  if (!isBytes && !isDecoded) throw new TypeError("the key must be a string or a Uint8Array, unless decode is 'schema'");
+  return { topic, ...write('key', isBytes ? key : exactJson('key', key)) };
+}
+
+/**
+ * A received record. If it is decoded, a value that is plain JSON gets valueJson too, as do the fields that select has left of a value.
+ * @type {(position: Fields, fields: Fields, isDecoded: boolean) => Fields}
+ */
+export function toRecord(position, fields, isDecoded) {
+  const headers = (fields.headers ?? []).map((/** @type {Fields} */ header) => ({ name: header.name, value: read(header, 'value') }));
+  const record = { ...position, timestampMs: BigInt(fields.timestampMs), key: read(fields, 'key'), value: read(fields, 'value'), headers };
+  if (!isDecoded) return record;
+  /** @type {Fields} */
+  const decoded = { valueJson: parsed(fields.value), ...fields };
+  return { ...record, ...Object.fromEntries(DECODED_MEMBERS.filter((name) => decoded[name] !== undefined).map((name) => [name, decoded[name]])) };
+}

@@ -1,0 +1,235 @@
+/** The requests of a client that wait for a connection or a reply, with their limits on memory and time. */
+import { toJson } from './arguments.js';
+import { MillraceError, unsupported } from './errors.js';
+
+const RESEND_MS = 100;
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+/** The most entries that the server takes in all lists of one message together. */
+const MAX_ITEMS = 65_536;
+
+/**
+ * The kinds of requests. One that changes nothing is sent again on the next connection. An idempotent one is also sent again after a retriable error.
+ * @type {Record<string, {changes?: string, isIdempotent?: boolean, feature?: 'keys' | 'recordSchemas'}>}
+ */
+const REQUESTS = {
+  produceRecords: { changes: 'the records' },
+  produceIf: { changes: 'the records', feature: 'keys' },
+  produceTransaction: { changes: 'the transaction', isIdempotent: true },
+  acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
+  getLatest: { feature: 'keys' },
+  getLatestDecoded: { feature: 'recordSchemas' },
+  encodeRecords: { feature: 'recordSchemas' },
+};
+
+/**
+ * @typedef {Record<string, any>} Message
+ * @typedef {{maxFrameBytes: number, features: string[]}} Welcome
+ * @typedef {{bytes: number, items: number}} Size
+ *
+ * @typedef {object} Pending
+ * @property {string} requestId
+ * @property {typeof REQUESTS[string]} kind
+ * @property {string} text
+ * @property {Size} size
+ * @property {number} sinceMs when the application made its call
+ * @property {boolean} [isUnanswered] whether an attempt is under way
+ * @property {boolean} [isInDoubt] whether an earlier attempt may have had its effect
+ * @property {Error} [refusal] the answer to the last attempt
+ * @property {ReturnType<typeof setTimeout>} [resend]
+ * @property {ReturnType<typeof setTimeout>} [expiry]
+ * @property {(reply: Message) => void} resolve
+ * @property {(error: Error) => void} reject
+ */
+
+const utf8 = new TextEncoder();
+
+/** @type {(part: unknown) => number} */
+function countItems(part) {
+  if (typeof part !== 'object' || part === null) return 0;
+  return Object.values(part).reduce((sum, each) => sum + countItems(each), Array.isArray(part) ? part.length : 0);
+}
+
+/** @type {(message: Message, text?: string) => Size} */
+export const sizeOf = (message, text = toJson(message)) => ({ bytes: utf8.encode(text).length, items: countItems(message) });
+
+/**
+ * The error for a message that the server would answer by closing the connection; null if it is small enough.
+ * @type {(size: Size, welcome: Welcome) => MillraceError | null}
+ */
+export function tooLarge({ bytes, items }, { maxFrameBytes }) {
+  if (bytes > maxFrameBytes) return new MillraceError('FRAME_TOO_LARGE', `the call has ${bytes} bytes as JSON, the server takes ${maxFrameBytes}`);
+  return items > MAX_ITEMS ? new MillraceError('FRAME_TOO_LARGE', `the call has ${items} records, headers or other entries, the server takes ${MAX_ITEMS}`) : null;
+}
+
+export class Requests {
+  #limits;
+  #write;
+  #lastId = 0;
+  #bytes = 0;
+  /** @type {Map<string, Pending>} */
+  #pending = new Map();
+  /** @type {Welcome | null} */
+  #welcome = null;
+  /** @type {Error | null} */
+  #closed = null;
+
+  /** The time since which there is no connection, and the reason. */
+  #lostMs = 0;
+  /** @type {Error} */
+  #loss = new MillraceError('CONNECTION_LOST', 'no broker has answered yet', true);
+
+  /**
+   * @param {{bufferBytes: number, maxBlockMs: number, timeoutMs: number}} limits
+   * @param {(text: string) => void} write
+   */
+  constructor(limits, write) {
+    this.#limits = limits;
+    this.#write = write;
+  }
+
+  /**
+   * Sends a request as soon as there is a connection, and resolves with its reply.
+   * @param {Message} message
+   * @param {number} sinceMs the start of its time limits
+   * @returns {Promise<Message>}
+   */
+  add(message, sinceMs = performance.now()) {
+    return new Promise((resolve, reject) => {
+      const requestId = String(++this.#lastId);
+      const text = toJson({ ...message, requestId });
+      const request = { requestId, kind: REQUESTS[message.type], text, size: sizeOf(message, text), sinceMs, resolve, reject };
+      this.#reserve(request.size.bytes);
+      this.#pending.set(requestId, request);
+      this.#post(request);
+    });
+  }
+
+  /**
+   * Counts a message for bufferBytes while it waits for its turn. The returned function ends that.
+   * @param {Message} message
+   */
+  hold(message) {
+    const { bytes } = sizeOf(message);
+    this.#reserve(bytes);
+    return () => void (this.#bytes -= bytes);
+  }
+
+  /** @param {number} bytes */
+  #reserve(bytes) {
+    if (this.#closed) throw this.#closed;
+    const { bufferBytes } = this.#limits;
+    if (this.#bytes + bytes > bufferBytes) {
+      throw new MillraceError('BUFFER_EXHAUSTED', `${this.#bytes} bytes of other records wait to be written, and bufferBytes is ${bufferBytes}`, true);
+    }
+    this.#bytes += bytes;
+  }
+
+  /** @param {Welcome} welcome */
+  onWelcome(welcome) {
+    this.#welcome = welcome;
+    for (const request of this.#pending.values()) this.#post(request);
+  }
+
+  /** A server that stops answers the requests that it has. New ones wait for the next connection. */
+  onGoingAway() {
+    this.#onLoss(new MillraceError('CONNECTION_LOST', 'the broker is stopping', true));
+  }
+
+  /** @param {Error} error */
+  #onLoss(error) {
+    if (this.#welcome) this.#lostMs = performance.now();
+    this.#welcome = null;
+    this.#loss = error;
+  }
+
+  /** @param {Error} error */
+  onDisconnected(error) {
+    this.#onLoss(error);
+    for (const request of this.#pending.values()) {
+      const { changes, isIdempotent } = request.kind;
+      request.isInDoubt ||= request.isUnanswered && changes !== undefined;
+      request.isUnanswered = false;
+      if (request.isInDoubt ? !isIdempotent : this.#limits.maxBlockMs === 0) this.#fail(request, error);
+      else this.#post(request);
+    }
+  }
+
+  /**
+   * Takes a message of the server, and returns whether it was the reply to a request.
+   * @param {Message} reply
+   */
+  onReply(reply) {
+    const request = this.#pending.get(reply.requestId);
+    if (!request) return false;
+    request.isUnanswered = false;
+    if (reply.type === 'error') this.#onRefusal(request, new MillraceError(reply.name, reply.message, reply.retriable));
+    else this.#remove(request).resolve(reply);
+    return true;
+  }
+
+  /**
+   * @param {Pending} request
+   * @param {MillraceError} error
+   */
+  #onRefusal(request, error) {
+    const isUnknown = error.name === 'UNKNOWN_OUTCOME';
+    if (!request.kind.isIdempotent || !(error.retriable || isUnknown) || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') return this.#fail(request, error);
+    request.isInDoubt ||= isUnknown;
+    request.refusal = error;
+    request.resend = setTimeout(() => this.#post(request), RESEND_MS);
+  }
+
+  /** @param {Error} reason */
+  close(reason) {
+    this.#closed = reason;
+    for (const request of this.#pending.values()) this.#remove(request).reject(reason);
+  }
+
+  /**
+   * Sends a request if there is a connection, and sets the time at which it fails. With maxBlockMs 0 it waits for one attempt to connect.
+   * @param {Pending} request
+   */
+  #post(request) {
+    clearTimeout(request.resend);
+    clearTimeout(request.expiry);
+    const welcome = this.#welcome;
+    const { maxBlockMs, timeoutMs } = this.#limits;
+    const blockedUntilMs = welcome || maxBlockMs === 0 ? Infinity : Math.max(request.sinceMs, this.#lostMs) + maxBlockMs;
+    const leftMs = Math.min(request.sinceMs + timeoutMs, blockedUntilMs) - performance.now();
+    if (leftMs <= 0) return this.#expire(request);
+    request.expiry = setTimeout(() => this.#expire(request), Math.min(Math.ceil(leftMs), MAX_TIMER_MS));
+    if (!welcome) return;
+    const { feature } = request.kind;
+    const error = feature && !welcome.features.includes(feature) ? unsupported(feature) : tooLarge(request.size, welcome);
+    if (error) return this.#fail(request, error);
+    request.isUnanswered = true;
+    this.#write(request.text);
+  }
+
+  /** @param {Pending} request */
+  #expire(request) {
+    const late = new MillraceError('REQUEST_TIMED_OUT', `there was no reply within timeoutMs, ${this.#limits.timeoutMs} ms`, true);
+    this.#fail(request, this.#welcome ? request.refusal ?? late : this.#loss);
+  }
+
+  /**
+   * Ends a request with an error. If any attempt may have had its effect, a later failure does not prove that nothing is written.
+   * @param {Pending} request
+   * @param {Error} error
+   */
+  #fail(request, error) {
+    const { changes } = request.kind;
+    const isUnknown = changes && (request.isInDoubt || request.isUnanswered);
+    this.#remove(request).reject(isUnknown ? new MillraceError('UNKNOWN_OUTCOME', `${changes} may have been written: ${error?.message}`) : error);
+  }
+
+  /** @param {Pending} request */
+  #remove(request) {
+    clearTimeout(request.resend);
+    clearTimeout(request.expiry);
+    this.#pending.delete(request.requestId);
+    this.#bytes -= request.size.bytes;
+    return request;
+  }
+}

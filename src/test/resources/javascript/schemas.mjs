@@ -1,0 +1,83 @@
+// Keys and values by their schemas, on an empty broker: node schemas.mjs MODULE URL. Run by JavaScriptPackageIT.
+import assert from 'node:assert/strict';
+
+const [module, url] = process.argv.slice(2);
+const client = await import(module);
+assert.deepEqual(Object.keys(client), ['Millrace', 'MillraceError']);
+
+async function post(path, body) {
+  const response = await fetch(new URL(path, url), { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
+  const answer = await response.json();
+  assert.ok(response.ok, JSON.stringify(answer));
+  return answer;
+}
+
+async function register(subject, ...fields) {
+  return (await post(`/registry/subjects/${subject}/versions`, { schema: JSON.stringify({ type: 'record', name: 'R', fields }) })).id;
+}
+
+const loopOf = (reader) => {
+  const loop = reader[Symbol.asyncIterator]();
+  return async () => (await loop.next()).value;
+};
+
+const ID = { name: 'id', type: 'int' };
+const SUM = { name: 'sum', type: 'long' };
+await post('/v1/topics', { name: 'orders', partitions: 1, settings: { 'key.index.enable': 'true' } });
+const keySchemaId = await register('orders-key', ID);
+const schemaId = await register('orders-value', SUM);
+
+let socket;
+class Watched extends WebSocket {
+  send(text) {
+    socket = this;
+    super.send(text);
+  }
+}
+const millrace = new client.Millrace(url, { WebSocket: Watched });
+const [encode, decode, topics] = ['schema', 'schema', ['orders']];
+const order = (id, sum) => ({ keyJson: { id }, valueJson: { sum } });
+
+// The stored bytes are those of Confluent's serializers. A stream without decode gets them beside one with it.
+await millrace.send('orders', [order(1, 64)], { encode, ifKeyOffset: -1 });
+const table = loopOf(millrace.subscribe({ topics, start: 'table', decode }));
+const raw = loopOf(millrace.subscribe({ topics, start: 'earliest' }));
+const stored = await raw();
+assert.deepEqual([...Buffer.from(stored.key), ...stored.value], [0, 0, 0, 0, keySchemaId, 2, 0, 0, 0, 0, schemaId, 128, 1]);
+const row = await table();
+assert.deepEqual(row, { ...stored, ...order(1, '64'), key: '{"id":1}', value: '{"sum":"64"}', schemaId, keySchemaId });
+
+// Lookups and conditions find the key, also when its schema has a newer version.
+await register('orders-key', ID, { name: 'shop', type: 'int', default: 0 });
+assert.deepEqual(await millrace.latest('orders', { id: 1 }, { decode }), row);
+assert.deepEqual((await millrace.latest('orders', row.key, { decode, select: 'sum' })).valueJson, { sum: '64' });
+assert.equal(await millrace.latest('orders', { id: 2 }, { decode }), null);
+await assert.rejects(millrace.send('orders', [order(1, 5)], { encode, ifKeyOffset: -1 }), { name: 'APPEND_CONDITION_FAILED', actualOffset: 0n });
+
+// A record that its schema does not allow fails its whole call, and only that.
+await assert.rejects(millrace.send('orders', [order(2, 1), order(3, 'much')], { encode }), { name: 'INVALID_RECORD', message: /record 1.*sum/ });
+await assert.rejects(millrace.sendTransaction({ orders: [order(2, 1), order('x', 1)] }, { encode }), { name: 'INVALID_RECORD', message: /orders-key/ });
+
+// A decoded record is sent on only by a schema.
+await register('orders-value', SUM, { name: 'note', type: 'string', default: '' });
+await assert.rejects(millrace.send('orders', [row]), { name: 'TypeError', message: /encode/ });
+await millrace.send('orders', [row], { schemaId });
+assert.deepEqual([await raw(), await table()], [{ ...stored, offset: 1n }, { ...row, offset: 1n }]);
+
+// A stream is still decoded on the next connection.
+socket.onclose({ code: 1006 });
+await millrace.sendTransaction({ orders: [order(1, 2n ** 63n - 1n), { keyJson: { id: 1 }, value: null }] }, { encode });
+assert.deepEqual((await table()).valueJson, { sum: '9223372036854775807', note: '' });
+const tombstone = await table();
+assert.deepEqual([tombstone.key, tombstone.value, tombstone.valueJson], [row.key, null, undefined]);
+
+// A value that cannot be decoded comes as it is, with the reason.
+const broken = Uint8Array.of(0, 0, 0, 0, schemaId, 255);
+await millrace.send('orders', [{ key: 'plain', value: broken }]);
+const undecoded = await table();
+assert.deepEqual([undecoded.key, undecoded.value, typeof undecoded.schemaError], ['plain', broken, 'string']);
+
+const job = await loopOf(millrace.work({ group: 'packers', topics, fromEarliest: true, decode }))();
+assert.deepEqual([job.keyJson, job.valueJson], [row.keyJson, row.valueJson]);
+await job.accept();
+millrace.close();
