@@ -77,10 +77,12 @@ class ReadmeSnippetsIT {
     List<List<String>> blocks = Readme.blocks(Readme.CLIENTS, "js");
     assertThat(blocks).hasSize(1);
     List<String> lines = new ArrayList<>(blocks.get(0));
-    // The conditional write runs twice, once the client is made: for an absent key, and a present
-    // one.
+    // The retry loop runs twice: for an absent key, and for a present one.
     for (List<String> block : Readme.blocks(Readme.APPLICATIONS, "js")) {
-      lines.add(2, "for (const turn of [1, 2]) {\n" + String.join("\n", block) + "\n}");
+      String withoutImport = String.join("\n", block.subList(1, block.size()));
+      if (withoutImport.contains("ifKeyOffset")) {
+        lines.add(2, "for (const turn of [1, 2]) {\n" + withoutImport + "\n}");
+      }
     }
     run("topic", "create", "prices", "--config", "key.index.enable=true");
     Path script = folder.resolve("readme.mjs");
@@ -95,7 +97,7 @@ class ReadmeSnippetsIT {
 
     // then
     assertThat(printed).isEqualTo("JFK boarding");
-    assertThat(run("latest", "prices", "ACME")).isEqualTo("0@1\tACME\t14\n");
+    assertThat(run("latest", "prices", "ACME")).isEqualTo("0@1\tACME\t2\n");
   }
 
   /** The commands of the block of {@code curl} lines, without their remarks. */

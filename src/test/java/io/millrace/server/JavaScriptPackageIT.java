@@ -1,10 +1,10 @@
 package io.millrace.server;
 
-import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonObject;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +24,20 @@ class JavaScriptPackageIT {
     Tools.requireNode();
     Tools.require("npm");
     // given
-    String version = new JsonObject(Files.readString(SOURCES.resolve("package.json"))).getString("version");
+    String version =
+        new JsonObject(Files.readString(SOURCES.resolve("package.json"))).getString("version");
     Files.writeString(folder.resolve("package.json"), "{}");
     Files.copy(SCRIPTS.resolve("calls.mjs"), folder.resolve("calls.mjs"));
 
     // when
     run("npm", "pack", "--offline", "--cache=cache", CLONE.toString());
-    run("npm", "install", "--offline", "--cache=cache", "--no-audit", "./millrace-" + version + ".tgz");
+    run(
+        "npm",
+        "install",
+        "--offline",
+        "--cache=cache",
+        "--no-audit",
+        "./millrace-" + version + ".tgz");
 
     // then
     run("node", "calls.mjs", "millrace");
@@ -45,18 +52,27 @@ class JavaScriptPackageIT {
     try (GuardedBroker broker =
         new GuardedBroker(
             folder.resolve("data"),
-            "security.mode", "open",
-            "offsets.topic.num.partitions", "1",
-            "share.coordinator.state.topic.num.partitions", "1",
-"transaction.state.log.num.partitions", "1")) {
+            "security.mode",
+            "open",
+            "offsets.topic.num.partitions",
+            "1",
+            "share.coordinator.state.topic.num.partitions",
+            "1",
+            "transaction.state.log.num.partitions",
+            "1")) {
       // given
       Path copy = folder.resolve("copy.mjs");
       try (InputStream served = broker.uri("/millrace.js").toURL().openStream()) {
-Files.copy(served, copy);
-}
+        Files.copy(served, copy);
+      }
 
       // when // then
-      run("node", "--experimental-websocket", SCRIPTS.resolve("schemas.mjs").toString(), copy.toUri().toString(), broker.uri("").toString());
+      run(
+          "node",
+          "--experimental-websocket",
+          SCRIPTS.resolve("schemas.mjs").toString(),
+          copy.toUri().toString(),
+          broker.uri("").toString());
     }
   }
 
@@ -67,7 +83,9 @@ Files.copy(served, copy);
     Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     try {
       boolean succeeded = process.waitFor(60, TimeUnit.SECONDS) && process.exitValue() == 0;
-      assertThat(succeeded).as("%s: %s", String.join(" ", command), Files.readString(output)).isTrue();
+      assertThat(succeeded)
+          .as("%s: %s", String.join(" ", command), Files.readString(output))
+          .isTrue();
     } finally {
       process.destroyForcibly();
     }

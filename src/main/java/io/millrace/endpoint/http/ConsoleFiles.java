@@ -126,7 +126,9 @@ final class ConsoleFiles {
             .replace(VERSION, version)
             .replace(TRACE_URL, traceUrl.replace("&", "&amp;").replace("\"", "&quot;"));
     page = File.of(PAGE, text.getBytes(StandardCharsets.UTF_8));
-    String bundle = ModuleBundle.of(CLIENT, name -> new String(content(CLIENT_FOLDER + name), StandardCharsets.UTF_8));
+    String bundle =
+        ModuleBundle.of(
+            CLIENT, name -> new String(content(CLIENT_FOLDER + name), StandardCharsets.UTF_8));
     client = File.of(CLIENT, bundle.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -36,6 +36,8 @@ final class ModuleBundle {
   }
 
   private String once(String name) {
-    return included.add(name) ? "\n" + withImports(EXPORT.matcher(sources.apply(name)).replaceAll("")) : "";
+    return included.add(name)
+        ? "\n" + withImports(EXPORT.matcher(sources.apply(name)).replaceAll(""))
+        : "";
   }
 }

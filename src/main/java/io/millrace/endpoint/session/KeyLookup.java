@@ -1,12 +1,5 @@
 package io.millrace.endpoint.session;
 
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import io.millrace.protocol.stream.ContentDecoder;
-import io.millrace.protocol.stream.JsonRecordWriter;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
@@ -18,10 +11,17 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.JsonRecordWriter;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,12 +1,10 @@
 package io.millrace.endpoint.session;
 
-import java.util.Set;
-import java.util.HashSet;
-import io.millrace.protocol.stream.WireFormat;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribed;
@@ -14,9 +12,11 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,8 @@ public final class SessionStreams {
     requireRoom(id, subscribe.getGroup() != null);
     start(
         id,
- decodes,       subscribe,
+        decodes,
+        subscribe,
         new StreamSubscription(session, subscribe, query, selfGranting, access.filteringKeys()));
   }
 
@@ -83,7 +84,9 @@ public final class SessionStreams {
    */
   public void decodeNext(int id) {
     if (session.format() != WireFormat.JSON || open.containsKey(id)) {
-      throw new StreamException(ErrorCode.INVALID_REQUEST, "decodeStream needs a connection in JSON, and a stream that is not open yet");
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "decodeStream needs a connection in JSON, and a stream that is not open yet");
     }
     nextDecoded = id;
   }
@@ -129,8 +132,8 @@ public final class SessionStreams {
   private void start(int id, boolean decodes, SpecificRecord subscribe, OpenStream stream) {
     open.put(id, stream);
     if (decodes) {
- decoded.add(id);
-}
+      decoded.add(id);
+    }
     stream
         .start(ending.getOrDefault(id, Future.succeededFuture()))
         .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
@@ -138,7 +141,7 @@ public final class SessionStreams {
 
   private void onStartFailed(int id, SpecificRecord subscribe, OpenStream stream, Throwable cause) {
     if (open.remove(id, stream)) {
-decoded.remove(id);
+      decoded.remove(id);
       stream.close(true);
       session.fail(subscribe, cause);
       session.streamGone(CloseCode.SUBSCRIPTION_FAILED, String.valueOf(cause.getMessage()));
@@ -206,7 +209,7 @@ decoded.remove(id);
   public void end(int id, String reason) {
     OpenStream stream = find(id);
     open.remove(id);
-decoded.remove(id);
+    decoded.remove(id);
     Future<Void> before = ending.getOrDefault(id, Future.succeededFuture());
     Future<Void> closed = stream.close(true);
     Future<Void> ended = before.transform(done -> closed);

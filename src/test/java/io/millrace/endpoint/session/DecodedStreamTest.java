@@ -1,7 +1,5 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.protocol.stream.message.DecodeStream;
-import io.millrace.protocol.stream.message.Unsubscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.model.access.Identity;
@@ -9,6 +7,8 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.DecodeStream;
+import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.schema.SchemaImage;
 import io.millrace.schema.SchemaKey;
 import io.millrace.schema.SchemaRecord;

@@ -85,7 +85,7 @@ final class ConnectionHandlers {
                 Features.QUEUE_ADMIN,
                 Features.FILTERS,
                 Features.KEYS,
-Features.RECORD_SCHEMAS,
+                Features.RECORD_SCHEMAS,
                 Features.LOCATE_KEYS,
                 Features.MAINTENANCE,
                 Features.RESTORE,

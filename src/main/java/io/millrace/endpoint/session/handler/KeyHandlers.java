@@ -1,11 +1,5 @@
 package io.millrace.endpoint.session.handler;
 
-import io.millrace.protocol.stream.message.GetLatestDecoded;
-import io.millrace.protocol.stream.message.LatestDecoded;
-import io.millrace.endpoint.session.RecordEncoder;
-import java.util.Optional;
-import io.vertx.core.buffer.Buffer;
-import org.apache.avro.specific.SpecificRecord;
 import static io.millrace.model.access.Operation.READ;
 
 import io.millrace.bus.client.LatestRecord.Found;
@@ -14,6 +8,7 @@ import io.millrace.endpoint.session.ConditionalRequest;
 import io.millrace.endpoint.session.KeyLookup;
 import io.millrace.endpoint.session.KeyPartitions;
 import io.millrace.endpoint.session.PlainRequest;
+import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -21,7 +16,9 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.GetLatest;
+import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.KeysLocated;
+import io.millrace.protocol.stream.message.LatestDecoded;
 import io.millrace.protocol.stream.message.LatestReply;
 import io.millrace.protocol.stream.message.LocateKeys;
 import io.millrace.protocol.stream.message.PlainHeader;
@@ -30,7 +27,10 @@ import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Optional;
+import org.apache.avro.specific.SpecificRecord;
 
 /** The handlers of lookups by key and of conditional writes. */
 final class KeyHandlers {
@@ -81,24 +81,33 @@ final class KeyHandlers {
         frame::release);
   }
 
-  static void getLatestDecoded(StreamSession session, GetLatestDecoded message, ByteBuf frame, ClientAccess client) {
+  static void getLatestDecoded(
+      StreamSession session, GetLatestDecoded message, ByteBuf frame, ClientAccess client) {
     ClientAccess access = client.filteringKeys();
     TopicImage topic = access.requireTopic(READ, message.getTopic());
-    KeyLookup lookup = new KeyLookup(session.loop(), access, topic, message.getSelect(), message.getTimeoutMs());
+    KeyLookup lookup =
+        new KeyLookup(session.loop(), access, topic, message.getSelect(), message.getTimeoutMs());
     RecordEncoder encoder = new RecordEncoder(session.loop(), access, topic);
     Request request = beginLookup(session, message, frame, topic);
     frame.retain();
     request.answer(
         encoder
             .find(lookup, message.getKey(), message.getPartition())
-            .compose(found -> found.isEmpty() ? Future.succeededFuture(Optional.<Buffer>empty()) : lookup.toJson(found.get(), true).map(Optional::of)),
+            .compose(
+                found ->
+                    found.isEmpty()
+                        ? Future.succeededFuture(Optional.<Buffer>empty())
+                        : lookup.toJson(found.get(), true).map(Optional::of)),
         json -> new LatestDecoded(message.getRequestId(), json.map(Buffer::toString).orElse(null)),
         frame::release);
   }
 
   /** The answer counts as if it had the largest size, so that few large ones are under way. */
-  private static Request beginLookup(StreamSession session, SpecificRecord message, ByteBuf frame, TopicImage topic) {
-    long sizeBytes = (long) frame.readableBytes() + session.loop().settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
+  private static Request beginLookup(
+      StreamSession session, SpecificRecord message, ByteBuf frame, TopicImage topic) {
+    long sizeBytes =
+        (long) frame.readableBytes()
+            + session.loop().settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES);
     return Request.begin(session, message, (int) Math.min(Integer.MAX_VALUE, sizeBytes));
   }
 

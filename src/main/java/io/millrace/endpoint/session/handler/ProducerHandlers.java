@@ -1,8 +1,5 @@
 package io.millrace.endpoint.session.handler;
 
-import io.millrace.protocol.stream.message.EncodeRecords;
-import io.millrace.protocol.stream.message.RecordsEncoded;
-import io.millrace.endpoint.session.RecordEncoder;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.Operation.WRITE;
 import static io.millrace.model.access.ResourceType.GROUP;
@@ -13,6 +10,7 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.GroupPositions;
 import io.millrace.endpoint.session.PlainRequest;
 import io.millrace.endpoint.session.PlainTransaction;
+import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
@@ -26,10 +24,12 @@ import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest.CommitOffsets;
 import io.millrace.model.group.GroupRequest.Member;
 import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.ProducerInitialized;
+import io.millrace.protocol.stream.message.RecordsEncoded;
 import io.millrace.protocol.stream.message.TransactionProduced;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -66,7 +66,8 @@ final class ProducerHandlers {
   }
 
   /** Encodes records by their schemas, for a write that the client sends afterwards. */
-  static void encodeRecords(StreamSession session, EncodeRecords message, ByteBuf frame, ClientAccess access) {
+  static void encodeRecords(
+      StreamSession session, EncodeRecords message, ByteBuf frame, ClientAccess access) {
     TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
     RecordEncoder encoder = new RecordEncoder(session.loop(), access, topic);
     Request request = Request.begin(session, message, frame.readableBytes());

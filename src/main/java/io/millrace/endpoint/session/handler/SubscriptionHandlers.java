@@ -1,6 +1,5 @@
 package io.millrace.endpoint.session.handler;
 
-import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.OffsetCommitter;
 import io.millrace.endpoint.session.RecordStream;
@@ -14,6 +13,7 @@ import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
 import io.millrace.protocol.stream.message.Credit;
+import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PositionReply;
@@ -59,7 +59,8 @@ final class SubscriptionHandlers {
   }
 
   /** Makes the next stream show its records by their schema. */
-  static void decodeStream(StreamSession session, DecodeStream message, ByteBuf frame, ClientAccess access) {
+  static void decodeStream(
+      StreamSession session, DecodeStream message, ByteBuf frame, ClientAccess access) {
     session.streams().decodeNext(message.getStreamId());
   }
 
