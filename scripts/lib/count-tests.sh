@@ -39,7 +39,7 @@ read_reports() {
 shopt -s nullglob
 reports=()
 for folder in "$@"; do reports+=("$folder"/TEST-*.xml); done
-result=$(read_reports "${reports[@]}" </dev/null)
+result=$(read_reports ${reports[@]+"${reports[@]}"} </dev/null)
 sed '$d' <<<"$result"
 read -r tests failed skipped <<<"${result##*$'\n'}"
 
