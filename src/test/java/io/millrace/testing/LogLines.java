@@ -21,7 +21,11 @@ public final class LogLines implements AutoCloseable {
       };
 
   public LogLines(Class<?> of) {
-    logger = (Logger) LoggerFactory.getLogger(of);
+    this(of.getName());
+  }
+
+  public LogLines(String loggerName) {
+    logger = (Logger) LoggerFactory.getLogger(loggerName);
     logger.setLevel(Level.INFO);
     logger.setAdditive(false);
     appender.start();

@@ -28,10 +28,7 @@ final class BatchFinder {
       if (found.place().isPresent()) {
         return found;
       }
-      SegmentLogger.LOG.warn(
-          "the index of {} is wrong: no batch at position {}",
-          view.log().path(),
-          entry.get().position());
+      warnOfIndex(view, "is wrong: no batch at position " + entry.get().position());
     }
     return walk(view, file, start, offset);
   }
@@ -43,9 +40,14 @@ final class BatchFinder {
           .filter(entry -> entry.position() > 0 && entry.position() < view.sizeBytes())
           .filter(entry -> entry.offset() > view.baseOffset() && entry.offset() <= offset);
     } catch (IOException e) {
-      SegmentLogger.LOG.warn(
-          "the index of {} cannot be read: {}", view.log().path(), e.getMessage());
+      warnOfIndex(view, "cannot be read: " + e.getMessage());
       return Optional.empty();
+    }
+  }
+
+  private static void warnOfIndex(SegmentView view, String flaw) {
+    if (view.log().ownsIndexes()) {
+      SegmentLogger.LOG.warn("the index of {} {}", view.log().path(), flaw);
     }
   }
 

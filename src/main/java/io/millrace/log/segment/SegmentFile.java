@@ -18,6 +18,7 @@ final class SegmentFile {
   private final Path path;
   private @Nullable DiskFile file;
   private boolean deleted;
+  private boolean swapping;
   private @Nullable SegmentView successor;
   private int holders;
 
@@ -100,6 +101,19 @@ final class SegmentFile {
   synchronized void markReplaced(SegmentView by) {
     deleted = true;
     successor = by;
+  }
+
+  /** Notes that the files of a compacted segment are about to take the place of this one's. */
+  synchronized void markSwapping() {
+    swapping = true;
+  }
+
+  /**
+   * Whether the index files still belong to this file. Readers do not hold them open, so they may
+   * find none, or those of a compacted segment. Ask after the index was read.
+   */
+  synchronized boolean ownsIndexes() {
+    return !deleted && !swapping;
   }
 
   synchronized boolean isDeleted() {

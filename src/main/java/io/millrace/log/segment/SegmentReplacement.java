@@ -49,6 +49,7 @@ public final class SegmentReplacement implements LogTask<SegmentReplacement.Repl
         segment.log().acquire();
         held.add(segment.log());
       }
+      held.forEach(SegmentFile::markSwapping);
       swap();
     } catch (IOException e) {
       held.forEach(SegmentFile::release);

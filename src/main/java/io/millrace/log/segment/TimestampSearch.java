@@ -65,7 +65,8 @@ final class TimestampSearch implements LogTask<Optional<TimestampOffset>> {
   static Optional<TimeIndex.Entry> lastEntry(SegmentView segment) throws IOException {
     try {
       return segment.times().last();
-    } catch (NoSuchFileException e) {
+    } catch (IOException e) {
+      throwUnlessIndexIsGone(segment, e);
       return Optional.empty();
     }
   }
@@ -77,8 +78,16 @@ final class TimestampSearch implements LogTask<Optional<TimestampOffset>> {
           .lowerTimestamp(timestampMs)
           .map(entry -> entry.offset() + 1)
           .orElse(segment.baseOffset());
-    } catch (NoSuchFileException e) {
+    } catch (IOException e) {
+      throwUnlessIndexIsGone(segment, e);
       return segment.baseOffset();
+    }
+  }
+
+  private static void throwUnlessIndexIsGone(SegmentView segment, IOException failure)
+      throws IOException {
+    if (!(failure instanceof NoSuchFileException) && segment.log().ownsIndexes()) {
+      throw failure;
     }
   }
 

@@ -18,6 +18,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BrokenCodec;
 import io.millrace.record.CompressionType;
+import io.millrace.testing.LogLines;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -328,6 +329,39 @@ final class CompactionTest {
     ReadOutcome.Batches later = (ReadOutcome.Batches) begun.run();
     assertThat(Batches.recordsIn(Batches.bytesOf(later.slice())).get(0).offset()).isEqualTo(2);
     assertThat(search.run().orElseThrow().offset()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldReadAndSearchWhileTheIndexesAreAlreadyThoseOfTheNewSegment() throws IOException {
+    // given
+    KeyedLog log = log();
+    for (int i = 0; i < 40; i++) {
+      time.advanceMs(10);
+      log.append("a=" + i);
+    }
+    log.roll();
+    log.reopen();
+    long now = time.monotonicNanos();
+    Compactor compactor =
+        new CompactionDriver(log.log(), log.log().endOffset(), 1 << 20, 1 << 20, now).compactor();
+    compactor.onChanged(CompactionDriver.ID);
+
+    try (LogLines lines = new LogLines("io.millrace.log.segment")) {
+      while (compactor.due(now).isPresent()) {
+        // when
+        Runnable notYetTaken = compactor.step().run();
+
+        // then
+        assertThat(log.readFrom(39)).containsExactly("39:a=39");
+        assertThat(log.log().offsetForTimestamp(time.wallClockMs()).run())
+            .map(TimestampOffset::offset)
+            .contains(39L);
+        assertThat(log.log().offsetForNewestTimestamp().run()).isPresent();
+        compactor.done(notYetTaken, now).ifPresent(CompactionDriver::run);
+      }
+      assertThat(lines.all()).noneMatch(line -> line.contains(directory.toString()));
+    }
+    assertThat(log.readFrom(0)).containsExactly("39:a=39");
   }
 
   @Test
