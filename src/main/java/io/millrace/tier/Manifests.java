@@ -4,11 +4,12 @@ import io.millrace.model.image.TierPointer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,14 @@ public final class Manifests {
   private static final int PART_BYTES = 250;
   private static final int BLOCK_BYTES = 60;
 
+  /** A partition needs its committed manifest, and the one that is about to replace it. */
+  private static final int MAX_PER_FOLDER = 2;
+
   private final Map<String, Manifest> byName = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The names of the manifests among them, in the order of their arrival. */
+  private final Map<String, List<String>> byFolder = new HashMap<>();
+
   private long sizeBytes;
 
   /** The names of all objects that a pointer leads to. */
@@ -75,14 +83,30 @@ public final class Manifests {
   }
 
   private synchronized void keep(String name, Manifest manifest) {
-    if (byName.put(name, manifest) == null) {
-      sizeBytes += heapBytes(manifest);
+    if (byName.put(name, manifest) != null) {
+      return;
     }
-    Iterator<Manifest> oldest = byName.values().iterator();
+    sizeBytes += heapBytes(manifest);
+    if (!name.endsWith(Manifest.PAGE)) {
+      List<String> rounds = byFolder.computeIfAbsent(folderOf(name), first -> new ArrayList<>());
+      rounds.add(name);
+      if (rounds.size() > MAX_PER_FOLDER) {
+        forget(rounds.get(0));
+      }
+    }
     while (sizeBytes > MAX_BYTES && byName.size() > 1) {
-      sizeBytes -= heapBytes(oldest.next());
-      oldest.remove();
+      forget(byName.keySet().iterator().next());
     }
+  }
+
+  private void forget(String name) {
+    sizeBytes -= heapBytes(Objects.requireNonNull(byName.remove(name)));
+    byFolder.computeIfPresent(
+        folderOf(name), (folder, rounds) -> rounds.remove(name) && rounds.isEmpty() ? null : rounds);
+  }
+
+  private static String folderOf(String name) {
+    return name.substring(0, name.lastIndexOf('/') + 1);
   }
 
   private static long heapBytes(Manifest manifest) {
