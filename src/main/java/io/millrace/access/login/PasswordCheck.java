@@ -55,6 +55,7 @@ final class PasswordCheck {
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       ScramVerifier verifier = verifiers.find(user, mechanism);
       if (fits(password, verifier)) {
+        rightBefore.keySet().removeIf(name -> !verifiers.isUser(name));
         rightBefore.put(user, new Right(verifier, OpaqueBytes.of(hash(user, password))));
         return true;
       }

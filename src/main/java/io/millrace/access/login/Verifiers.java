@@ -34,6 +34,10 @@ final class Verifiers {
     this.keyBeforeAnyUser = OpaqueBytes.of(random);
   }
 
+  boolean isUser(String name) {
+    return access.get().user(name).isPresent();
+  }
+
   ScramVerifier find(String name, ScramMechanism mechanism) {
     return access
         .get()
