@@ -102,7 +102,8 @@ public final class Manifests {
   private void forget(String name) {
     sizeBytes -= heapBytes(Objects.requireNonNull(byName.remove(name)));
     byFolder.computeIfPresent(
-        folderOf(name), (folder, rounds) -> rounds.remove(name) && rounds.isEmpty() ? null : rounds);
+        folderOf(name),
+        (folder, rounds) -> rounds.remove(name) && rounds.isEmpty() ? null : rounds);
   }
 
   private static String folderOf(String name) {
