@@ -1,5 +1,6 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.protocol.stream.message.Commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.LogMembers;
@@ -34,7 +35,7 @@ class OlderCopyTest {
   private SimulatedMember whole;
   private SimulatedMember restored;
 
-  private static final class Runs implements MemberHistory {
+  static final class Runs implements MemberHistory {
     private final long waitMs;
     private Commit last = new Commit(0, 0);
 
