@@ -153,7 +153,6 @@ final class Accidents {
       world.ledger().harm(restored, Ledger.Cause.SILENT, () -> restored.mount(snapshot));
       boolean isInTime = world.outages().areOver() && random.nextInt(3) > 0;
       if (!isInTime) {
-        world.ledger().onForgotten();
         world.history().onForgotten(nodes.get(2));
       }
       restored.enable();

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import java.util.stream.Stream;
 import static io.millrace.server.Bits.only;
 import static io.millrace.server.Bits.without;
 
@@ -365,18 +366,17 @@ final class Ledger {
   }
 
   /**
-   * Notes that the metadata may forget which replicas fell behind. Any of them may then lead
-   * without the records that it lacks.
+   * Notes that the metadata may go back to one of these images. Their replicas may then lead without
+   * the records that they lack, and the replicas of today must keep and report those.
    */
-  void onForgotten() {
-    accounts.forEach(
-        (id, account) ->
-            world.image().partition(id).stream()
-                .flatMap(partition -> partition.replicas().stream())
-                .forEach(
-                    node ->
-                        account.unknowable.or(
-                            without(account.owed, localCopies(world.node(node), account)))));
+  void onForgotten(List<ClusterImage> kept) {
+    accounts.forEach((id, account) -> {
+      Stream.concat(kept.stream(), Stream.of(world.image()))
+         .flatMap(image -> image.partition(id).stream())
+         .flatMap(partition -> partition.replicas().stream())
+         .forEach(node -> account.unknowable.or(without(account.owed, localCopies(world.node(node), account))));
+      world.image().partition(id).ifPresent(partition -> noteWitnesses(account, partition));
+    });
   }
 
   /** Cuts the power of a stopped node. */
@@ -452,7 +452,11 @@ final class Ledger {
             account.unknowable.or(lost);
           }
         });
-    for (NodeId node : partition.replicas()) {
+    noteWitnesses(account, partition);
+}
+
+private void noteWitnesses(Account account, PartitionImage partition) {
+for (NodeId node : partition.replicas()) {
       account
           .witnessed
           .computeIfAbsent(node, none -> new BitSet())

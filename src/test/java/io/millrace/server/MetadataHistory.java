@@ -270,7 +270,10 @@ final class MetadataHistory {
 
   /** Notes that a restored disk has left this voter as the only one with the newest entries. */
   void onForgotten(OperatedNode witness) {
-    keptIndex = journalsOfOthers(witness).mapToLong(ClusterImage::version).max().orElseThrow();
+    List<ClusterImage> kept = journalsOfOthers(witness).toList();
+world.ledger().onForgotten(kept);
+onLost(witness);
+keptIndex = kept.stream().mapToLong(ClusterImage::version).max().orElseThrow();
     Map<Long, List<Object>> states = statesByCluster.get(committed.clusterId());
     for (long index = keptIndex + 1; index <= committed.version(); index++) {
       forgotten.put(index, states.remove(index));
