@@ -213,8 +213,9 @@ public final class StoredPartitions {
   private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
-    RemovalRule.Decision decision =
-        RemovalRule.decide(image, self, id, assigned.remove(id) != null, () -> lastEpoch(id));
+    boolean hasCrashed = lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN;
+RemovalRule.Decision decision =
+        RemovalRule.decide(image, self, id, assigned.remove(id) != null, hasCrashed, () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
       return;
     }
@@ -225,7 +226,7 @@ public final class StoredPartitions {
       disposal.remove(id, reason, lastStop(id) == LastStop.MACHINE_DIED);
     } else {
       if (partition != null) {
-        Reason reason = decision == RemovalRule.Decision.STRAY ? Reason.UNKNOWN : Reason.REPLACED;
+        Reason reason = switch (decision) { case STRAY -> Reason.UNKNOWN; case UNCONFIRMED -> Reason.UNCONFIRMED; default -> Reason.REPLACED; };
         LOG.warn(
             "setting a directory aside that the metadata does not assign to this node: {}",
             setAside(KeptDirectories.STRAY, id, partition.name(), reason));
