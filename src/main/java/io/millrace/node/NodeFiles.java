@@ -138,6 +138,19 @@ public final class NodeFiles implements Closeable {
     return place.inodes().of(place.path());
   }
 
+  /** Whether the files were copied since {@link #onCompared}, so that the store may be newer. */
+  public boolean isUncomparedCopy() throws IOException {
+    String noted = manifest().map(Manifest::comparedInodes).orElse("");
+    return !noted.isEmpty() && !noted.equals(inodes());
+  }
+
+  /** Notes that these files need no further comparison with the object store. */
+  public synchronized void onCompared() throws IOException {
+    if (manifest != null && !manifest.comparedInodes().equals(inodes())) {
+      store(manifest.withComparedInodes(inodes()));
+    }
+  }
+
   Manifest.Commit commit() {
     return commit;
   }

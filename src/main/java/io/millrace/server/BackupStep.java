@@ -1,9 +1,12 @@
 package io.millrace.server;
 
 import io.millrace.diagnosis.BackupStatus;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StateMemory;
+import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.RaftSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.verticle.backup.BackupEnvironment;
 import io.millrace.verticle.backup.BackupVerticle;
@@ -15,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class BackupStep implements StartStep {
   private static final long TIMEOUT_MS = 10_000;
 
+  private final DataDirectoryStep data;
+  private final boolean trustsCopy;
   private final VertxStep loops;
   private final BackupVerticle verticle;
   private @Nullable String deployment;
@@ -24,11 +29,14 @@ final class BackupStep implements StartStep {
    */
   BackupStep(
       SettingValues settings,
+      DataDirectoryStep data,
       VertxStep loops,
       StoreStep store,
       StateMemory memory,
       Supplier<NodeId> self,
       Supplier<EventLoopClients.Clients> clients) {
+    this.data = data;
+    this.trustsCopy = settings.get(RaftSettings.TRUST_COPY);
     this.loops = loops;
     this.verticle =
         new BackupVerticle(
@@ -63,12 +71,24 @@ final class BackupStep implements StartStep {
   @Override
   public void start() throws Exception {
     deployment = loops.deploy(verticle, "starting the backup");
+    if (verticle.mayBeBehindStore() && !trustsCopy && data.files().isUncomparedCopy()) {
+      stop();
+      throw new StreamException(
+          ErrorCode.DATA_DIRECTORY_INVALID,
+          "the data directory is a copy, and its object store is empty or does not answer. The store"
+              + " may have later records, whose offsets new writes would take. Start the node when the"
+              + " store is back. If the copy is up to date, start it with "
+              + RaftSettings.TRUST_COPY.name()
+              + "=true");
+    }
+    data.files().onCompared();
   }
 
   @Override
   public void stop() throws Exception {
     if (deployment != null) {
       Futures.await(loops.vertx().undeploy(deployment), TIMEOUT_MS, "stopping the backup");
+      deployment = null;
     }
   }
 }

@@ -120,7 +120,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     this.metadataLog = new MetadataLogStep(settings, data, loops, joining, limits, this::image);
     this.store = new StoreStep(settings, loops, this::image);
     this.links = new LinkStep(settings, loops, metadataLog::self, this::image, this::clients);
-    this.backup = new BackupStep(settings, loops, store, memory, metadataLog::self, this::clients);
+    this.backup =
+        new BackupStep(settings, data, loops, store, memory, metadataLog::self, this::clients);
     ShardsStep shards =
         new ShardsStep(
             settings,

@@ -2,6 +2,8 @@ package io.millrace.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.NioDisk;
 import io.millrace.model.TopicName;
@@ -15,11 +17,13 @@ import io.millrace.tier.backup.Owners;
 import io.millrace.tier.directory.DirectoryStore;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -159,5 +163,40 @@ final class BackupIT {
     }
     long nowMs = System.currentTimeMillis();
     awaitCatalog(newest -> newest.id().timeMs() > nowMs);
+  }
+
+  @Test
+  void shouldNotStartACopyOfItsDirectoryWithoutTheStore(@TempDir Path other) throws Exception {
+    // given
+    Path bucket = other.resolve("bucket");
+    Path data = other.resolve("data");
+    Path copy = other.resolve("copy");
+    String url = "remote.storage.url";
+    try (GuardedBroker first =
+        new GuardedBroker(data, url, bucket.toString(), "remote.upload.interval.ms", "100")) {
+      first.post("/v1/topics/orders", TIERED);
+      first.post("/v1/topics/orders/records", "[{\"value\":\"a\"}]");
+      ObjectStore own = DirectoryStore.open(new NioDisk(), bucket, 1_000, 0);
+      Await.until(
+          () -> pointer(Catalogs.read(own, Catalogs.list(own).get(0)), "orders").orElseThrow());
+    }
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(data.relativize(file)));
+      }
+    }
+    String unmounted = other.resolve("unmounted").toString();
+
+    // when // then
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> new GuardedBroker(copy, url, unmounted).close())
+          .hasStackTraceContaining("metadata.raft.trust.copy=true");
+    }
+    assertThatCode(
+            () -> {
+              new GuardedBroker(copy, url, bucket.toString()).close();
+              new GuardedBroker(copy, url, unmounted).close();
+            })
+        .doesNotThrowAnyException();
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import java.util.stream.Stream;
 import static io.millrace.server.Bits.only;
 import static io.millrace.server.Bits.without;
 
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * The acknowledged records of an {@link OperatorWorld}, and the invariants on them: LastCopyIsKept,
@@ -366,17 +366,21 @@ final class Ledger {
   }
 
   /**
-   * Notes that the metadata may go back to one of these images. Their replicas may then lead without
-   * the records that they lack, and the replicas of today must keep and report those.
+   * Notes that the metadata may go back to one of these images. Their replicas may then lead
+   * without the records that they lack, and the replicas of today must keep and report those.
    */
   void onForgotten(List<ClusterImage> kept) {
-    accounts.forEach((id, account) -> {
-      Stream.concat(kept.stream(), Stream.of(world.image()))
-         .flatMap(image -> image.partition(id).stream())
-         .flatMap(partition -> partition.replicas().stream())
-         .forEach(node -> account.unknowable.or(without(account.owed, localCopies(world.node(node), account))));
-      world.image().partition(id).ifPresent(partition -> noteWitnesses(account, partition));
-    });
+    accounts.forEach(
+        (id, account) -> {
+          Stream.concat(kept.stream(), Stream.of(world.image()))
+              .flatMap(image -> image.partition(id).stream())
+              .flatMap(partition -> partition.replicas().stream())
+              .forEach(
+                  node ->
+                      account.unknowable.or(
+                          without(account.owed, localCopies(world.node(node), account))));
+          world.image().partition(id).ifPresent(partition -> noteWitnesses(account, partition));
+        });
   }
 
   /** Cuts the power of a stopped node. */
@@ -453,10 +457,10 @@ final class Ledger {
           }
         });
     noteWitnesses(account, partition);
-}
+  }
 
-private void noteWitnesses(Account account, PartitionImage partition) {
-for (NodeId node : partition.replicas()) {
+  private void noteWitnesses(Account account, PartitionImage partition) {
+    for (NodeId node : partition.replicas()) {
       account
           .witnessed
           .computeIfAbsent(node, none -> new BitSet())

@@ -271,9 +271,9 @@ final class MetadataHistory {
   /** Notes that a restored disk has left this voter as the only one with the newest entries. */
   void onForgotten(OperatedNode witness) {
     List<ClusterImage> kept = journalsOfOthers(witness).toList();
-world.ledger().onForgotten(kept);
-onLost(witness);
-keptIndex = kept.stream().mapToLong(ClusterImage::version).max().orElseThrow();
+    world.ledger().onForgotten(kept);
+    onLost(witness);
+    keptIndex = kept.stream().mapToLong(ClusterImage::version).max().orElseThrow();
     Map<Long, List<Object>> states = statesByCluster.get(committed.clusterId());
     for (long index = keptIndex + 1; index <= committed.version(); index++) {
       forgotten.put(index, states.remove(index));

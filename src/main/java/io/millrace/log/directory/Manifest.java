@@ -14,6 +14,7 @@ import java.util.Map;
  * @param metadata the synced end of the metadata log
  * @param inodes the numbers of the node's files at its last registration, which a copy does not
  *     share; empty if they are not known
+ * @param comparedInodes the same at its last comparison with the object store
  * @param commit the last entry of a cluster's metadata log that is known to be committed
  */
 public record Manifest(
@@ -24,6 +25,7 @@ public record Manifest(
     Registrations registrations,
     SyncedEnd metadata,
     String inodes,
+    String comparedInodes,
     Commit commit) {
 
   /** The file's name in the data directory. */
@@ -66,7 +68,7 @@ public record Manifest(
       long starts,
       Registrations registrations,
       SyncedEnd metadata) {
-    this(identity, founder, rejoins, starts, registrations, metadata, "", Commit.NONE);
+    this(identity, founder, rejoins, starts, registrations, metadata, "", "", Commit.NONE);
   }
 
   /** The manifest of a node that was never in a cluster. */
@@ -77,32 +79,85 @@ public record Manifest(
   /** A copy of a node that has its place in a cluster. */
   public Manifest joined(DirectoryIdentity newIdentity, String newFounder) {
     return new Manifest(
-        newIdentity, newFounder, false, starts, registrations, metadata, inodes, commit);
+        newIdentity,
+        newFounder,
+        false,
+        starts,
+        registrations,
+        metadata,
+        inodes,
+        comparedInodes,
+        commit);
   }
 
   public Manifest withStarts(long newStarts) {
     return new Manifest(
-        identity, founder, rejoins, newStarts, registrations, metadata, inodes, commit);
+        identity,
+        founder,
+        rejoins,
+        newStarts,
+        registrations,
+        metadata,
+        inodes,
+        comparedInodes,
+        commit);
   }
 
   public Manifest with(Registrations newRegistrations) {
     return new Manifest(
-        identity, founder, rejoins, starts, newRegistrations, metadata, inodes, commit);
+        identity,
+        founder,
+        rejoins,
+        starts,
+        newRegistrations,
+        metadata,
+        inodes,
+        comparedInodes,
+        commit);
   }
 
   public Manifest with(SyncedEnd newMetadata) {
     return new Manifest(
-        identity, founder, rejoins, starts, registrations, newMetadata, inodes, commit);
+        identity,
+        founder,
+        rejoins,
+        starts,
+        registrations,
+        newMetadata,
+        inodes,
+        comparedInodes,
+        commit);
   }
 
   public Manifest with(Commit newCommit) {
     return new Manifest(
-        identity, founder, rejoins, starts, registrations, metadata, inodes, newCommit);
+        identity,
+        founder,
+        rejoins,
+        starts,
+        registrations,
+        metadata,
+        inodes,
+        comparedInodes,
+        newCommit);
   }
 
   public Manifest withInodes(String newInodes) {
     return new Manifest(
-        identity, founder, rejoins, starts, registrations, metadata, newInodes, commit);
+        identity,
+        founder,
+        rejoins,
+        starts,
+        registrations,
+        metadata,
+        newInodes,
+        comparedInodes,
+        commit);
+  }
+
+  public Manifest withComparedInodes(String newInodes) {
+    return new Manifest(
+        identity, founder, rejoins, starts, registrations, metadata, inodes, newInodes, commit);
   }
 
   byte[] encode() {
@@ -118,6 +173,7 @@ public record Manifest(
     values.put("metadata.file", metadata.file());
     values.put("metadata.bytes", Long.toString(metadata.bytes()));
     values.put("inodes", inodes);
+    values.put("inodes.compared", comparedInodes);
     values.put("commit.index", Long.toString(commit.index()));
     values.put("commit.term", Long.toString(commit.term()));
     return KeyValueText.format(values);
@@ -137,6 +193,7 @@ public record Manifest(
             text.getOrEmpty("registration.pending")),
         new SyncedEnd(text.getOrEmpty("metadata.file"), text.getLong("metadata.bytes")),
         text.getOrEmpty("inodes"),
+        text.getOrEmpty("inodes.compared"),
         text.getOrEmpty("commit.index").isEmpty()
             ? Commit.NONE
             : new Commit(text.getLong("commit.index"), text.getLong("commit.term")));

@@ -40,7 +40,8 @@ import org.slf4j.LoggerFactory;
  * since each begins by what the other has seen.
  *
  * <p>A voter that returns in a later term holds back what it observes, until a leader has matched
- * its entries. Otherwise it would serve, and cut its logs, by a history that {@link CommitWatch} is about to refuse.
+ * its entries. Otherwise it would serve, and cut its logs, by a history that {@link CommitWatch} is
+ * about to refuse.
  *
  * <p>Threading: the owner's thread, but for {@link #source}.
  */
@@ -51,8 +52,8 @@ public final class ClusterMetadataLog implements MetadataLog {
   private static final long CHECK_INTERVAL_MS = 1_000;
   private static final int CHECKS_TO_CLOSE = 5;
 
-/** The longest wait for a leader's match, which a member with a full disk never gets. */
-private static final long MATCH_WAIT_MS = 15_000;
+  /** The longest wait for a leader's match, which a member with a full disk never gets. */
+  private static final long MATCH_WAIT_MS = 15_000;
 
   /** Opens the replicated log as a member of it; the stage completes on the owner's thread. */
   @FunctionalInterface
@@ -70,8 +71,8 @@ private static final long MATCH_WAIT_MS = 15_000;
   private MetadataState state = MetadataState.empty();
   private boolean opening;
   private boolean wasMember;
-private boolean awaitsMatch;
-private @Nullable MetadataState heldBack;
+  private boolean awaitsMatch;
+  private @Nullable MetadataState heldBack;
   private @Nullable StreamException ended;
   private @Nullable Listener listener;
   private volatile boolean hasClosedMember;
@@ -127,7 +128,7 @@ private @Nullable MetadataState heldBack;
     this.transport = transport;
     this.beginsAsMember = beginsAsMember;
     this.awaitsMatch = beginsAsMember && config.history().lastCommit().index() > 0;
-this.opener = opener;
+    this.opener = opener;
     this.owner = owner;
     this.observer =
         new ObserverMetadataLog(
@@ -319,29 +320,37 @@ this.opener = opener;
   }
 
   private boolean needsMatch(MetadataState observed) {
-return awaitsMatch && observed.controllerTerm() > config.history().lastCommit().term() && observed.cluster().voters().contains(config.self().nodeId());
-}
+    return awaitsMatch
+        && observed.controllerTerm() > config.history().lastCommit().term()
+        && observed.cluster().voters().contains(config.self().nodeId());
+  }
 
-private void holdBack(MetadataState observed) {
-if (heldBack == null) { owner.after(MATCH_WAIT_MS, this::endMatchWait); }
-heldBack = observed;
-}
+  private void holdBack(MetadataState observed) {
+    if (heldBack == null) {
+      owner.after(MATCH_WAIT_MS, this::endMatchWait);
+    }
+    heldBack = observed;
+  }
 
-private void endMatchWait() {
-MetadataState observed = heldBack;
-awaitsMatch = false;
-heldBack = null;
-if (observed != null) { publish(observed); }
-}
+  private void endMatchWait() {
+    MetadataState observed = heldBack;
+    awaitsMatch = false;
+    heldBack = null;
+    if (observed != null) {
+      publish(observed);
+    }
+  }
 
-private void publish(MetadataState newState) {
-if (newState.index() > state.index() && ended == null) {
-state = newState;
-if (listener != null) { listener.onState(newState); }
-}
-}
+  private void publish(MetadataState newState) {
+    if (newState.index() > state.index() && ended == null) {
+      state = newState;
+      if (listener != null) {
+        listener.onState(newState);
+      }
+    }
+  }
 
-/** Listener of the member or the observer, which passes on only new states. */
+  /** Listener of the member or the observer, which passes on only new states. */
   private final class SourceListener implements Listener {
     private final @Nullable RaftMetadataLog from;
 
@@ -352,11 +361,16 @@ if (listener != null) { listener.onState(newState); }
     @Override
     public void onState(MetadataState newState) {
       if (from == null && needsMatch(newState)) {
-holdBack(newState);
-return;
-}
-publish(newState);
-if (awaitsMatch && from != null && from.hasLeader() && newState.controllerTerm() >= config.history().lastCommit().term()) { endMatchWait(); }
+        holdBack(newState);
+        return;
+      }
+      publish(newState);
+      if (awaitsMatch
+          && from != null
+          && from.hasLeader()
+          && newState.controllerTerm() >= config.history().lastCommit().term()) {
+        endMatchWait();
+      }
     }
 
     @Override

@@ -210,7 +210,12 @@ final class Disposal {
     PartitionCheckpoint known = directory.checkpointOf(id);
     Path path = kept.setAside(shelf, id, name, reason, isTorn).resolve(name.toString());
     trash.onLogSize(id, 0);
-    Folder why = switch (reason) { case UNKNOWN -> Folder.UNASSIGNED; case UNCONFIRMED -> Folder.REPLICA_MOVED; case CUT, REPLACED -> Folder.REPLACED; };
+    Folder why =
+        switch (reason) {
+          case UNKNOWN -> Folder.UNASSIGNED;
+          case UNCONFIRMED -> Folder.REPLICA_MOVED;
+          case CUT, REPLACED -> Folder.REPLACED;
+        };
     trash.report(
         read(new PartitionDirectory(id, name, path), why, known, isTorn).records(),
         shelf.equals(KeptDirectories.STRAY) ? Fate.STRAY : Fate.REPAIR);

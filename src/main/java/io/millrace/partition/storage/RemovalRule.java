@@ -22,8 +22,8 @@ final class RemovalRule {
     /** The directory is set aside until the metadata names it again. */
     STRAY,
     /** The directory is set aside: it has moved since a crash, and no leader has compared it. */
-UNCONFIRMED,
-/** The directory is set aside for good: a forced recovery went on without its records. */
+    UNCONFIRMED,
+    /** The directory is set aside for good: a forced recovery went on without its records. */
     OVERRULED
   }
 
@@ -34,10 +34,15 @@ UNCONFIRMED,
 
   /**
    * @param wasAssigned whether an earlier image of this process had assigned the partition here
- * @param hasCrashed whether the log has not been opened since the node was killed or lost power
+   * @param hasCrashed whether the log has not been opened since the node was killed or lost power
    */
   static Decision decide(
-      ClusterImage image, NodeId self, PartitionId id, boolean wasAssigned, boolean hasCrashed, LastEpoch lastEpoch)
+      ClusterImage image,
+      NodeId self,
+      PartitionId id,
+      boolean wasAssigned,
+      boolean hasCrashed,
+      LastEpoch lastEpoch)
       throws IOException {
     PartitionImage partition = image.partition(id).orElse(null);
     if (partition == null) {
@@ -53,7 +58,9 @@ UNCONFIRMED,
     // Controllers of earlier releases remove a replica without a new leader epoch. Having seen the
     // removal happen is as good.
     boolean sawRemoval = wasAssigned && !image.supports(Feature.SAFE_OPERATIONS);
-    if (!sawRemoval && partition.leaderEpoch() <= last) { return Decision.STRAY; }
-return hasCrashed && last >= 0 ? Decision.UNCONFIRMED : Decision.DELETE;
+    if (!sawRemoval && partition.leaderEpoch() <= last) {
+      return Decision.STRAY;
+    }
+    return hasCrashed && last >= 0 ? Decision.UNCONFIRMED : Decision.DELETE;
   }
 }

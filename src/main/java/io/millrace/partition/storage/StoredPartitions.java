@@ -214,8 +214,9 @@ public final class StoredPartitions {
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
     boolean hasCrashed = lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN;
-RemovalRule.Decision decision =
-        RemovalRule.decide(image, self, id, assigned.remove(id) != null, hasCrashed, () -> lastEpoch(id));
+    RemovalRule.Decision decision =
+        RemovalRule.decide(
+            image, self, id, assigned.remove(id) != null, hasCrashed, () -> lastEpoch(id));
     if (decision == RemovalRule.Decision.KEEP) {
       return;
     }
@@ -226,7 +227,12 @@ RemovalRule.Decision decision =
       disposal.remove(id, reason, lastStop(id) == LastStop.MACHINE_DIED);
     } else {
       if (partition != null) {
-        Reason reason = switch (decision) { case STRAY -> Reason.UNKNOWN; case UNCONFIRMED -> Reason.UNCONFIRMED; default -> Reason.REPLACED; };
+        Reason reason =
+            switch (decision) {
+              case STRAY -> Reason.UNKNOWN;
+              case UNCONFIRMED -> Reason.UNCONFIRMED;
+              default -> Reason.REPLACED;
+            };
         LOG.warn(
             "setting a directory aside that the metadata does not assign to this node: {}",
             setAside(KeptDirectories.STRAY, id, partition.name(), reason));

@@ -107,19 +107,23 @@ public final class Ownership {
   /**
    * Waits while the store has a backup of this cluster that the image does not account for: until
    * the image has caught up, or the controller has stopped the writes. Any node may call it.
+   *
+   * @return false if the store lacks this cluster's claim, and so tells nothing
    */
-  public static void awaitVerdict(ObjectStore store, ClusterPort cluster) throws IOException {
+  public static boolean awaitVerdict(ObjectStore store, ClusterPort cluster) throws IOException {
     TierOwner own = cluster.image().tiers().owner();
     Owner owner = Owners.newest(store).orElse(null);
-    if (owner != null
-        && owner.number() >= own.number()
-        && owner.clusterId().equals(cluster.image().clusterId())) {
+    if (owner == null || owner.number() < own.number()) {
+      return own.isUnclaimed();
+    }
+    if (owner.clusterId().equals(cluster.image().clusterId())) {
       List<Catalog.Id> newer = Catalogs.after(store, lastBegun(owner, own));
       while (hasUnknown(newer, owner, cluster.image())
           && !cluster.image().tiers().owner().isBehind()) {
         cluster.pause(POLL_MS);
       }
     }
+    return true;
   }
 
   private static boolean hasUnknown(List<Catalog.Id> catalogs, Owner owner, ClusterImage image) {

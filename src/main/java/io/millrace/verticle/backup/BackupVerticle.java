@@ -33,6 +33,7 @@ public final class BackupVerticle extends VerticleBase {
   private final Supplier<BackupEnvironment> environment;
   private MetadataClient.@Nullable Subscription images;
   private volatile @Nullable BackupTerm term;
+  private volatile boolean mayBeBehindStore;
 
   /** The last image without a tiered topic, so that only later changes are looked at. */
   private ClusterImage untiered = ClusterImage.empty();
@@ -58,17 +59,20 @@ public final class BackupVerticle extends VerticleBase {
 
   /**
    * Holds the start up, so that an older copy of a data directory refuses even its first write. A
-   * store that fails or is silent does not keep the node down.
+   * store that fails or is silent does not fail it.
    */
   private Future<?> compareWithStore(BackupEnvironment node) {
     BusClusterPort cluster = new BusClusterPort(context, node);
+    ClusterImage image = node.metadata().image();
+    boolean takesWrites = !image.awaitsStoreTakeover() && !image.tiers().owner().isBehind();
+    mayBeBehindStore = takesWrites;
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     node.threads()
         .start(
             "store-check",
             () -> {
               try {
-                Ownership.awaitVerdict(node.store(), cluster);
+                mayBeBehindStore = !Ownership.awaitVerdict(node.store(), cluster) && takesWrites;
               } catch (IOException e) {
                 LOG.warn(
                     "started without knowing whether the object store is newer than the data directory: {}",
@@ -80,6 +84,13 @@ public final class BackupVerticle extends VerticleBase {
     return Future.fromCompletionStage(
             CompletableFuture.anyOf(ended, node.threads().timer(MAX_START_WAIT_MS)), context)
         .compose(either -> cluster.close());
+  }
+
+  /**
+   * Whether the start got no verdict from the store, and tiered topics take writes all the same.
+   */
+  public boolean mayBeBehindStore() {
+    return mayBeBehindStore;
   }
 
   private void follow(BackupEnvironment node, boolean isWanted) {

@@ -1,6 +1,5 @@
 package io.millrace.metadata.raft;
 
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.LogMembers;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -46,7 +46,7 @@ class ClusterMetadataLogTest {
   private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(5));
   private final List<Node> nodes = new ArrayList<>();
   private SettingValues settings = SETTINGS;
- private final Map<MemberId, MemberHistory> histories = new HashMap<>();
+  private final Map<MemberId, MemberHistory> histories = new HashMap<>();
 
   /** A node of the cluster, and what its listener saw. */
   private final class Node implements MetadataLog.Listener, ClusterMetadataLog.MemberOpener {
@@ -83,7 +83,11 @@ class ClusterMetadataLogTest {
 
     private RaftConfig config() {
       return new RaftConfig(
-          Path.of("unused"), id, new LogMembers(Set.of(FOUNDER), Set.of()), settings, histories.computeIfAbsent(id, none -> new OlderCopyTest.Runs(0)));
+          Path.of("unused"),
+          id,
+          new LogMembers(Set.of(FOUNDER), Set.of()),
+          settings,
+          histories.computeIfAbsent(id, none -> new OlderCopyTest.Runs(0)));
     }
 
     private CompletionStage<MetadataSource.Fetched> fetch(MetadataSource.Request request) {
@@ -746,29 +750,31 @@ class ClusterMetadataLogTest {
   }
 
   @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void shouldLetAReturningVoterCompareItsEntriesBeforeItObservesALaterTerm(boolean isReached) {
-// given
-List<Node> three = three();
-Node founder = three.get(0);
-founder.propose(new VotersChanged(three.stream().map(n -> n.id.nodeId()).toList(), List.of()));
-founder.kill();
-Node leader = leaderAmong(three.get(1), three.get(2));
+  @ValueSource(booleans = {true, false})
+  void shouldLetAReturningVoterCompareItsEntriesBeforeItObservesALaterTerm(boolean isReached) {
+    // given
+    List<Node> three = three();
+    Node founder = three.get(0);
+    founder.propose(new VotersChanged(three.stream().map(n -> n.id.nodeId()).toList(), List.of()));
+    founder.kill();
+    Node leader = leaderAmong(three.get(1), three.get(2));
 
-// when
-Node back = founder.restarted();
-cutOff(back);
-time.run(5_000);
-long observedTerm = back.state.controllerTerm();
-if (isReached) { network.heal(); }
-time.run(isReached ? 5_000 : 11_000);
+    // when
+    Node back = founder.restarted();
+    cutOff(back);
+    time.run(5_000);
+    long observedTerm = back.state.controllerTerm();
+    if (isReached) {
+      network.heal();
+    }
+    time.run(isReached ? 5_000 : 11_000);
 
-// then
-assertThat(observedTerm).isLessThan(leader.state.controllerTerm());
-assertThat(back.state.index()).isEqualTo(leader.state.index());
-}
+    // then
+    assertThat(observedTerm).isLessThan(leader.state.controllerTerm());
+    assertThat(back.state.index()).isEqualTo(leader.state.index());
+  }
 
-private void leadAgain(Node wanted, List<Node> three) {
+  private void leadAgain(Node wanted, List<Node> three) {
     for (int i = 0; i < 50 && !wanted.leads; i++) {
       network.heal();
       time.run(3_000);

@@ -1,6 +1,5 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.protocol.stream.message.Commit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.LogMembers;
@@ -8,6 +7,7 @@ import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.protocol.stream.message.Commit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
