@@ -88,6 +88,29 @@ sealed interface Condition {
     }
   }
 
+  record Like(Field field, LikePattern pattern) implements OnField {
+    @Override
+    public Truth test(RecordFields record) {
+      return record.get(field) instanceof Datum.Text text
+          ? Truth.of(pattern.matches(text.bytes()))
+          : Truth.UNKNOWN;
+    }
+  }
+
+  /** Membership of a literal in an array. */
+  record HasElement(Field field, Datum literal) implements OnField {
+    @Override
+    public Truth test(RecordFields record) {
+      Datum datum = record.get(field);
+      if (field.path().isEmpty() && datum instanceof Datum.Text whole) {
+        datum = JsonPaths.whole(whole.bytes());
+      }
+      return datum instanceof Datum.Array array
+          ? JsonPaths.hasElement(array.json(), literal)
+          : Truth.UNKNOWN;
+    }
+  }
+
   record IsNull(Field field) implements OnField {
     @Override
     public Truth test(RecordFields record) {

@@ -1,5 +1,7 @@
 package io.millrace.filter;
 
+import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -16,10 +18,11 @@ import java.util.function.Supplier;
  * <pre>
  *   condition  = and { OR and }
  *   and        = operand { AND operand }
- *   operand    = NOT operand | ( condition ) | field test
+ *   operand    = NOT operand | ( condition ) | field test | literal [NOT] IN field
  *   field      = key steps | value steps | header . name | timestamp
  *   test       = operator literal | [NOT] IN ( literal { , literal } )
  *              | [NOT] STARTS WITH text | IS [NOT] NULL
+ *              | [NOT] LIKE text | [NOT] BETWEEN literal AND literal
  *   operator   = "=" | != | &lt;&gt; | &lt; | &lt;= | &gt; | &gt;=
  *   literal    = text | number | TRUE | FALSE
  * </pre>
@@ -27,8 +30,14 @@ import java.util.function.Supplier;
 final class ConditionParser {
   static final int MAX_COMPARISONS = 64;
 
+  /** The limit of tests that may read a whole field, however short their literal is. */
+  static final int MAX_SCANS = 16;
+
+  private static final Pattern PREFIX = Pattern.compile("[^%_\\\\]++%");
+
   private final QueryText text;
   private int comparisons;
+  private int scans;
   private int levels;
 
   private ConditionParser(QueryText text) {
@@ -78,7 +87,28 @@ final class ConditionParser {
       throw text.invalid(
           start, "expected at most " + MAX_COMPARISONS + " comparisons; IN counts as one");
     }
-    return test(field());
+    Datum element = optionalLiteral();
+    return element == null ? test(field()) : membership(start, element);
+  }
+
+  private Condition membership(int start, Datum element) {
+    boolean isNegated = text.takeWord("NOT");
+    if (!text.takeWord("IN")) {
+      throw text.expected("IN and an array, since other tests begin with their field");
+    }
+    int fieldStart = text.position();
+    Field field = field();
+    if (field.source() != Field.Source.KEY && field.source() != Field.Source.VALUE) {
+      throw text.invalid(fieldStart, "expected an array of the key or the value");
+    }
+    countScan(start);
+    return negatedIf(isNegated, new Condition.HasElement(field, element));
+  }
+
+  private void countScan(int start) {
+    if (++scans > MAX_SCANS) {
+      throw text.invalid(start, "expected at most " + MAX_SCANS + " patterns and tests of arrays");
+    }
   }
 
   private Condition nested(int start, Supplier<Condition> inner) {
@@ -121,10 +151,36 @@ final class ConditionParser {
     } else if (field.source() != Field.Source.TIMESTAMP && text.takeWord("STARTS")) {
       text.requireWord("WITH");
       return negatedIf(isNegated, new Condition.StartsWith(field, new Datum.Text(string())));
+    } else if (field.source() != Field.Source.TIMESTAMP && text.takeWord("LIKE")) {
+      return negatedIf(isNegated, like(field));
+    } else if (text.takeWord("BETWEEN")) {
+      return negatedIf(isNegated, between(field));
     } else if (isNegated) {
-      throw text.expected("IN or STARTS WITH");
+      throw text.expected("IN, BETWEEN, LIKE or STARTS WITH");
     }
     return comparison(field);
+  }
+
+  private Condition like(Field field) {
+    int start = text.position();
+    String pattern = string();
+    if (PREFIX.matcher(pattern).matches()) {
+      // The index of a shared reader can look a prefix up.
+      return new Condition.StartsWith(
+          field, new Datum.Text(pattern.substring(0, pattern.length() - 1)));
+    }
+    countScan(start);
+    try {
+      return new Condition.Like(field, new LikePattern(pattern));
+    } catch (IllegalArgumentException e) {
+      throw text.invalid(start, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Condition between(Field field) {
+    Condition atLeast = new Condition.Not(new Condition.Below(field, literal(field), false));
+    text.requireWord("AND");
+    return new Condition.And(List.of(atLeast, new Condition.Below(field, literal(field), true)));
   }
 
   private static Condition negatedIf(boolean isNegated, Condition condition) {
@@ -155,27 +211,35 @@ final class ConditionParser {
     }
     throw text.expected(
         field.source() == Field.Source.TIMESTAMP
-            ? "=, !=, <, <=, >, >= or IN"
-            : "=, !=, <, <=, >, >=, IN, STARTS WITH or IS NULL");
+            ? "=, !=, <, <=, >, >=, IN or BETWEEN"
+            : "=, !=, <, <=, >, >=, IN, BETWEEN, LIKE, STARTS WITH or IS NULL"
+ + " (for an array, write 'a' IN value.tags)");
   }
 
   private Datum literal(Field field) {
     int start = text.position();
-    Datum number = text.number();
-    if (number != null) {
-      return number;
-    } else if (field.source() == Field.Source.TIMESTAMP) {
+    boolean isTime = field.source() == Field.Source.TIMESTAMP;
+    Datum literal = isTime ? text.number() : optionalLiteral();
+    if (literal != null) {
+      return literal;
+    } else if (isTime) {
       return time();
-    } else if (text.startsWith("'")) {
-      return new Datum.Text(string());
-    } else if (text.takeWord("TRUE")) {
-      return Datum.Bool.TRUE;
-    } else if (text.takeWord("FALSE")) {
-      return Datum.Bool.FALSE;
     } else if (text.takeWord("NULL")) {
       throw text.invalid(start, "expected a literal; nothing equals NULL, so write IS NULL");
     }
     throw text.expected("a text in single quotes, a number, TRUE or FALSE");
+  }
+
+  private @Nullable Datum optionalLiteral() {
+    Datum number = text.number();
+    if (number != null) {
+      return number;
+    } else if (text.startsWith("'")) {
+      return new Datum.Text(string());
+    } else if (text.takeWord("TRUE")) {
+      return Datum.Bool.TRUE;
+    }
+    return text.takeWord("FALSE") ? Datum.Bool.FALSE : null;
   }
 
   private String string() {

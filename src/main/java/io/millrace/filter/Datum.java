@@ -18,7 +18,7 @@ sealed interface Datum {
   enum Opaque implements Datum {
     /** Null, or missing. */
     NULL,
-    /** An object, an array, or a number beyond the limits. */
+    /** An object, or a number beyond the limits. */
     OTHER
   }
 
@@ -26,6 +26,9 @@ sealed interface Datum {
     FALSE,
     TRUE
   }
+
+  /** An array as valid JSON, which equals no literal. */
+  record Array(ByteBuffer json) implements Datum {}
 
   /** An exact decimal. */
   record Decimal(BigDecimal value) implements Datum {
@@ -46,6 +49,13 @@ sealed interface Datum {
       digits.get(digits.position(), bytes);
       String text = new String(bytes, StandardCharsets.ISO_8859_1);
       return FORM.matcher(text).matches() ? new Decimal(new BigDecimal(text)) : Opaque.OTHER;
+    }
+
+    /** Whether a text spells this number. It strips no zeros, which is slow for long numbers. */
+    boolean isSpelledBy(String text) {
+      return text.length() <= MAX_LENGTH
+          && FORM.matcher(text).matches()
+          && new BigDecimal(text).compareTo(value) == 0;
     }
   }
 

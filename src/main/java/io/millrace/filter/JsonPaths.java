@@ -26,6 +26,7 @@ final class JsonPaths {
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .build();
   private static final ByteBuffer BYTE_ORDER_MARK = StandardCharsets.UTF_8.encode("\uFEFF");
+  private static final JsonPaths ROOT = new JsonPaths(List.of(List.of()));
 
   private final Map<Object, JsonPaths> children = new LinkedHashMap<>();
   private boolean isEnd;
@@ -123,6 +124,39 @@ final class JsonPaths {
     return found;
   }
 
+  /** The content of bytes that may be JSON. */
+  static Datum whole(ByteBuffer content) {
+    Found found = ROOT.findIn(content);
+    return found == null ? Datum.Opaque.OTHER : found.at(List.of());
+  }
+
+  /** Whether an element of a valid array equals the literal. It keeps no element in memory. */
+  static Condition.Truth hasElement(ByteBuffer array, Datum literal) {
+    try (JsonParser parser = parser(array)) {
+      parser.nextToken();
+      while (!parser.nextToken().isStructEnd()) {
+        if (isAt(parser, literal)) {
+          return Condition.Truth.TRUE;
+        }
+        parser.skipChildren();
+      }
+      return Condition.Truth.FALSE;
+    } catch (IOException e) {
+      return Condition.Truth.UNKNOWN; // A text is longer than the parser's limit.
+    }
+  }
+
+  private static boolean isAt(JsonParser parser, Datum literal) throws IOException {
+    JsonToken token = parser.currentToken();
+    boolean isText = token == JsonToken.VALUE_STRING;
+    if (literal instanceof Datum.Decimal number) {
+      return (isText || token.isNumeric()) && number.isSpelledBy(parser.getText());
+    } else if (literal instanceof Datum.Text text) {
+      return isText && text.equals(new Datum.Text(parser.getText()));
+    }
+    return token == (literal == Datum.Bool.TRUE ? JsonToken.VALUE_TRUE : JsonToken.VALUE_FALSE);
+  }
+
   /** The content of a valid value. */
   private static Datum datum(ByteBuffer json) {
     return switch (json.get(0)) {
@@ -130,7 +164,8 @@ final class JsonPaths {
       case 't' -> Datum.Bool.TRUE;
       case 'f' -> Datum.Bool.FALSE;
       case 'n' -> Datum.Opaque.NULL;
-      case '{', '[' -> Datum.Opaque.OTHER;
+      case '{' -> Datum.Opaque.OTHER;
+      case '[' -> new Datum.Array(json);
       default -> Datum.Decimal.of(json);
     };
   }

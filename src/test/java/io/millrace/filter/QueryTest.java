@@ -49,6 +49,18 @@ final class QueryTest {
           timestamp > 86400000                                  | false
           key NOT IN ('a', 'b') AND key NOT STARTS WITH 'B'     | true
           key = 'a' AND key = 'b' OR key = 'ATL-7'              | true
+          key LIKE 'A%' AND key like '%L-_' AND key NOT LIKE 'a%' | true
+          value.gate.name LIKE 'B_7' AND key NOT LIKE 'ATL\\_7' | true
+          value.delay LIKE '%' OR value.delay NOT LIKE '%'      | false
+          value.delay BETWEEN 16.5 AND 16.5 AND key = 'ATL-7'   | true
+          value.delay BETWEEN 17 AND 16 OR key BETWEEN 'B' AND 'C' | false
+          value.delay NOT BETWEEN 1 AND 16                      | true
+          value.missing NOT BETWEEN 1 AND 2                     | false
+          timestamp BETWEEN 0 AND '1970-01-02T00:00:00Z'        | true
+          'ORD' IN value.stops AND 1000 NOT IN value.stops      | true
+          'name' IN value.gate OR 'x' NOT IN value.gate         | false
+          'A' IN key OR 'x' NOT IN value.missing                | false
+          value.like IS NULL AND value.between IS NULL          | true
           key = 'a' AND (key = 'b' OR key = 'ATL-7')            | false
           """)
   void shouldEvaluate(String where, boolean passes) {
@@ -83,7 +95,11 @@ final class QueryTest {
           key = ‘ATL’            | found a curly quote; type a straight one
           key = 'ATL             | column 7: expected a closing '
           key = '🛫' && key = 'b' | column 11: expected AND, OR or the end, found &
-          key LIKE 'A%'          | column 5: expected =, !=, <, <=, >, >=, IN, STARTS WITH or IS NULL
+          key CONTAINS 'A'       | column 5: expected =, !=, <, <=, >, >=, IN, BETWEEN, LIKE, STARTS WITH or IS NULL (for an array, write 'a' IN
+          key LIKE 'a\\'         | column 10: expected %, _ or
+          key BETWEEN 1 OR 2     | column 15: expected AND
+          'a' = key              | column 5: expected IN and an array
+          'a' IN header.h        | column 8: expected an array
           value.a = NULL         | write IS NULL
           value.a > 1,5          | column 12: expected AND, OR or the end
           value.a > 1e999999999  | column 11: expected a text in single quotes, a number
@@ -126,6 +142,32 @@ final class QueryTest {
     assertRefused(null, paths + ",a", "select, column 65: expected at most 32 paths");
     assertRefused(null, "stops[0]", "column 6: expected the end of a path");
     assertRefused("key \u001b[2J", null, "found U+001B");
+  }
+
+  @Test
+  void shouldLimitTheTestsThatReadAWholeField() {
+    String scans = "key LIKE '%a' OR 1 IN value.a OR ".repeat(8);
+    String longest = "key LIKE '%" + "a".repeat(63);
+    List<Given> records = List.of(new Given(0, "a".repeat(99), "", null));
+
+    for (String where : List.of(scans + "key LIKE 'a%'", longest + "'")) {
+      assertThat(scan(Query.of(where, null), records).records()).isOne();
+    }
+    assertRefused(scans + "key LIKE '_'", null, "at most 16 patterns and tests of arrays");
+    assertRefused(longest + "_'", null, "column 10: expected a pattern of at most 63 bytes");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '`',
+      value = {"1.5,1", "7,1", "'7',1", "'1.50',0", "TRUE,1", "FALSE,0", "'é',1", "2,0", "'b',0"})
+  void shouldFindElementsAsEqualityDoes(String literal, int found) {
+    String array = "[null,[2],{\"b\":\"b\"},1.50,\"7\",true,\"false\",\"\\u00e9\"]";
+    List<Given> records = List.of(new Given(0, array, "{\"a\":" + array + "}", null));
+
+    assertThat(scan(Query.of(literal + " IN key", null), records).records()).isEqualTo(found);
+    assertThat(scan(Query.of(literal + " NOT IN value.a", null), records).records())
+        .isEqualTo(1 - found);
   }
 
   private static void assertRefused(String where, String select, String message) {
