@@ -1,5 +1,7 @@
 package io.millrace.schema.format;
 
+import com.squareup.wire.schema.ProtoType;
+import java.util.regex.Pattern;
 import com.squareup.wire.schema.Field;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.EnumConstantElement;
@@ -28,11 +30,29 @@ import java.util.Set;
  * <p>Threading: one thread, one schema.
  */
 final class LinkableFiles {
+  private static final Pattern WORD_START = Pattern.compile("(?:_+|^)(.?)");
+
   private final Set<String> undeclaredOptions;
+  private final boolean expandsMaps;
   private final Set<Location> groups = new HashSet<>();
 
   LinkableFiles(Set<String> undeclaredOptions) {
+    this(undeclaredOptions, false);
+  }
+
+  private LinkableFiles(Set<String> undeclaredOptions, boolean expandsMaps) {
     this.undeclaredOptions = undeclaredOptions;
+    this.expandsMaps = expandsMaps;
+  }
+
+  /** Copies in which each map is also spelled out as protoc compiles it: as a list of entries. */
+  LinkableFiles withMapsExpanded() {
+    return new LinkableFiles(undeclaredOptions, true);
+  }
+
+  /** A built-in file, which has neither groups nor undeclared options. */
+  ProtoFileElement ofBuiltIn(ProtoFileElement file) {
+    return expandsMaps ? of(file) : file;
   }
 
   /** Whether a field of a copy stands for a group. */
@@ -70,6 +90,9 @@ final class LinkableFiles {
     List<FieldElement> fields = fields(message.getFields(), message.getGroups(), nested);
     List<OneOfElement> oneOfs = new ArrayList<>();
     message.getOneOfs().forEach(oneOf -> oneOfs.add(oneOf(oneOf, nested)));
+    if (expandsMaps) {
+      fields.replaceAll(field -> expanded(field, nested));
+    }
     return new MessageElement(
         message.getLocation(),
         message.getName(),
@@ -82,6 +105,31 @@ final class LinkableFiles {
         message.getExtensions(),
         List.of(),
         message.getExtendDeclarations().stream().map(this::extend).toList());
+  }
+
+  /** A map as a repeated field, whose entry is added to the nested types; other fields stay. */
+  private static FieldElement expanded(FieldElement field, List<TypeElement> nested) {
+    ProtoType type = ProtoType.get(field.getType());
+    if (!type.isMap()) {
+      return field;
+    }
+    String name =
+        WORD_START.matcher(field.getName()).replaceAll(at -> at.group(1).toUpperCase(Locale.ROOT))
+            + "Entry";
+    String entry =
+        "syntax = 'proto3'; message %s { option map_entry = true; %s key = 1; %s value = 2; }"
+            .formatted(name, type.getKeyType(), type.getValueType());
+    nested.addAll(ProtobufSchema.parseFile(field.getLocation().getPath(), entry).getTypes());
+    return field.copy(
+        field.getLocation(),
+        Field.Label.REPEATED,
+        name,
+        field.getName(),
+        field.getDefaultValue(),
+        field.getJsonName(),
+        field.getTag(),
+        "",
+        field.getOptions());
   }
 
   private OneOfElement oneOf(OneOfElement oneOf, List<TypeElement> nested) {

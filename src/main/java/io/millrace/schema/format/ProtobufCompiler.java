@@ -73,7 +73,18 @@ final class ProtobufCompiler {
       files = new LinkableFiles(undeclared);
       schema = link(file);
     }
-    return describe(file.getLocation().getPath(), schema, new SchemaEncoder(schema));
+    String path = file.getLocation().getPath();
+    try {
+      return describe(path, schema, new SchemaEncoder(schema));
+    } catch (IllegalStateException e) {
+      if (!String.valueOf(e.getMessage()).startsWith("not implemented: map<")) {
+        throw e;
+      }
+      // Wire cannot encode a map in the value of an option, but a list of entries.
+      files = files.withMapsExpanded();
+      schema = link(file);
+      return describe(path, schema, new SchemaEncoder(schema));
+    }
   }
 
   private Schema link(ProtoFileElement file) {
@@ -99,7 +110,7 @@ final class ProtobufCompiler {
       }
       Optional<ProtoFileElement> builtIn = BuiltInImports.find(path);
       if (builtIn.isPresent()) {
-        return ProtoFile.Companion.get(builtIn.get());
+        return ProtoFile.Companion.get(files.ofBuiltIn(builtIn.get()));
       }
       errors.plusAssign("the import " + path + " is not among the references of the schema");
       return ProtoFile.Companion.get(ProtoFileElement.empty(path));

@@ -282,4 +282,37 @@ class ProtobufFilesTest {
     assertThat(reader.problemsReading(proto3(chain + "message M5000 { int32 a = 1; }")))
         .containsExactly("'M5000.a' is string, but int32 in the records");
   }
+
+  @Test
+  void shouldKeepMapsInTheValuesOfOptions() throws Exception {
+    // given
+    String text =
+        """
+        import 'confluent/meta.proto';
+        import 'google/protobuf/descriptor.proto';
+        message M {
+          option (limits) = { by_role: { key: 'guest', value: 3 } };
+          map<string, int32> free_seats = 1;
+          string price = 2 [(confluent.field_meta) = {
+            params: [{ key: 'scale', value: '2' }, { key: 'precision', value: '9' }] }];
+          message Inner { string code = 1; }
+        }
+        message Limits { map<string, int32> by_role = 1; }
+        extend google.protobuf.MessageOptions { Limits limits = 50000; }
+        """;
+    ParsedSchema plain =
+        proto3("message M { map<string, int32> free_seats = 1; string price = 2; }");
+
+    // when
+    ParsedSchema stored = parse(PROTOBUF, proto3(text).canonicalText());
+
+    // then
+    DescriptorProto message = descriptor(stored).getMessageType(0);
+    assertThat(message.getOptions().toByteString().toStringUtf8()).contains("guest");
+    assertThat(message.getField(1).getOptions().toByteString().toStringUtf8())
+        .contains("scale", "precision");
+    assertThat(decode(stored, "00 0a050a01611002")).contains("{'a':2}");
+    assertThat(decode(stored, "040000 0a0178")).isEqualTo("{'code':'x'}");
+    assertThat(stored.problemsReading(plain)).isEmpty();
+  }
 }
