@@ -251,6 +251,11 @@ final class PartitionSender {
     for (ProduceBatch batch : List.copyOf(inFlight)) {
       abandon(batch, cause);
     }
+    failWaiting(cause);
+  }
+
+  /** Fails the batches that are not in flight. */
+  void failWaiting(StreamException cause) {
     for (ProduceBatch batch : queue.takeBegunBefore(loop.nanoTime() + 1)) {
       fail(batch, cause);
     }

@@ -1,5 +1,7 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
+import io.vertx.core.Handler;
 import io.millrace.client.PendingRequests.Reply;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.message.InitProducer;
@@ -18,6 +20,7 @@ final class ProducerIds {
   private final Backoff backoff;
   private final EventLoop loop;
   private final Runnable onIdentity;
+  private final Handler<StreamException> onRefusal;
 
   private @Nullable ProducerIdentity current;
   private boolean asking;
@@ -25,18 +28,20 @@ final class ProducerIds {
 
   /**
    * @param onIdentity called when there is one that was asked for
+   * @param onRefusal called if the user may write nowhere; the next batch asks again
    */
   ProducerIds(
       Connection connection,
       int requestTimeoutMs,
       Backoff backoff,
       EventLoop loop,
-      Runnable onIdentity) {
+      Runnable onIdentity, Handler<StreamException> onRefusal) {
     this.connection = connection;
     this.requestTimeoutMs = requestTimeoutMs;
     this.backoff = backoff;
     this.loop = loop;
     this.onIdentity = onIdentity;
+ this.onRefusal = onRefusal;
   }
 
   /** The identity; null if it has to be asked for first. */
@@ -70,6 +75,11 @@ final class ProducerIds {
   }
 
   private void onFailure(StreamException failure) {
+    if (failure.code() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+      asking = false;
+      onRefusal.handle(failure);
+      return;
+    }
     failures++;
     loop.schedule(backoff.delayMs(failures), this::askAgain);
   }

@@ -66,7 +66,8 @@ final class RecordSender implements Connection.Listener {
             settings.get(ClientSettings.REQUEST_TIMEOUT_MS),
             retryBackoff,
             loop,
-            this::pumpAll);
+            this::pumpAll,
+ refusal -> senders().forEach(sender -> sender.failWaiting(refusal)));
   }
 
   Connection connection() {

@@ -46,6 +46,7 @@ final class ModelBroker implements Wire.Opener {
   private int connections;
   private int produceRequests;
   private boolean down;
+  private boolean refusesIds;
 
   /** Chances of each fault, 0 to 1, for each batch. */
   record Faults(double cut, double refuse, double unknown, double reject, double repeat) {
@@ -79,6 +80,10 @@ final class ModelBroker implements Wire.Opener {
     if (isDown) {
       List.copyOf(wires).forEach(ModelWire::cut);
     }
+  }
+
+  void refuseIds(boolean refuses) {
+    refusesIds = refuses;
   }
 
   int connections() {
@@ -189,6 +194,8 @@ final class ModelBroker implements Wire.Opener {
         toClient(new Welcome(1, "model", 0, "test", MAX_FRAME_BYTES, List.of()), 0);
       } else if (message instanceof Ping ping) {
         toClient(new Pong(ping.getNonce()), 0);
+      } else if (message instanceof InitProducer init && refusesIds) {
+        toClient(error(init.getRequestId(), new StreamException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "refused")), 1);
       } else if (message instanceof InitProducer init) {
         toClient(new ProducerInitialized(init.getRequestId(), nextProducerId++, 0), 1);
       } else if (message instanceof GetMetadata get) {

@@ -345,4 +345,20 @@ class ProducerTest {
     assertThat(broker.log(TOPIC, 0).values()).hasSize(200).containsOnly("the same text");
     assertThat(stored).isLessThan(1_000);
   }
+
+  @Test
+  void shouldFailRecordsWithTheReasonUntilItsUserMayWrite() {
+    // given
+    Producer producer = producer();
+    broker.refuseIds(true);
+
+    // when
+    Future<?> refused = settled(producer.send(ProducerRecord.ofText(TOPIC, "k", "refused")));
+    broker.refuseIds(false);
+    RecordMetadata stored = settled(producer.send(ProducerRecord.ofText(TOPIC, "k", "v"))).result();
+
+    // then
+    assertThat(code(refused)).isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+    assertThat(broker.log(TOPIC, stored.partition()).values()).containsExactly("v");
+  }
 }
