@@ -13,10 +13,17 @@ final class BlockingCalls {
 
   /** Makes a client with an event loop of its own. */
   static <T> T withOwnLoop(Function<Vertx, T> client) {
-    Vertx vertx = Vertx.vertx(options());
+    try {
+      return closingOnFailure(Vertx.vertx(options()), client);
+    } catch (LinkageError e) {
+      throw LibraryVersions.explain(e);
+    }
+  }
+
+  private static <T> T closingOnFailure(Vertx vertx, Function<Vertx, T> client) {
     try {
       return client.apply(vertx);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       vertx.close();
       throw e;
     }

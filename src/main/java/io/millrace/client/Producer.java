@@ -98,7 +98,7 @@ public final class Producer {
   /**
    * A producer with these settings ({@link ProducerSettings}); it connects in the background.
    *
-   * @throws StreamException INVALID_CONFIG
+   * @throws StreamException INVALID_CONFIG, or CODEC_UNAVAILABLE for its compression.type
    */
   public static Producer create(Vertx vertx, Map<String, String> settings) {
     SettingValues values = ProducerSettings.of(settings);
@@ -110,6 +110,7 @@ public final class Producer {
   public static Producer create(
       Vertx vertx, Map<String, String> settings, Partitioner partitioner) {
     SettingValues values = ProducerSettings.of(settings);
+    values.get(ProducerSettings.COMPRESSION_TYPE).requireCodec();
     return new Producer(
         values, partitioner, VertxEventLoop.of(vertx), Wire.Opener.of(vertx, values), new Random());
   }

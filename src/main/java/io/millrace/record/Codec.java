@@ -21,10 +21,13 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 final class Codec {
   private static final byte[] SAMPLE = "millrace ".repeat(16).getBytes(StandardCharsets.US_ASCII);
 
+  // The library knows its name too, but in a class that differs among versions of kafka-clients.
+  private final String name;
   private volatile Compression library;
   private volatile boolean hasWorked;
 
-  Codec(Compression library) {
+  Codec(String name, Compression library) {
+    this.name = name;
     this.library = library;
   }
 
@@ -74,11 +77,15 @@ final class Codec {
       hasWorked = false;
       throw new StreamException(
           ErrorCode.CODEC_UNAVAILABLE,
-          "the "
-              + library.type().name
-              + " codec does not load; it needs its library, and a java.io.tmpdir that is writable"
-              + " and not mounted noexec",
+          "the " + name + " codec does not load; it needs " + need(e),
           e);
     }
+  }
+
+  private static String need(Throwable failure) {
+    return failure instanceof LinkageError && failure.toString().contains("/kafka/common/")
+        ? "kafka-clients 4.4, which the class path lacks; depend on"
+            + " io.millrace:millrace-client-shaded instead, which works beside any version"
+        : "its library, and a java.io.tmpdir that is writable and not mounted noexec";
   }
 }

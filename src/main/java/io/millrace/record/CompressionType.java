@@ -24,11 +24,11 @@ public enum CompressionType {
   /** The codecs by id, each with its default level. */
   private static final List<Codec> CODECS =
       List.of(
-          new Codec(Compression.NONE),
-          new Codec(Compression.gzip().build()),
-          new Codec(Compression.snappy().build()),
-          new Codec(Compression.lz4().build()),
-          new Codec(Compression.zstd().build()));
+          new Codec("none", Compression.NONE),
+          new Codec("gzip", Compression.gzip().build()),
+          new Codec("snappy", Compression.snappy().build()),
+          new Codec("lz4", Compression.lz4().build()),
+          new Codec("zstd", Compression.zstd().build()));
 
   private final int id;
 
