@@ -48,6 +48,7 @@ final class ClusterCommand implements Runnable {
 
   @Command(
       name = "status",
+      aliases = "info",
       description = "Say whether all is well: controller, voters, partitions that lack replicas.",
       sortOptions = false)
   int status(

@@ -79,11 +79,12 @@ final class ConsumeCommand implements Callable<Integer> {
   private @Nullable String pattern;
 
   @Option(
-      names = "--from",
+      names = {"-o", "--from"},
       paramLabel = "WHERE",
       defaultValue = "earliest",
       description =
-          "earliest, latest, an offset (with --partition), last:N, timestamp:T, resume:TOKEN, or"
+          "earliest, latest, an offset (with --partition), last:N, a time such as 2026-01-31,"
+              + " an age such as 1h, timestamp:T, resume:TOKEN, or"
               + " table for the latest record of each key (default: ${DEFAULT-VALUE}).")
   private String from;
 
@@ -92,7 +93,8 @@ final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "CONDITION",
       description =
           "Only records that meet it. It compares key, value, their fields, header.NAME or"
-              + " timestamp by = != < <= > >=, IN, STARTS WITH and IS NULL, with AND, OR and NOT.")
+              + " timestamp by = != < <= > >=, IN, BETWEEN, LIKE, STARTS WITH and IS NULL, with"
+              + " AND, OR and NOT. 'a' IN value.tags tests an array.")
   private @Nullable String where;
 
   @Option(
@@ -102,13 +104,15 @@ final class ConsumeCommand implements Callable<Integer> {
   private @Nullable String select;
 
   @Option(
-      names = "--partition",
+      names = {"-p", "--partition"},
+      split = ",",
       paramLabel = "N",
       description = "Only this partition; may be repeated.")
   private List<Integer> partitions = new ArrayList<>();
 
   @Option(
-      names = "--group",
+      names = {"-g", "-G", "--group"},
+      preprocessor = DashedValue.class,
       paramLabel = "GROUP",
       description =
           "As a member of this consumer group: reads its share from where the group is, or from"
@@ -117,6 +121,7 @@ final class ConsumeCommand implements Callable<Integer> {
 
   @Option(
       names = "--queue",
+      preprocessor = DashedValue.class,
       paramLabel = "GROUP",
       description =
           "As a worker of this queue (share group): accepts each record once it has written it. A"
@@ -130,12 +135,12 @@ final class ConsumeCommand implements Callable<Integer> {
       paramLabel = "WHERE",
       converter = PlaceOption.Parser.class,
       description =
-          "Stop in each partition before this offset, or before the first record of timestamp:T or"
-              + " later.")
+          "Stop in each partition before this offset, or before the first record of this time or"
+              + " later: 2026-01-31, an age such as 1h, or timestamp:T.")
   private @Nullable PlaceOption until;
 
   @Option(
-      names = {"-n", "--max"},
+      names = {"-n", "-c", "--max"},
       paramLabel = "N",
       description = "Stop after so many records.")
   private long max = Long.MAX_VALUE;
@@ -165,6 +170,7 @@ final class ConsumeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    from = StartOption.canonical(from);
     Subscription subscription = subscription();
     // Who follows waits for a broker that is away for a while; who reads to the end wants to know.
     String reconnectTimeoutMs = follow ? "0" : NO_BROKER_MS;

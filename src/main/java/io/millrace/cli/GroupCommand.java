@@ -25,7 +25,11 @@ import picocli.CommandLine.Spec;
     name = "group",
     description = "List, describe, reset and delete consumer groups.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {GroupResetCommand.class, GroupDeleteOffsetsCommand.class},
+    subcommands = {
+      GroupResetCommand.class,
+      GroupSeekCommand.class,
+      GroupDeleteOffsetsCommand.class
+    },
     sortOptions = false)
 final class GroupCommand implements Runnable {
   @Spec private CommandSpec spec;

@@ -35,14 +35,19 @@ final class InputOptions {
   private @Nullable String keyField;
 
   @Option(
-      names = "--key-separator",
+      names = {"-K", "--key-separator"},
+      preprocessor = DashedValue.class,
       paramLabel = "TEXT",
       description =
           "The key is before the first of these, the value behind it; \\t, \\n"
               + " and \\x1f are known.")
   private @Nullable String keySeparator;
 
-  @Option(names = "--key", paramLabel = "TEXT", description = "The key of every record.")
+  @Option(
+      names = {"-k", "--key"},
+      preprocessor = DashedValue.class,
+      paramLabel = "TEXT",
+      description = "The key of every record.")
   private @Nullable String key;
 
   @Option(
@@ -79,6 +84,9 @@ final class InputOptions {
   @Option(names = "--numbers", description = "Cells of CSV that are numbers are no text.")
   private boolean numbers;
 
+  @Option(names = "--trim", description = "Drop spaces around the cells of CSV, outside quotes.")
+  private boolean trims;
+
   /**
    * The input format that the options describe.
    *
@@ -94,6 +102,7 @@ final class InputOptions {
     require(spec, isLines || !rawLines, "--raw-lines is for --input lines");
     require(spec, headerLine >= 1, "--header-line counts from 1");
     require(spec, form == InputType.CSV || headerLine == 1, "--header-line is for --input csv");
+    require(spec, form == InputType.CSV || !trims, "--trim is for --input csv");
     require(spec, form != InputType.FILE || keyField == null, "a whole file has no --key-field");
     require(
         spec,
@@ -107,6 +116,7 @@ final class InputOptions {
         Optional.ofNullable(separator).map(text -> character(spec, text)),
         headerLine,
         numbers,
+        trims,
         maxBytes);
   }
 

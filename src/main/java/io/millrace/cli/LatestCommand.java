@@ -75,14 +75,19 @@ final class LatestCommand implements Callable<Integer> {
       ConsumerRecord record =
           consumer
               .latest(query)
-              .orElseThrow(
-                  () ->
-                      new StreamException(
-                          ErrorCode.NOT_FOUND, "'" + topic + "' has no key '" + key + "'"));
+              .orElseThrow(() -> new StreamException(ErrorCode.NOT_FOUND, absence()));
       records.write(record, output);
       output.flush();
     }
     return ExitCode.OK;
+  }
+
+  private String absence() {
+    String absence = "'" + topic + "' has no key '" + key + "'";
+    return records.decodes() && !isBase64
+        ? absence
+            + " as plain text; if its keys have a schema, use consume --from table --decode with --where on the key"
+        : absence;
   }
 
   private byte[] keyBytes() {

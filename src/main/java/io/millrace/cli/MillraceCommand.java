@@ -12,9 +12,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The root command, {@code millrace}. It reports the failures of all commands: one line on standard
@@ -42,6 +44,20 @@ import picocli.CommandLine.ScopeType;
     })
 public final class MillraceCommand {
   private static final String HELP = "help";
+
+  /** The subcommands that may be suggested for an unknown word, because they destroy nothing. */
+  private static final Set<String> HARMLESS =
+      Set.of(
+          "list",
+          "describe",
+          "get",
+          "status",
+          "info",
+          "nodes",
+          "can-stop",
+          "create",
+          "consume",
+          "produce");
 
   @Option(
       names = {"-h", "--help"},
@@ -94,6 +110,7 @@ public final class MillraceCommand {
 
   /** Runs a command. Terminals get no control characters, except the styles of the help. */
   static int execute(CommandLine.ParseResult parsed, boolean showsOutput, boolean showsErrors) {
+    requireDecoded(parsed, System.getProperty("sun.jnu.encoding", "UTF-8"));
     CommandLine root = parsed.commandSpec().commandLine();
     boolean isHelp =
         parsed.asCommandLineList().stream()
@@ -140,9 +157,38 @@ public final class MillraceCommand {
     CommandLine line = failure.getCommandLine();
     PrintWriter err = line.getErr();
     err.println("millrace: " + BearerToken.hiddenIn(firstLine(failure.getMessage())));
-    CommandLine.UnmatchedArgumentException.printSuggestions(failure, err);
+    if (failure instanceof UnmatchedArgumentException unknown) {
+      suggest(unknown, err);
+    }
     err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
     return ExitCode.USAGE;
+  }
+
+  private static void suggest(UnmatchedArgumentException unknown, PrintWriter err) {
+    CommandSpec command = unknown.getCommandLine().getCommandSpec();
+    if (unknown.isUnknownOption() || command.parent() == null) {
+      unknown.printSuggestions(err);
+      return;
+    }
+    unknown.getSuggestions().stream()
+        .filter(HARMLESS::contains)
+        .findFirst()
+        .ifPresent(name -> err.println("Did you mean: " + command.name() + " " + name + "?"));
+  }
+
+  /**
+   * Refuses arguments in which Java has replaced the bytes that the locale's encoding lacks. A
+   * filter with them would find nothing, and a key would be another one.
+   */
+  static void requireDecoded(CommandLine.ParseResult parsed, String encoding) {
+    if (!encoding.equals("UTF-8")
+        && parsed.expandedArgs().stream().anyMatch(each -> each.contains("\uFFFD"))) {
+      throw new ParameterException(
+          parsed.commandSpec().commandLine(),
+          "an argument has characters that the locale's encoding, "
+              + encoding
+              + ", lacks; run the command with LC_ALL=C.UTF-8");
+    }
   }
 
   private int executionError(Exception failure, CommandLine line) {

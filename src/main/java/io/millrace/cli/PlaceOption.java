@@ -5,12 +5,13 @@ import io.millrace.model.TopicPartition;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A place in partitions, as people type it: an offset, or {@code timestamp:T} for the first record
- * that is not older.
+ * A place in partitions, as people type it: an offset, or a time for the first record that is not
+ * older.
  */
 record PlaceOption(long offset, long timestampMs) {
   private static final long NONE = -1;
@@ -20,17 +21,32 @@ record PlaceOption(long offset, long timestampMs) {
     @Override
     public PlaceOption convert(String text) {
       try {
-        return text.startsWith(StartOption.TIMESTAMP)
-            ? new PlaceOption(
-                NONE, StartOption.timestampMs(text.substring(StartOption.TIMESTAMP.length())))
+        OptionalLong time = StartOption.timeOf(text);
+        return time.isPresent()
+            ? new PlaceOption(NONE, time.getAsLong())
             : new PlaceOption(offset(text), NONE);
       } catch (NumberFormatException e) {
-        throw new TypeConversionException(
-            "expected an offset, timestamp:MILLISECONDS or timestamp:2026-01-31T12:00:00Z, not '"
-                + text
-                + "'");
+        throw unreadable(text);
       }
     }
+  }
+
+  /** Parser for deletions, which takes no {@code 5m} for an age: it may mean five million. */
+  static final class StrictParser implements ITypeConverter<PlaceOption> {
+    @Override
+    public PlaceOption convert(String text) {
+      if (!text.matches("[-+]?[0-9]+|timestamp:.*")) {
+        throw unreadable(text);
+      }
+      return new Parser().convert(text);
+    }
+  }
+
+  private static TypeConversionException unreadable(String text) {
+    return new TypeConversionException(
+        "expected an offset, timestamp:MILLISECONDS or timestamp:2026-01-31T12:00:00Z, not '"
+            + text
+            + "'");
   }
 
   private static long offset(String text) {

@@ -70,7 +70,7 @@ final class ProduceCommand implements Callable<Integer> {
   @Option(
       names = {"-H", "--header"},
       paramLabel = "NAME=VALUE",
-      description = "A header of every record; may be repeated.")
+      description = "A header of every record, also as NAME:VALUE; may be repeated.")
   private List<String> headers = new ArrayList<>();
 
   @Option(
@@ -88,7 +88,7 @@ final class ProduceCommand implements Callable<Integer> {
   private long fromRecord;
 
   @Option(
-      names = "--partition",
+      names = {"-p", "--partition"},
       paramLabel = "N",
       description = "Send to this partition, whatever the key.")
   private int partition = ProducerRecord.ANY_PARTITION;
@@ -103,7 +103,7 @@ final class ProduceCommand implements Callable<Integer> {
   private String acks;
 
   @Option(
-      names = "--compression",
+      names = {"-z", "--compression"},
       paramLabel = "TYPE",
       description = "none, gzip, snappy, lz4 or zstd (default: ${DEFAULT-VALUE}).",
       defaultValue = "none")
@@ -185,11 +185,18 @@ final class ProduceCommand implements Callable<Integer> {
 
   private RecordHeader header(String text) {
     int equals = text.indexOf('=');
-    if (equals < 1) {
+    int colon = text.indexOf(':');
+    int end = equals < 0 ? colon : equals;
+    if (end < 1) {
       throw new ParameterException(
-          spec.commandLine(), "--header is '" + text + "', expected NAME=VALUE");
+          spec.commandLine(), "--header is '" + text + "', expected NAME=VALUE or NAME:VALUE");
+    } else if (colon > 0 && colon < equals) {
+      note(
+          "the name of the header '"
+              + text.substring(0, colon)
+              + ":...' ends at its '=', not at ':'");
     }
-    return RecordHeader.ofText(text.substring(0, equals), text.substring(equals + 1));
+    return RecordHeader.ofText(text.substring(0, end), text.substring(end + 1));
   }
 
   private boolean isAcksAll() {

@@ -60,6 +60,10 @@ final class RecordOutput {
     schemas = decodes ? client.schemas(registry, settings, admin) : null;
   }
 
+  boolean decodes() {
+    return decodes;
+  }
+
   void write(ConsumerRecord record, OutputStream out) throws IOException, InterruptedException {
     ConsumerRecord shown = schemas == null ? record : schemas.decoded(record, this::note);
     if (template == null) {

@@ -2,7 +2,9 @@ package io.millrace.cli;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Options of {@code group reset} that say which offset to set: exactly one of them is given. */
 final class ResetTarget {
@@ -30,6 +32,35 @@ final class ResetTarget {
           "To the first record that is not older, such as 2026-01-31T12:00:00Z; without a zone it"
               + " is this machine's time.")
   private @Nullable Instant time;
+
+  /** Parser of {@code group seek --to}. */
+  static final class Parser implements ITypeConverter<ResetTarget> {
+    static final String EXPECTED =
+        "start, end, a time such as 2026-01-31T12:00Z, an age such as 1h, or the 10 or 13 digits"
+            + " of seconds or milliseconds since 1970";
+
+    @Override
+    public ResetTarget convert(String text) {
+      ResetTarget target = new ResetTarget();
+      switch (StartOption.canonical(text)) {
+        case "earliest" -> target.earliest = true;
+        case "latest" -> target.latest = true;
+        default -> target.time = timeOf(text);
+      }
+      return target;
+    }
+
+    private static Instant timeOf(String text) {
+      try {
+        return Instant.ofEpochMilli(
+            StartOption.timeOf(text.matches("[0-9]{10}|[0-9]{13}") ? "@" + text : text)
+                .orElseThrow(NumberFormatException::new));
+      } catch (NumberFormatException e) {
+        throw new TypeConversionException(
+            "expected " + EXPECTED + ", not '" + text + "'; for an offset, use 'group reset'");
+      }
+    }
+  }
 
   /** The offsets of a partition that the new one is chosen from; -1 for one that does not exist. */
   record Place(long committed, long logStartOffset, long endOffset, long offsetByTime) {}

@@ -3,22 +3,48 @@ package io.millrace.cli;
 import io.millrace.client.StartPosition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
- * Parser of the {@code --from} option: earliest, latest, table, an offset, last:N, timestamp:T or
- * resume:TOKEN.
+ * Parser of the {@code --from} option: earliest, latest, table, an offset, last:N, a time,
+ * timestamp:T or resume:TOKEN.
  */
 final class StartOption {
   private static final String LAST = "last:";
-  static final String TIMESTAMP = "timestamp:";
   private static final String RESUME = "resume:";
 
   private StartOption() {}
+
+  /** The text in this program's words, if it is in those of kcat or rpk. */
+  static String canonical(String text) {
+    return switch (text) {
+      case "beginning", "start", "oldest" -> "earliest";
+      case "end", "newest" -> "latest";
+      default -> text.matches("-[1-9][0-9]*") ? LAST + text.substring(1) : text;
+    };
+  }
+
+  /**
+   * The time that a position names; empty for a bare number, which is an offset.
+   *
+   * @throws NumberFormatException if it is neither
+   */
+  static OptionalLong timeOf(String position) {
+    if (position.matches("[-+]?[0-9]+")) {
+      return OptionalLong.empty();
+    } else if (position.matches("@[0-9]{10}")) {
+      // For rpk, ten digits are seconds.
+      return OptionalLong.of(Long.parseLong(position.substring(1)) * 1_000);
+    }
+    return OptionalLong.of(timestampMs(position.replaceFirst("^(timestamp:|s?@)", "")));
+  }
 
   /**
    * The start position that the text describes.
@@ -38,17 +64,18 @@ final class StartOption {
         return StartPosition.last(Long.parseLong(text.substring(LAST.length())));
       } else if (text.startsWith(RESUME)) {
         return StartPosition.resume(text.substring(RESUME.length()));
-      } else if (text.startsWith(TIMESTAMP)) {
-        return StartPosition.timestamp(timestampMs(text.substring(TIMESTAMP.length())));
       }
-      return offsets(Long.parseLong(text), topic, partitions);
+      OptionalLong time = timeOf(text);
+      return time.isPresent()
+          ? StartPosition.timestamp(time.getAsLong())
+          : offsets(Long.parseLong(text), topic, partitions);
     } catch (NumberFormatException e) {
       throw new StreamException(
           ErrorCode.INVALID_START_OFFSET,
           "--from is '"
               + text
               + "', expected earliest, latest, table, an offset, last:N, timestamp:MILLISECONDS, "
-              + "timestamp:2026-01-31T12:00:00Z or resume:TOKEN",
+              + "a time such as 2026-01-31T12:00:00Z, an age such as 1h30m, or resume:TOKEN",
           e);
     }
   }
@@ -56,15 +83,16 @@ final class StartOption {
   /**
    * The timestamp to look up offsets by.
    *
-   * @param text milliseconds, or a time that {@link TimeParser} reads
+   * @param text milliseconds, or a time or an age that {@link TimeParser} reads
    * @throws NumberFormatException if it is neither
    */
-  static long timestampMs(String text) {
+  private static long timestampMs(String text) {
     if (text.matches("-?\\d+")) {
       return Math.max(0, Long.parseLong(text));
     }
     return TimeParser.timestampMs(
         TimeParser.read(text, ZoneId.systemDefault())
+            .or(() -> TimeParser.ago(text, Instant.ofEpochMilli(TimeSource.SYSTEM.wallClockMs())))
             .orElseThrow(() -> new NumberFormatException("no time: " + text)));
   }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Detection of terminals: whether a standard stream is connected to one, by the name that {@code
- * /proc} gives it. Where there is no such name, it is none.
+ * /proc} gives it. Where there is no such name, as on macOS, a shell is asked.
  */
 final class Terminal {
   private static final int STANDARD_OUTPUT = 1;
@@ -59,9 +59,20 @@ final class Terminal {
     try {
       // Where the link leads is not looked at: for a pipe that is no path.
       return Files.isSymbolicLink(link)
-          && Files.readSymbolicLink(link).toString().matches("/dev/(pts/|tty).*");
+          ? Files.readSymbolicLink(link).toString().matches("/dev/(pts/|tty|console).*")
+          : isTerminalForShell(stream);
     } catch (IOException e) {
       return false; // Closed, so nobody looks at it.
+    }
+  }
+
+  /** Java's console cannot tell, because there is none as soon as the input is redirected. */
+  static boolean isTerminalForShell(int stream) {
+    try {
+      Process test = new ProcessBuilder("/bin/sh", "-c", "test -t " + stream).inheritIO().start();
+      return test.onExit().join().exitValue() == 0;
+    } catch (IOException e) {
+      return canAsk(); // There is no such shell, as on Windows.
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -34,6 +35,15 @@ final class TimeParser implements ITypeConverter<Instant> {
             () -> LocalDateTime.parse(iso).atZone(here).toInstant(),
             () -> LocalDate.parse(iso).atStartOfDay(here).toInstant());
     return forms.flatMap(form -> tried(form).stream()).findFirst();
+  }
+
+  /** The time that has an age such as {@code 7d}, {@code 1h30m} or {@code -90s}; else empty. */
+  static Optional<Instant> ago(String age, Instant now) {
+    if (!age.matches("-?([0-9]{1,9}[dhms]){1,4}")) {
+      return Optional.empty();
+    }
+    String iso = age.replaceFirst("^-?([0-9]+d)?", "P$1T").replaceFirst("T$", "");
+    return tried(() -> now.minus(Duration.parse(iso)));
   }
 
   private static Optional<Instant> tried(Supplier<Instant> form) {

@@ -33,7 +33,9 @@ import picocli.CommandLine.Spec;
     subcommands = {
       TopicDeleteRecordsCommand.class,
       TopicAcceptLossCommand.class,
-      TopicRestoreCommand.class
+      TopicRestoreCommand.class,
+      ProduceCommand.class,
+      ConsumeCommand.class
     },
     sortOptions = false)
 final class TopicCommand implements Runnable {
@@ -46,25 +48,31 @@ final class TopicCommand implements Runnable {
         "topic needs a command: create, list, describe, alter, accept-loss, restore, delete-records or delete");
   }
 
-  @Command(name = "create", description = "Create a topic.", sortOptions = false)
+  @Command(
+      name = "create",
+      description = "Create topics, one after the other.",
+      sortOptions = false)
   int create(
       @Mixin ClientOptions client,
-      @Parameters(paramLabel = "TOPIC", description = "Its name: 1 to 249 of A-Z a-z 0-9 . _ -")
-          String topic,
+      @Parameters(
+              paramLabel = "TOPIC",
+              arity = "1..*",
+              description = "A name: 1 to 249 of A-Z a-z 0-9 . _ -")
+          List<String> topics,
       @Option(
-              names = "--partitions",
+              names = {"-p", "--partitions"},
               paramLabel = "N",
               defaultValue = "-1",
               description = "How many (the broker's num.partitions).")
           int partitions,
       @Option(
-              names = "--replication-factor",
+              names = {"-r", "--replication-factor"},
               paramLabel = "N",
               defaultValue = "-1",
               description = "How many nodes have each partition (up to 3, as the cluster grows).")
           int replicationFactor,
       @Option(
-              names = "--config",
+              names = {"-c", "--config"},
               paramLabel = "NAME=VALUE",
               description = "A topic setting, such as retention.ms=3600000; may be repeated.")
           Map<String, String> settings,
@@ -73,18 +81,19 @@ final class TopicCommand implements Runnable {
       throws InterruptedException {
     try (AdminSession session = new AdminSession(client)) {
       Admin admin = session.admin();
-      TopicName name = new TopicName(topic);
       Map<String, String> given = settings == null ? Map.of() : settings;
-      TopicChange change =
-          AdminSession.await(
-              replicationFactor < 0
-                  ? admin.createTopic(name, partitions, given, validateOnly)
-                  : admin.createTopic(name, partitions, replicationFactor, given, validateOnly));
-      print(
-          (validateOnly ? "could be created: " : "created: ")
-              + change.name()
-              + " with "
-              + counted(change.partitions()));
+      for (TopicName name : topics.stream().distinct().map(TopicName::new).toList()) {
+        TopicChange change =
+            AdminSession.await(
+                replicationFactor < 0
+                    ? admin.createTopic(name, partitions, given, validateOnly)
+                    : admin.createTopic(name, partitions, replicationFactor, given, validateOnly));
+        print(
+            (validateOnly ? "could be created: " : "created: ")
+                + change.name()
+                + " with "
+                + counted(change.partitions()));
+      }
     }
     return ExitCode.OK;
   }

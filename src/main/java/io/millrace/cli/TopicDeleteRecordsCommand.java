@@ -43,7 +43,7 @@ final class TopicDeleteRecordsCommand implements Callable<Integer> {
   @Option(
       names = "--before",
       paramLabel = "WHERE",
-      converter = PlaceOption.Parser.class,
+      converter = PlaceOption.StrictParser.class,
       description =
           "Only those before this offset, or before the first record of timestamp:T or later.")
   private @Nullable PlaceOption before;

@@ -9,7 +9,8 @@ final class LibraryVersions {
           new Need("Vert.x 5", "io.vertx.core.Completable"),
           new Need("Netty 4.2", "io.netty.channel.MultiThreadIoEventLoopGroup"),
           new Need(
-              "kafka-clients 4.4", "org.apache.kafka.common.utils.internals.ByteBufferOutputStream"));
+              "kafka-clients 4.4",
+              "org.apache.kafka.common.utils.internals.ByteBufferOutputStream"));
 
   private LibraryVersions() {}
 

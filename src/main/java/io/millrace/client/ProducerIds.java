@@ -1,11 +1,11 @@
 package io.millrace.client;
 
-import io.millrace.model.ErrorCode;
-import io.vertx.core.Handler;
 import io.millrace.client.PendingRequests.Reply;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.ProducerInitialized;
+import io.vertx.core.Handler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +35,14 @@ final class ProducerIds {
       int requestTimeoutMs,
       Backoff backoff,
       EventLoop loop,
-      Runnable onIdentity, Handler<StreamException> onRefusal) {
+      Runnable onIdentity,
+      Handler<StreamException> onRefusal) {
     this.connection = connection;
     this.requestTimeoutMs = requestTimeoutMs;
     this.backoff = backoff;
     this.loop = loop;
     this.onIdentity = onIdentity;
- this.onRefusal = onRefusal;
+    this.onRefusal = onRefusal;
   }
 
   /** The identity; null if it has to be asked for first. */

@@ -67,7 +67,7 @@ final class RecordSender implements Connection.Listener {
             retryBackoff,
             loop,
             this::pumpAll,
- refusal -> senders().forEach(sender -> sender.failWaiting(refusal)));
+            refusal -> senders().forEach(sender -> sender.failWaiting(refusal)));
   }
 
   Connection connection() {

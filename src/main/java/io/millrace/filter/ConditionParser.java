@@ -1,7 +1,5 @@
 package io.millrace.filter;
 
-import org.jspecify.annotations.Nullable;
-import java.util.regex.Pattern;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -11,6 +9,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parser of conditions. Words are in any case.
@@ -213,7 +213,7 @@ final class ConditionParser {
         field.source() == Field.Source.TIMESTAMP
             ? "=, !=, <, <=, >, >=, IN or BETWEEN"
             : "=, !=, <, <=, >, >=, IN, BETWEEN, LIKE, STARTS WITH or IS NULL"
- + " (for an array, write 'a' IN value.tags)");
+                + " (for an array, write 'a' IN value.tags)");
   }
 
   private Datum literal(Field field) {

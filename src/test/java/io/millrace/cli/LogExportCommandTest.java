@@ -142,6 +142,7 @@ class LogExportCommandTest {
             Optional.empty(),
             1,
             false,
+            false,
             1 << 20);
     ByteArrayInputStream input = new ByteArrayInputStream(export.getBytes(StandardCharsets.UTF_8));
     List<String> facts = new ArrayList<>();

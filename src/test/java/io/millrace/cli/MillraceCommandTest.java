@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -82,5 +83,39 @@ class MillraceCommandTest {
     assertThat(out.toString())
         .startsWith("#!/usr/bin/env bash")
         .contains("_picocli_millrace_topic_create()");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"topic records", "topic access", "cluster domain", "group select"})
+  void shouldSuggestNoCommandThatDestroys(String words) {
+    assertThat(run(words.split(" "))).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString()).doesNotContain("delete", "accept-loss", "drain", "reset", "seek");
+  }
+
+  @Test
+  void shouldSuggestAHarmlessCommand() {
+    assertThat(run("topic", "descibe")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString()).contains("Did you mean: topic describe?");
+  }
+
+  @Test
+  void shouldRefuseAnArgumentThatTheLocaleHasDamaged() {
+    // given
+    String[] words = {"produce", "t", "--key", "K\uFFFD\uFFFDln"};
+    CommandLine.ParseResult parsed = TerminalRun.commandLine(words).parseArgs(words);
+
+    // when // then
+    MillraceCommand.requireDecoded(parsed, "UTF-8");
+    assertThatThrownBy(() -> MillraceCommand.requireDecoded(parsed, "US-ASCII"))
+        .hasMessageContainingAll("US-ASCII", "LC_ALL=C.UTF-8");
+  }
+
+  @Test
+  void shouldDeleteByNoBareAge() {
+    assertThatThrownBy(
+            () ->
+                TerminalRun.commandLine("topic")
+                    .parseArgs("topic", "delete-records", "t", "--before", "5m"))
+        .hasMessageContaining("not '5m'");
   }
 }

@@ -37,6 +37,10 @@ public final class TerminalRun {
     if (consume != null) {
       consume.<ConsumeCommand>getCommand().output = out;
     }
+    CommandLine topic = line.getSubcommands().get("topic");
+    if (topic != null) {
+      topic.getSubcommands().get("consume").<ConsumeCommand>getCommand().output = out;
+    }
     CommandLine latest = line.getSubcommands().get("latest");
     if (latest != null) {
       latest.<LatestCommand>getCommand().output = out;

@@ -1,13 +1,10 @@
 package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class LibraryVersionsTest {
@@ -22,7 +19,10 @@ final class LibraryVersionsTest {
     // given
     URL classes = LibraryVersions.class.getProtectionDomain().getCodeSource().getLocation();
     try (URLClassLoader alone = new URLClassLoader(new URL[] {classes}, null)) {
-      Method explain = alone.loadClass(LibraryVersions.class.getName()).getDeclaredMethod("explain", LinkageError.class);
+      Method explain =
+          alone
+              .loadClass(LibraryVersions.class.getName())
+              .getDeclaredMethod("explain", LinkageError.class);
       explain.setAccessible(true);
 
       // when

@@ -195,7 +195,11 @@ final class ModelBroker implements Wire.Opener {
       } else if (message instanceof Ping ping) {
         toClient(new Pong(ping.getNonce()), 0);
       } else if (message instanceof InitProducer init && refusesIds) {
-        toClient(error(init.getRequestId(), new StreamException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "refused")), 1);
+        toClient(
+            error(
+                init.getRequestId(),
+                new StreamException(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, "refused")),
+            1);
       } else if (message instanceof InitProducer init) {
         toClient(new ProducerInitialized(init.getRequestId(), nextProducerId++, 0), 1);
       } else if (message instanceof GetMetadata get) {

@@ -92,7 +92,7 @@ record CsvLayout(char separator, long skippedLines) {
     // Behind a quote that its line does not close, lines are no rows.
     List<String> rows =
         table.stream().limit(LOOK_AT_LINES).takeWhile(line -> !line.contains("\"")).toList();
-    long named = rows.isEmpty() ? 0 : filledCells(rows.get(0));
+    long named = rows.isEmpty() ? 0 : width(rows.get(0));
     for (int at = 1; at + 1 < rows.size(); at++) {
       long cells = filledCells(rows.get(at));
       if (cells > named && filledCells(rows.get(at + 1)) > named) {
@@ -109,9 +109,21 @@ record CsvLayout(char separator, long skippedLines) {
     }
   }
 
+  /** The number of cells up to the last filled one: a header may leave a column without a name. */
+  private int width(String row) {
+    String[] cells = cells(row);
+    int width = cells.length;
+    while (width > 0 && cells[width - 1].isBlank()) {
+      width--;
+    }
+    return width;
+  }
+
+  private String[] cells(String row) {
+    return row.split(Pattern.quote(String.valueOf(separator)), -1);
+  }
+
   private long filledCells(String row) {
-    return Stream.of(row.split(Pattern.quote(String.valueOf(separator)), -1))
-        .filter(cell -> !cell.isBlank())
-        .count();
+    return Stream.of(cells(row)).filter(cell -> !cell.isBlank()).count();
   }
 }

@@ -32,6 +32,8 @@ final class CsvRecords implements RecordReader {
   private final MappingIterator<String[]> rows;
   private final RecordKey key;
   private final boolean numbers;
+  private final boolean trims;
+  private final CsvNotes doubts;
   private final int maxBytes;
   private final Consumer<String> notes;
   private final long skippedLines;
@@ -47,13 +49,16 @@ final class CsvRecords implements RecordReader {
     CsvLayout layout = CsvLayout.read(input, format, notes);
     this.rows =
         CsvMapper.builder()
-            .enable(CsvParser.Feature.WRAP_AS_ARRAY, CsvParser.Feature.SKIP_EMPTY_LINES)
+            .enable(CsvParser.Feature.WRAP_AS_ARRAY)
+            .configure(CsvParser.Feature.TRIM_SPACES, format.trims())
             .build()
             .readerFor(String[].class)
             .with(CsvSchema.emptySchema().withColumnSeparator(layout.separator()))
             .readValues(input);
     this.key = format.key();
     this.numbers = format.numbers();
+    this.trims = format.trims();
+    this.doubts = new CsvNotes(notes, layout.separator());
     this.maxBytes = format.maxBytes();
     this.notes = notes;
     this.skippedLines = layout.skippedLines();
@@ -63,15 +68,23 @@ final class CsvRecords implements RecordReader {
 
   private void readHeader() throws IOException {
     String[] cells = row();
+    // The parser's own skipping of empty lines would drop the spaces before each first cell.
+    while (cells != null && cells.length <= 1 && isEmpty(cells)) {
+      cells = row();
+    }
     Set<String> known = new HashSet<>();
     for (String cell : cells == null ? new String[0] : cells) {
       String name = cell.strip();
+      if (!trims && name.startsWith("\"")) {
+        doubts.onUntrimmed(line, cell);
+      }
       if (!name.isEmpty() && !known.add(name)) {
         throw InputFormat.invalid(line, "names two columns '" + name + "'");
       }
       names.add(name);
       named = name.isEmpty() ? named : names.size();
     }
+    doubts.onHeader(line, names);
   }
 
   private String @Nullable [] row() throws IOException {
@@ -127,6 +140,9 @@ final class CsvRecords implements RecordReader {
   }
 
   private byte[] object(String[] cells) throws IOException {
+    for (int i = 0; i < cells.length && !trims; i++) {
+      doubts.onUntrimmed(line, cells[i]);
+    }
     if (cells.length < named) {
       throw InputFormat.invalid(
           line,
@@ -150,11 +166,14 @@ final class CsvRecords implements RecordReader {
                   + cell
                   + "' in column "
                   + (i + 1)
-                  + ", which has no name in the header; if a title is taken for the header, name the header's line with --header-line");
+                  + ", which has no name in the header; "
+                  + (i < named
+                      ? "give it one there, or leave the column out (in pandas: index=False)"
+                      : "if a title is taken for the header, name the header's line with --header-line"));
         }
         if (!name.isEmpty()) {
           json.writeFieldName(name);
-          write(json, cell);
+          write(json, name, cell);
         }
       }
       json.writeEndObject();
@@ -162,8 +181,12 @@ final class CsvRecords implements RecordReader {
     return bytes.toByteArray();
   }
 
-  private void write(JsonGenerator json, String cell) throws IOException {
-    if (numbers && NUMBER.matcher(cell).matches()) {
+  private void write(JsonGenerator json, String name, String cell) throws IOException {
+    boolean isNumber = numbers && NUMBER.matcher(cell).matches();
+    if (numbers) {
+      doubts.onTyped(line, name, cell, isNumber);
+    }
+    if (isNumber) {
       json.writeNumber(cell);
     } else {
       json.writeString(cell);

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * @param separator between the cells of CSV; if it is not given, found in the header
  * @param headerLine of CSV, from 1; the lines above it are skipped
  * @param numbers whether cells of CSV that are numbers become numbers, not text
+ * @param trims whether spaces around the cells of CSV are dropped
  * @param maxBytes of a record
  */
 public record InputFormat(
@@ -29,6 +30,7 @@ public record InputFormat(
     Optional<Character> separator,
     long headerLine,
     boolean numbers,
+    boolean trims,
     int maxBytes) {
   /** A byte of a record has up to six characters in JSON, as in {@code \\u0000}. */
   private static final int SAVED_PER_BYTE = 6;

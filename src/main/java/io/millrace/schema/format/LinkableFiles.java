@@ -1,9 +1,8 @@
 package io.millrace.schema.format;
 
-import com.squareup.wire.schema.ProtoType;
-import java.util.regex.Pattern;
 import com.squareup.wire.schema.Field;
 import com.squareup.wire.schema.Location;
+import com.squareup.wire.schema.ProtoType;
 import com.squareup.wire.schema.internal.parser.EnumConstantElement;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.ExtendElement;
@@ -21,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Copies of {@code .proto} files without the two things that Wire's linker refuses and Confluent's

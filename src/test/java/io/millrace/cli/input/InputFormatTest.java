@@ -19,6 +19,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InputFormatTest {
@@ -34,7 +35,7 @@ class InputFormatTest {
 
   private static InputFormat format(InputType form, RecordKey key) {
     return new InputFormat(
-        form, false, Optional.empty(), key, Optional.empty(), 1, false, MAX_BYTES);
+        form, false, Optional.empty(), key, Optional.empty(), 1, false, false, MAX_BYTES);
   }
 
   private List<String> read(InputFormat format, byte[] input) throws IOException {
@@ -97,6 +98,7 @@ class InputFormatTest {
             Optional.empty(),
             1,
             false,
+            false,
             MAX_BYTES);
 
     // then
@@ -156,6 +158,7 @@ class InputFormatTest {
             new RecordKey.None(),
             Optional.empty(),
             1,
+            false,
             false,
             MAX_BYTES);
 
@@ -283,6 +286,7 @@ class InputFormatTest {
             Optional.of(';'),
             1,
             true,
+            false,
             MAX_BYTES);
 
     // then
@@ -368,6 +372,64 @@ class InputFormatTest {
     assertFails(csv, "ID,b\n1,2\n", "line 2 has no field 'id'", "did you mean 'ID'?");
     assertThatThrownBy(() -> read(format(InputType.JSON, new RecordKey.None()), utf8("[NaN]")))
         .hasMessage("line 1 is not JSON: Non-standard token 'NaN'");
+  }
+
+  private static InputFormat csv(boolean numbers, boolean trims) {
+    return new InputFormat(
+        InputType.CSV,
+        false,
+        Optional.empty(),
+        new RecordKey.None(),
+        Optional.empty(),
+        1,
+        numbers,
+        trims,
+        MAX_BYTES);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /# saved today, at nine/a,b/x,y | line 2 looks like a comment
+          7,Ann/8,Bob                     | is not sent, but '7' looks like data
+          Ann,ann@example.org/Bob,none    | looks like data
+          a, b/1, "x"/2, "y"              | line 2 has spaces around a cell
+          a, "b"/1,2                      | line 1 has spaces around a cell
+          a;b/1.5;x/12,5;y/13,5;z         | line 3: column 'a' mixes numbers and texts
+          a;b/1.234;x                     | 1.234, whose dot is read as a decimal point
+          a,b/12E345,x                    | 12E345, which is read as a number
+          """)
+  void shouldNoteOnceWhatCsvMayMeanOtherwise(String lines, String note) throws Exception {
+    read(csv(true, false), utf8(lines.replace('/', '\n')));
+    assertThat(notes).singleElement().asString().contains(note);
+  }
+
+  @Test
+  void shouldNoteNothingAboutOrdinaryCsv() throws Exception {
+    assertThat(read(csv(true, false), utf8(" \n#,2nd,q1\n1,a b,1.234\n  \n2,c,\n"))).hasSize(2);
+    assertThat(notes).isEmpty();
+  }
+
+  @Test
+  void shouldTreatSpacesAlikeInEveryColumn() throws Exception {
+    assertThat(read(csv(false, false), utf8("a,b\n  07,  08\n")))
+        .containsExactly("{\"a\":\"  07\",\"b\":\"  08\"}");
+    assertThat(read(csv(false, true), utf8("a, \"b\"\n \n  07 , \" x, y\" \n1, \n2,3")))
+        .containsExactly(
+            "{\"a\":\"07\",\"b\":\" x, y\"}",
+            "{\"a\":\"1\",\"b\":\"\"}",
+            "{\"a\":\"2\",\"b\":\"3\"}");
+    assertThat(read(csv(false, true), utf8("a\tb\n\t x\n")))
+        .containsExactly("{\"a\":\"\",\"b\":\"x\"}");
+  }
+
+  @Test
+  void shouldNotAdviseToSkipAHeaderThatLacksAName() {
+    assertThatThrownBy(() -> read(csv(false, false), utf8(",name\n0,Ann\n1,Bob\n")))
+        .hasMessageContainingAll("column 1, which has no name", "index=False")
+        .hasMessageNotContaining("--header-line");
   }
 
   private void assertFails(InputFormat format, String input, String... texts) {

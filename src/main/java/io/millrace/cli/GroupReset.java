@@ -1,0 +1,125 @@
+package io.millrace.cli;
+
+import io.millrace.cli.ResetTarget.Place;
+import io.millrace.client.Admin;
+import io.millrace.client.GroupDetails;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A change of a group's committed offsets, for {@code group reset} and {@code group seek}. */
+record GroupReset(String group, ResetTarget target, boolean dryRun) {
+  /** A partition's committed offset before and after the reset. */
+  private record Change(TopicPartition partition, long was, long offset, long endOffset) {
+    private long lag() {
+      return endOffset - offset;
+    }
+  }
+
+  /** Sets the offsets in these partitions, and shows them. */
+  void run(Admin admin, List<TopicPartition> chosen, OutputOption output, PrintWriter out)
+      throws InterruptedException {
+    requireNoMembers(admin);
+    List<Change> changes = changes(admin, chosen);
+    if (!dryRun) {
+      Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+      changes.forEach(each -> offsets.put(each.partition(), each.offset()));
+      AdminSession.await(admin.resetOffsets(group, offsets));
+    }
+    show(changes, output, out);
+  }
+
+  /**
+   * Refuses a group that has members. The broker does so in any case; checked here, a dry run
+   * reports it too.
+   */
+  private void requireNoMembers(Admin admin) throws InterruptedException {
+    GroupDetails details;
+    try {
+      details = AdminSession.await(admin.describeGroup(group));
+    } catch (StreamException e) {
+      if (e.code() == ErrorCode.GROUP_ID_NOT_FOUND) {
+        return;
+      }
+      throw e;
+    }
+    int members = details.members().size();
+    if (members > 0) {
+      throw new StreamException(
+          ErrorCode.NON_EMPTY_GROUP,
+          "group '%s' has %s, whose next commits would undo a reset; stop them first"
+              .formatted(group, members == 1 ? "1 member" : members + " members"));
+    }
+  }
+
+  private List<Change> changes(Admin admin, List<TopicPartition> chosen)
+      throws InterruptedException {
+    Map<TopicPartition, Long> positions = GroupReport.positions(admin, group, chosen);
+    Map<TopicPartition, Long> starts = AdminSession.offsets(admin, chosen, Admin.EARLIEST);
+    Map<TopicPartition, Long> ends = AdminSession.offsets(admin, chosen, Admin.LATEST);
+    Instant time = target.time();
+    Map<TopicPartition, Long> byTime =
+        time == null ? Map.of() : AdminSession.offsets(admin, chosen, TimeParser.timestampMs(time));
+    List<Change> changes = new ArrayList<>();
+    for (TopicPartition each : chosen) {
+      long committed = at(positions, each);
+      if (target.isShift() && committed < 0) {
+        throw new StreamException(
+            ErrorCode.INVALID_REQUEST,
+            "group '" + group + "' has no position in " + each + " to shift; set one first");
+      }
+      Place place = new Place(committed, at(starts, each), at(ends, each), at(byTime, each));
+      changes.add(new Change(each, committed, target.in(place), place.endOffset()));
+    }
+    return changes;
+  }
+
+  private static long at(Map<TopicPartition, Long> offsets, TopicPartition partition) {
+    return offsets.getOrDefault(partition, -1L);
+  }
+
+  private void show(List<Change> changes, OutputOption output, PrintWriter out) {
+    if (output.isJson()) {
+      JsonArray rows = new JsonArray();
+      changes.forEach(
+          each ->
+              rows.add(
+                  GroupReport.json(each.partition())
+                      .put("was", each.was())
+                      .put("offset", each.offset())
+                      .put("end", each.endOffset())
+                      .put("lag", each.lag())));
+      out.println(
+          new JsonObject()
+              .put("group", group)
+              .put("dryRun", dryRun)
+              .put("partitions", rows)
+              .encode());
+    } else {
+      Instant time = target.time();
+      out.println(
+          (dryRun ? "would be reset: " : "reset: ")
+              + Escapes.show(group)
+              + (time == null ? "" : " to " + time));
+      Table table = new Table("TOPIC", "PARTITION", "WAS", "OFFSET", "END", "LAG");
+      changes.forEach(
+          each ->
+              table.row(
+                  each.partition().topic(),
+                  each.partition().partition(),
+                  GroupReport.text(each.was()),
+                  each.offset(),
+                  each.endOffset(),
+                  each.lag()));
+      table.lines().forEach(out::println);
+    }
+  }
+}
