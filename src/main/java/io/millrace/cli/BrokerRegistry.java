@@ -63,7 +63,7 @@ final class BrokerRegistry {
     return registry;
   }
 
-  /** The address by what the nodes advertise; a single node advertises no HTTP port. */
+  /** The address by what the nodes advertise; an older single node advertises no HTTP port. */
   static String url(Map<String, String> settings, List<NodeDetails> nodes) {
     List<String> addresses = addresses(settings);
     String address =

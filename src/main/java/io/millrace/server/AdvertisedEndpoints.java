@@ -11,7 +11,6 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerListener;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -46,16 +45,22 @@ final class AdvertisedEndpoints {
   }
 
   /**
-   * The Kafka listener of a node without a cluster, whose host may stand for every address.
-   *
-   * @param boundPort -1 if the listener is off or not open yet
+   * The Kafka and HTTP listeners of a node without a cluster, whose hosts may stand for every
+   * address. A port is -1 if its listener is off or not open yet.
    */
-  static Optional<BrokerEndpoint> kafkaOfSingleNode(SettingValues settings, int boundPort) {
-    String host = settings.get(Listener.KAFKA.host());
-    return boundPort == NO_LISTENER
-        ? Optional.empty()
-        : KafkaEndpoint.advertised(settings)
-            .or(() -> Optional.of(new BrokerEndpoint(BrokerListener.KAFKA, host, boundPort)));
+  static List<BrokerEndpoint> ofSingleNode(SettingValues settings, int kafkaPort, int httpPort) {
+    List<BrokerEndpoint> endpoints = new ArrayList<>();
+    if (kafkaPort != NO_LISTENER) {
+      String host = settings.get(Listener.KAFKA.host());
+      endpoints.add(
+          KafkaEndpoint.advertised(settings)
+              .orElseGet(() -> new BrokerEndpoint(BrokerListener.KAFKA, host, kafkaPort)));
+    }
+    if (httpPort != NO_LISTENER) {
+      endpoints.add(
+          new BrokerEndpoint(BrokerListener.HTTP, settings.get(Listener.HTTP.host()), httpPort));
+    }
+    return endpoints;
   }
 
   /** A sentence for each listener whose port cannot be advertised. */

@@ -62,7 +62,7 @@ final class Endpoints {
   private final LogLevels logLevels;
   private final LinkAdmin.SourceAcls sourceAcls;
   private final NodeRestores restores;
-  private final Supplier<Optional<BrokerEndpoint>> kafkaListener;
+  private final Supplier<List<BrokerEndpoint>> ownListeners;
   private final ConnectionLimits connections;
   private final ConnectionMemory memory;
   private final FetchSessionSlots fetchSessions;
@@ -89,7 +89,7 @@ final class Endpoints {
       LogLevels logLevels,
       LinkAdmin.SourceAcls sourceAcls,
       NodeRestores restores,
-      Supplier<Optional<BrokerEndpoint>> kafkaListener) {
+      Supplier<List<BrokerEndpoint>> ownListeners) {
     this.settings = settings;
     this.state = state;
     this.loops = loops;
@@ -102,7 +102,7 @@ final class Endpoints {
     this.logLevels = logLevels;
     this.sourceAcls = sourceAcls;
     this.restores = restores;
-    this.kafkaListener = kafkaListener;
+    this.ownListeners = ownListeners;
     this.connections =
         new ConnectionLimits(
             NodeSettings.of(settings, identity::self, metadata.latest()::get)::ofBroker);
@@ -213,7 +213,7 @@ final class Endpoints {
         metadata.replication().lease(),
         TimeSource.SYSTEM,
         this::nodeId,
-        kafkaListener,
+        ownListeners,
         version(),
         own.shares(),
         own.keys(),

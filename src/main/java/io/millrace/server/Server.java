@@ -162,7 +162,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             logLevels,
             links::acls,
             restores(),
-            () -> AdvertisedEndpoints.kafkaOfSingleNode(settings, port(Listener.KAFKA)));
+            () ->
+                AdvertisedEndpoints.ofSingleNode(
+                    settings, port(Listener.KAFKA), port(Listener.HTTP)));
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
         new EndpointStep<>(Listener.HTTP, loops, settings, () -> endpoints.http(Listener.HTTP));

@@ -48,10 +48,10 @@ class EncodedFilesIT {
     broker.done("topic", "create", "rows", "--partitions", "1");
 
     // when
-    broker.done(
-        "produce", "rows", "--input=csv", "--encode", registry(), file("rows.csv", "a\nTRUE\n"));
+    broker.done("produce", "rows", "--input=csv", "--encode", file("rows.csv", "a\nTRUE\n"));
 
     // then
+    assertThat(broker.values("rows", "--decode")).isEqualTo("{\"a\":true}\n");
     assertThat(
             TerminalRun.result(
                     "consume",

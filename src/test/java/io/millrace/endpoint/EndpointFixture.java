@@ -33,7 +33,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
@@ -115,7 +114,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         Lease.ALWAYS,
         TimeSource.SYSTEM,
         () -> 0,
-        Optional::empty,
+        List::of,
         "test",
         null,
         null,

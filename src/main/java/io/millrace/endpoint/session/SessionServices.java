@@ -22,9 +22,9 @@ import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.quota.NodeQuotas;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
@@ -53,7 +53,7 @@ import java.util.function.Supplier;
  * @param tokenNames those of the node's issuers
  * @param lease this node's; without it, clients are sent to another node
  * @param nodeId this node's number, once it has one
- * @param kafkaListener this node's, while it is open
+ * @param ownListeners the open ones that a single node advertises
  * @param serverVersion the release, for display
  * @param shares this loop's client
  * @param keys this loop's client
@@ -84,7 +84,7 @@ public record SessionServices(
     Lease lease,
     TimeSource time,
     IntSupplier nodeId,
-    Supplier<Optional<BrokerEndpoint>> kafkaListener,
+    Supplier<List<BrokerEndpoint>> ownListeners,
     String serverVersion,
     ShareClient shares,
     KeyClient keys,
@@ -92,13 +92,12 @@ public record SessionServices(
     LoopTasks tasks) {
   /**
    * The host and port of a broker's listeners, by their names. A single node registers none, and
-   * tells only that of its Kafka listener.
+   * tells only those of its Kafka and HTTP listeners.
    */
   public Map<String, String> addressesOf(BrokerImage broker) {
     boolean isSingle = broker.endpoints().isEmpty() && broker.id().value() == nodeId.getAsInt();
     Map<String, String> addresses = new TreeMap<>();
-    for (BrokerEndpoint endpoint :
-        isSingle ? kafkaListener.get().stream().toList() : broker.endpoints()) {
+    for (BrokerEndpoint endpoint : isSingle ? ownListeners.get() : broker.endpoints()) {
       addresses.put(endpoint.listener().name().toLowerCase(Locale.ROOT), endpoint.address());
     }
     return addresses;

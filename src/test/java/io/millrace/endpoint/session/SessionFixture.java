@@ -51,7 +51,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
@@ -132,7 +131,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 },
                 this,
                 () -> 5,
-                Optional::empty,
+                List::of,
                 "1.0",
                 shares,
                 new FakeKeys(broker),
