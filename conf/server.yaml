@@ -126,7 +126,7 @@
 # How long a voter waits for absent voters after an unclean stop, before it helps to elect a controller. [int, ms, 0 to 2147483647]
 #metadata.raft.voter.wait.ms: 5000
 
-# Whether a voter whose data directory is a copy stops waiting for absent voters; what only they have is then lost. [boolean, true or false]
+# Whether a node whose data directory is a copy goes on without absent voters or its object store; what only they have is then lost. [boolean, true or false]
 #metadata.raft.trust.copy: false
 
 # ---- Listeners and connections ----

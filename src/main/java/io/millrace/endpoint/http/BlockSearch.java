@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockSearch {
   private static final int MAX_CONTENT_BYTES = 1_024;
-  private static final long DECOMPRESSION_BUDGET_BYTES = 64L << 20;
 
   private final SearchQuery query;
   private final int partition;
+  private final long decompressionBudgetBytes;
   private final @Nullable ContentDecoder decoder;
   private final ContentDecoder filterDecoder;
   private final JsonRecordWriter writer;
@@ -72,7 +72,9 @@ final class BlockSearch {
   /**
    * @param schemas that the client may see; all that the block's records can name have arrived
    */
-  BlockSearch(SearchQuery query, int partition, RecordSchemas.View schemas) {
+  BlockSearch(
+      SearchQuery query, int partition, RecordSchemas.View schemas, long decompressionBudgetBytes) {
+    this.decompressionBudgetBytes = decompressionBudgetBytes;
     this.query = query;
     this.partition = partition;
     this.decoder = query.decodesSchemas() ? schemas.of(query.topic().name()) : null;
@@ -111,7 +113,7 @@ final class BlockSearch {
 
   private void searchBatch(ByteBuffer batches, int at, long from, long to) {
     long contentBytes = 0;
-    try (RecordReader record = RecordReader.of(batches, at, DECOMPRESSION_BUDGET_BYTES)) {
+    try (RecordReader record = RecordReader.of(batches, at, decompressionBudgetBytes)) {
       BatchHeader.requireValid(batches, at);
       while (!isFull() && record.advance() && record.offset() < to) {
         contentBytes += Math.max(0, record.keySizeBytes()) + Math.max(0, record.valueSizeBytes());

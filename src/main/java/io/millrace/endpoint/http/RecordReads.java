@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class RecordReads {
-  private static final long DECOMPRESSION_BUDGET_BYTES = 64L << 20;
 
   private final PartitionClient partitions;
   private final MetadataClient metadata;
@@ -267,7 +266,7 @@ final class RecordReads {
       ContentDecoder decoder =
           query.decodesSchemas() ? sessions.schemas().view(access).of(query.topic().name()) : null;
       try (JsonRecords records =
-          new JsonRecords(batches, from, end, DECOMPRESSION_BUDGET_BYTES, decoder)) {
+          new JsonRecords(batches, from, end, sessions.decompressionBudgetBytes(), decoder)) {
         List<FilteredRead.Gap> gaps = new ArrayList<>();
         while (records.isDamaged()) {
           gaps.add(new FilteredRead.Gap(records.nextOffset(), records.skipDamaged()));

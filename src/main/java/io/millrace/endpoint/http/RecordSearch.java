@@ -206,7 +206,10 @@ final class RecordSearch {
   private void search(PartitionSearch partition, long offset, ReadResult result) {
     BlockSearch block =
         new BlockSearch(
-            query, partition.id().partition(), sessions.schemas().viewForWorker(access));
+            query,
+            partition.id().partition(),
+            sessions.schemas().viewForWorker(access),
+            sessions.decompressionBudgetBytes());
     long from = partition.from();
     long to = partition.to();
     vertx

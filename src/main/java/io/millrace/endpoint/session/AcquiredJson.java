@@ -48,7 +48,7 @@ final class AcquiredJson implements AutoCloseable {
             read(delivery.slice()),
             firstOffset,
             firstOffset,
-            SessionLoop.DECOMPRESSION_BUDGET_BYTES,
+            access.loop().decompressionBudgetBytes(),
             schemas == null ? null : schemas.of(delivery.topic()));
   }
 

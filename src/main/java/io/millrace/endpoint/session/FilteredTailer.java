@@ -177,8 +177,7 @@ final class FilteredTailer {
       }
       RecordSlice visible = loop.visible(key.isolation(), result, slice);
       block =
-          new Block(
-              StoredRecords.of(visible, position, SessionLoop.DECOMPRESSION_BUDGET_BYTES), result);
+          new Block(StoredRecords.of(visible, position, loop.decompressionBudgetBytes()), result);
     } catch (IOException e) {
       LOG.debug("cannot read the batches of {} from offset {}", key.partition(), position, e);
       dismiss(follower -> true, true);

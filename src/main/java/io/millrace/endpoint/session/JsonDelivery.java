@@ -28,7 +28,7 @@ final class JsonDelivery {
             batches,
             cursor.position,
             slice.nextOffset(),
-            SessionLoop.DECOMPRESSION_BUDGET_BYTES,
+            loop.decompressionBudgetBytes(),
             schemas == null ? null : schemas.of(cursor.topic))) {
       while (stream.mayRead() && records.hasMore()) {
         deliverOne(stream, cursor, records, stream.session().recordsMaxBytes());

@@ -96,8 +96,7 @@ public final class Scans {
   private Timed run(Scan scan, ContentDecoder decoder) {
     long beganNanos = loop.nowNanos();
     try (StoredRecords records =
-        StoredRecords.of(
-            scan.records(), scan.fromOffset(), SessionLoop.DECOMPRESSION_BUDGET_BYTES)) {
+        StoredRecords.of(scan.records(), scan.fromOffset(), loop.decompressionBudgetBytes())) {
       Filtered filtered =
           scan.query()
               .scan(

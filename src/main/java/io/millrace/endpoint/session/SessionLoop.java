@@ -15,6 +15,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.LogSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.PartitionImage;
@@ -51,9 +52,6 @@ public final class SessionLoop implements AutoCloseable {
   /** A larger scratch buffer is not kept. */
   private static final int KEPT_SCRATCH_BYTES = 1 << 20;
 
-  /** The largest decompressed size of a batch that is converted to JSON. */
-  static final long DECOMPRESSION_BUDGET_BYTES = 64L << 20;
-
   private final SessionServices services;
   private final NodeSettings settings;
   private final SessionLimits limits;
@@ -73,6 +71,7 @@ public final class SessionLoop implements AutoCloseable {
   private final AccessControl access;
   private final AdminServices admin;
   private final MetadataClient.Subscription imageSubscription;
+  private final long decompressionBudgetBytes;
   private byte[] scratch = {};
 
   public SessionLoop(SessionServices services, MessageDispatcher messages, RequestMeters meters) {
@@ -80,6 +79,10 @@ public final class SessionLoop implements AutoCloseable {
     this.producers = new EndpointProducers(this, services.producers());
     this.liveViews = new LiveViews(services.tableMemory());
     this.meters = meters;
+    this.decompressionBudgetBytes =
+        Math.max(
+            LogSettings.DECOMPRESSION_MAX_BYTES.defaultValue(),
+            services.settings().get(LogSettings.DECOMPRESSION_MAX_BYTES));
     this.messages = countingRefusals(messages);
     this.settings =
         NodeSettings.of(
@@ -369,5 +372,13 @@ public final class SessionLoop implements AutoCloseable {
     }
     producers.close();
     tailers.close();
+  }
+
+  /**
+   * The largest decompressed batch that is read; a lowered limit hides no earlier batch.
+   * Thread-safe.
+   */
+  public long decompressionBudgetBytes() {
+    return decompressionBudgetBytes;
   }
 }

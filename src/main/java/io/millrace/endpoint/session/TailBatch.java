@@ -108,11 +108,7 @@ final class TailBatch {
     ByteBuffer batches = JsonDelivery.read(loop, slice);
     try (JsonRecords json =
         new JsonRecords(
-            batches,
-            fromOffset,
-            slice.nextOffset(),
-            SessionLoop.DECOMPRESSION_BUDGET_BYTES,
-            decoder)) {
+            batches, fromOffset, slice.nextOffset(), loop.decompressionBudgetBytes(), decoder)) {
       while (json.hasMore()) {
         ByteBuf body = newBody(HEADER_BYTES + 2 * batches.remaining());
         RecordsRange range =

@@ -38,7 +38,7 @@ public final class RaftSettings {
   public static final Setting<Boolean> TRUST_COPY =
       Setting.bool("metadata.raft.trust.copy", false)
           .doc(
-              "Whether a voter whose data directory is a copy stops waiting for absent voters; what only they have is then lost.");
+              "Whether a node whose data directory is a copy goes on without absent voters or its object store; what only they have is then lost.");
 
   static final List<Setting<?>> ALL = Setting.constantsOf(RaftSettings.class);
 

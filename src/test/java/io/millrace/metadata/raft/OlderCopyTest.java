@@ -7,7 +7,6 @@ import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
-import io.millrace.protocol.stream.message.Commit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
