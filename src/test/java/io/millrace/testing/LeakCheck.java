@@ -26,11 +26,15 @@ public final class LeakCheck implements AfterAllCallback {
   }
 
   static void failOnLeaks() throws InterruptedException {
+    if (!LeakRecorder.takeHasTracked()) {
+      return; // Most classes make no buffer, and the collections take half a second.
+    }
     for (int i = 0; i < COLLECTIONS; i++) {
       collectGarbage();
       // The detector looks at what was collected whenever a new buffer is made.
       PooledByteBufAllocator.DEFAULT.directBuffer(1).release();
     }
+    LeakRecorder.takeHasTracked(); // The buffers above do not count.
     List<String> leaks = LeakRecorder.takeFound();
     if (!leaks.isEmpty()) {
       throw new AssertionError(leaks.size() + " buffers leaked:\n" + String.join("\n", leaks));

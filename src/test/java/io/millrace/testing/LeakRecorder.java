@@ -1,10 +1,12 @@
 package io.millrace.testing;
 
 import io.netty.util.ResourceLeakDetector;
+import io.netty.util.ResourceLeakTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Netty's leak detector, which keeps what it finds for {@link LeakCheck}. The JVM of the tests
@@ -18,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
 
   private static final Queue<String> FOUND = new ConcurrentLinkedQueue<>();
+  private static final AtomicBoolean HAS_TRACKED = new AtomicBoolean();
 
   /** Called by Netty for each kind of resource. */
   public LeakRecorder(Class<?> resourceType, int samplingInterval) {
@@ -39,6 +42,23 @@ public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
       taken.add(leak);
     }
     return taken;
+  }
+
+  /** Whether a resource was made since the last call. */
+  static boolean takeHasTracked() {
+    return HAS_TRACKED.getAndSet(false);
+  }
+
+  @Override
+  public ResourceLeakTracker<T> track(T resource) {
+    HAS_TRACKED.lazySet(true);
+    return super.track(resource);
+  }
+
+  @Override
+  public ResourceLeakTracker<T> trackForcibly(T resource) {
+    HAS_TRACKED.lazySet(true);
+    return super.trackForcibly(resource);
   }
 
   @Override
