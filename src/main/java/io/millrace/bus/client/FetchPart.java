@@ -11,13 +11,13 @@ import io.millrace.record.RecordSlice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The read from one shard in one round of a fetch. */
+/** The read from one shard in one round of a fetch, and in later rounds for as long as the shard is quiet. */
 final class FetchPart extends ShardCall {
-  private final FetchCall fetch;
-  private final ShardSplit<FetchRequest.Entry> split;
+  private FetchCall fetch;
+  private ShardSplit<FetchRequest.Entry> split;
   private List<ReadResult> results = List.of();
   private List<FetchRequest.Entry> sessionNews = List.of();
-  private boolean isSessionWatched;
+  private final long watchEndNanos; private boolean wakesOnAnyRecord; private boolean foundNothing; private boolean isSessionWatched;
   private boolean gathered;
   private boolean watching;
   private boolean news;
@@ -31,10 +31,10 @@ final class FetchPart extends ShardCall {
       long deadlineNanos) {
     super(loop, port, 0, deadlineNanos);
     this.fetch = fetch;
-    this.split = split;
+    this.split = split; this.watchEndNanos = deadlineNanos;
   }
 
-  void read(FetchRequest request, ShardRequest.WaitFor waitFor) {
+  void read(FetchRequest request, ShardRequest.WaitFor waitFor) { wakesOnAnyRecord = !port.remote() && !waitFor.sole() && waitFor.wakeBytes() == 1;
     FetchRequest.Session session = port.remote() ? null : request.session().orElse(null);
     send(
         id -> {
@@ -51,7 +51,23 @@ final class FetchPart extends ShardCall {
         });
   }
 
-  /** Whether the shard has answered for the session, and so keeps watching it. */
+  int portNumber() { return split.port(); }
+
+/** Whether the shard had no records, and reports the first one that comes before this time. */
+boolean isQuietUntil(long nanos) { return watching && wakesOnAnyRecord && foundNothing && watchEndNanos - nanos > 0; }
+
+/**
+ * Makes a quiet part one of a new round: of its own fetch, or of a later one of its session.
+ *
+ * @return false if that round has something else to ask of the shard
+ */
+boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
+ if (next == fetch ? asked != split : !asked.entries().isEmpty()) { return false; }
+ fetch = next; split = asked; moveDeadline(watchEndNanos);
+ return true;
+}
+
+/** Whether the shard has answered for the session, and so keeps watching it. */
   boolean isSessionWatched() {
     return isSessionWatched;
   }
@@ -93,8 +109,7 @@ final class FetchPart extends ShardCall {
 
   /** Waits for new records or this deadline. Releases the slices, since the wait may be long. */
   void waitUntil(long deadlineNanos) {
-    releaseSlices();
-    moveDeadline(deadlineNanos);
+    if (!foundNothing) { releaseSlices(); } moveDeadline(deadlineNanos);
   }
 
   /** Moves the results into the fetch's reply: to their entry's position, or news to the end. */
@@ -151,7 +166,7 @@ final class FetchPart extends ShardCall {
     } else if (reply instanceof ShardReply.ReadDone done) {
       releaseSlices();
       results = done.results();
-      watching = done.watching();
+      watching = done.watching(); foundNothing = watching && sizeBytes() == 0 && !isPending() && !isFailed();
       if (!watching) {
         end();
       }
@@ -181,8 +196,8 @@ final class FetchPart extends ShardCall {
   }
 
   @Override
-  void timedOut() {
-    if (gathered) {
+  void timedOut() { if (fetch.isDone()) { drop(); // Its session has not fetched again.
+} else if (gathered) {
       fetch.onNews();
     } else {
       gathered = true;

@@ -1,5 +1,6 @@
 package io.millrace.bus.client;
 
+import java.util.BitSet;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,21 +79,11 @@ final class ShardSplit<E> {
     return splits;
   }
 
-  /** These splits, and an empty one for each other port below this number. */
-  static <E> List<ShardSplit<E>> withAllPorts(List<ShardSplit<E>> splits, int count) {
-    boolean[] isListed = new boolean[count];
-    for (ShardSplit<E> split : splits) {
-      if (split.port >= 0 && split.port < count) {
-        isListed[split.port] = true;
-      }
-    }
-    List<ShardSplit<E>> all = new ArrayList<>(splits);
-    for (int port = 0; port < count; port++) {
-      if (!isListed[port]) {
-        all.add(new ShardSplit<>(port, List.of(), new int[0]));
-      }
-    }
-    return all;
+  /** These splits, and an empty one for each of these other ports. */
+static <E> List<ShardSplit<E>> withPorts(List<ShardSplit<E>> splits, BitSet others) {
+List<ShardSplit<E>> all = new ArrayList<>(splits);
+for (int port = others.nextSetBit(0); port >= 0; port = others.nextSetBit(port + 1)) { all.add(new ShardSplit<>(port, List.of(), new int[0])); }
+return all;
   }
 
   private static <E> ShardSplit<E> splitOf(int port, List<E> all, int[] owner) {

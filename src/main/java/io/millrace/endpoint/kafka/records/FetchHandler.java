@@ -133,8 +133,7 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     int minBytes = isTold ? 0 : Math.max(0, Math.min(request.minBytes(), Math.max(1, most)));
     long deadlineNanos = loop.inMs(Math.max(0, request.maxWaitMs()));
     Optional<FetchRequest.Session> watch = answer.watch();
-    List<FetchedPartition> all = watch.isPresent() ? List.of() : partitions;
-    call.connection().fetches().onFetch(call.head().clientId(), all, deadlineNanos);
+    answer.noteActivity(deadlineNanos);
     PartitionClient.Waiting waiting =
         loop.partitions()
             .fetch(
