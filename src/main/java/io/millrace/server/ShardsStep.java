@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.verticle.shard.NodeLimits;
 import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.TypedBus;
@@ -194,8 +195,8 @@ final class ShardsStep implements StartStep {
             settings, shares.memory(), loops.metrics(), new SecureRandom()::nextLong);
     tierCommits = openTierCommits();
     tierStatus = new TierStatus(loops.metrics());
-    TierEnvironment tiers = new TierEnvironment(openTier(), tierCommits);
-    ReplicationEnvironment parts = replication.get();
+    TierEnvironment tiers = new TierEnvironment(settings, openTier(), tierCommits);
+    ReplicationEnvironment parts = replication.get(); NodeLimits limits = new NodeLimits(settings, shards(), TimeSource.SYSTEM);
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
           new ShardEnvironment(
@@ -216,7 +217,7 @@ final class ShardsStep implements StartStep {
               unserved,
               mirrors,
               shares,
-              tiers);
+              tiers, limits);
       deployments.add(loops.deploy(new LogVerticle(environment), "starting a shard"));
     }
   }

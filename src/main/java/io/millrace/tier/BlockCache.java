@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The blocks that one shard has in files, or is downloading. Space is reserved before a download. A
+ * The blocks that a node has in files, or is downloading. Space is reserved before a download. A
  * block that nobody has read to its end stays for 30 s after its last use, so that readers who wait
  * for space cannot take each other's.
  *
- * <p>Threading: the shard's thread.
+ * <p>Threading: thread-safe. Files are deleted by the workers of the shard that calls.
  */
 final class BlockCache {
   private static final Logger LOG = LoggerFactory.getLogger(BlockCache.class);
@@ -25,16 +25,16 @@ final class BlockCache {
   /** Files are not verified again, so none is served for longer. */
   private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** A small block counts as this much, which limits their number. */
+  private static final long EXPIRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+/** A small block counts as this much, which limits their number. */
   private static final int MIN_BLOCK_BYTES = 64 << 10;
 
   private final NodeTier node;
-  private final Path directory;
-  private final Workers workers;
   private final long maxBytes;
   private final Map<Manifest.Block, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
   private long usedBytes;
-  private long lastFile;
+  private long lastFile; private long expiredNanos;
 
   /** A block's place in the cache. */
   static final class Entry {
@@ -43,9 +43,9 @@ final class BlockCache {
     private long usedNanos;
 
     /** Null while it is downloaded. */
-    @Nullable CachedBlock block;
+    volatile @Nullable CachedBlock block;
 
-    int reads;
+    volatile boolean wasRead;
 
     // Workers set these two.
     volatile boolean isReadToEnd;
@@ -58,22 +58,14 @@ final class BlockCache {
     }
   }
 
-  /**
-   * @param workers delete files
-   */
-  BlockCache(NodeTier node, Path directory, long maxBytes, Workers workers) {
-    this.node = node;
-    this.directory = directory;
-    this.maxBytes = maxBytes;
-    this.workers = workers;
-  }
+  BlockCache(NodeTier node, long maxBytes) { this.node = node; this.maxBytes = maxBytes; this.expiredNanos = node.time().monotonicNanos(); }
 
   /** The entry of a block, which is then the last to be evicted; null if it has none. */
-  @Nullable Entry use(Manifest.Block block) {
+  synchronized @Nullable Entry use(Manifest.Block block, Workers workers) {
     Entry entry = entries.get(block);
     long now = node.time().monotonicNanos();
     if (entry != null && (entry.isLost || isOld(entry, now))) {
-      remove(block);
+      remove(block, workers);
       return null;
     } else if (entry != null) {
       entry.usedNanos = now;
@@ -86,13 +78,14 @@ final class BlockCache {
   }
 
   /** Reserves the space for a block; null if there is none. An empty cache takes any block. */
-  @Nullable Entry reserve(Manifest.Block block) {
+  synchronized @Nullable Entry reserve(Manifest.Block block, Workers workers) { if (entries.containsKey(block)) { return null; // Another shard has just reserved it.
+}
     long now = node.time().monotonicNanos();
-    evict(entry -> usedBytes + cost(block) > maxBytes && isEvictable(entry, now));
+    evict(entry -> usedBytes + cost(block) > maxBytes && isEvictable(entry, now), workers);
     if (usedBytes + cost(block) > maxBytes && !entries.isEmpty()) {
       return null;
     }
-    Entry entry = new Entry(directory.resolve(++lastFile + ".block"), now);
+    Entry entry = new Entry(node.cacheDirectory().resolve(++lastFile + ".block"), now);
     entries.put(block, entry);
     usedBytes += cost(block);
     return entry;
@@ -101,7 +94,7 @@ final class BlockCache {
   /**
    * Whether a block may be downloaded ahead: half of the space is for those that readers wait for.
    */
-  boolean hasRoomAhead() {
+  synchronized boolean hasRoomAhead() {
     long now = node.time().monotonicNanos();
     long heldBytes = 0;
     for (Map.Entry<Manifest.Block, Entry> each : entries.entrySet()) {
@@ -119,27 +112,27 @@ final class BlockCache {
   }
 
   /** Gives back the space of blocks that are too old to be served. */
-  void expire() {
+  synchronized void expire(Workers workers) {
     long now = node.time().monotonicNanos();
-    evict(entry -> isOld(entry, now));
+    if (now - expiredNanos >= EXPIRY_INTERVAL_NANOS) { expiredNanos = now; evict(entry -> isOld(entry, now), workers); }
   }
 
-  private void evict(Predicate<Entry> which) {
+  private void evict(Predicate<Entry> which, Workers workers) {
     Iterator<Map.Entry<Manifest.Block, Entry>> oldest = entries.entrySet().iterator();
     while (oldest.hasNext()) {
       Map.Entry<Manifest.Block, Entry> next = oldest.next();
       if (which.test(next.getValue())) {
         oldest.remove();
-        delete(next.getKey(), next.getValue());
+        delete(next.getKey(), next.getValue(), workers);
       }
     }
   }
 
-  void remove(Manifest.Block block) {
-    delete(block, Objects.requireNonNull(entries.remove(block)));
+  synchronized void remove(Manifest.Block block, Workers workers) {
+    delete(block, Objects.requireNonNull(entries.remove(block)), workers);
   }
 
-  private void delete(Manifest.Block block, Entry entry) {
+  private void delete(Manifest.Block block, Entry entry, Workers workers) {
     usedBytes -= cost(block);
     workers.run(
         () -> {

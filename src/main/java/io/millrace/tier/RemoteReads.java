@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.image.TierPointer;
@@ -35,17 +36,20 @@ public final class RemoteReads {
 
   private final NodeTier node;
   private final Workers downloads;
-  private final BlockCache cache;
+  private final Workers local; private final BlockCache cache; private final AtomicInteger runningOnNode;
 
   /** Who waits for each download, by the name of a manifest or by a block. */
   private final Map<Object, Set<Runnable>> running = new HashMap<>();
 
   private final Map<Object, Backoff> failures = new LinkedHashMap<>();
 
-  RemoteReads(NodeTier node, BlockCache cache, Workers downloads) {
+  /**
+ * @param local a pool that does not wait for the store
+ */
+RemoteReads(NodeTier node, TierLimits limits, Workers downloads, Workers local) {
     this.node = node;
     this.downloads = downloads;
-    this.cache = cache;
+    this.local = local; this.cache = limits.cache; this.runningOnNode = limits.downloads;
   }
 
   /**
@@ -74,7 +78,7 @@ public final class RemoteReads {
       return new ReadOutcome.Nothing();
     }
     BlockCache.Entry entry = download(block, false);
-    boolean goesOn = read.offset() <= block.baseOffset() || (entry != null && entry.reads > 0);
+    boolean goesOn = read.offset() <= block.baseOffset() || (entry != null && entry.wasRead);
     if (entry != null && goesOn && read.maxBytes() >= MIN_SEQUENTIAL_BYTES) {
       readAhead(next, read.localStart());
     }
@@ -82,7 +86,7 @@ public final class RemoteReads {
     if (entry == null || cached == null) {
       return await(block, wake);
     }
-    entry.reads++;
+    entry.wasRead = true;
     node.status().onRead(true);
     return new ReadOutcome.Cold(() -> read(block, entry, cached, read));
   }
@@ -141,7 +145,7 @@ public final class RemoteReads {
 
   private boolean mayStart(Object wanted, int maxRunning) {
     Backoff backoff = failures.get(wanted);
-    return running.size() < maxRunning
+    return runningOnNode.get() < maxRunning
         && !running.containsKey(wanted)
         && (backoff == null || backoff.isOver());
   }
@@ -156,25 +160,25 @@ public final class RemoteReads {
 
   /** The block's entry, whose download is started if need be; null if it cannot be started now. */
   private BlockCache.@Nullable Entry download(Manifest.Block block, boolean isAhead) {
-    BlockCache.Entry known = cache.use(block);
+    BlockCache.Entry known = cache.use(block, local);
     if (known != null
         || !mayStart(block, isAhead ? THREADS : MAX_DOWNLOADS)
         || (isAhead && !cache.hasRoomAhead())) {
       return known;
     }
-    BlockCache.Entry entry = cache.reserve(block);
+    BlockCache.Entry entry = cache.reserve(block, local);
     if (entry != null) {
       start(
           block,
           () -> CachedBlock.download(node.downloads(), block, node.disk(), entry.file),
           cached -> entry.block = cached,
-          () -> cache.remove(block));
+          () -> cache.remove(block, local));
     }
     return entry;
   }
 
   private <T> void start(Object wanted, LogTask<T> task, Consumer<T> take, Runnable undo) {
-    running.put(wanted, new LinkedHashSet<>());
+    running.put(wanted, new LinkedHashSet<>()); runningOnNode.incrementAndGet();
     downloads.run(
         task,
         result -> {
@@ -192,7 +196,7 @@ public final class RemoteReads {
         });
   }
 
-  private void end(Object wanted, @Nullable IOException failure) {
+  private void end(Object wanted, @Nullable IOException failure) { runningOnNode.decrementAndGet();
     if (node.status().onDownloaded(wanted.toString(), failure)) {
       LOG.error("cannot read history: cause={}", Objects.requireNonNull(failure).getMessage());
     }
@@ -201,6 +205,6 @@ public final class RemoteReads {
 
   /** Called a few times a second. */
   public void onTick() {
-    cache.expire();
+    cache.expire(local);
   }
 }

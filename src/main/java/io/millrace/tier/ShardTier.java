@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import java.util.concurrent.Executor;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
@@ -12,11 +13,10 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: the shard's thread.
  */
 public final class ShardTier {
-  /** The number of rounds that run at once on a shard, and of uploads on a node. */
+  /** The number of rounds that run at once on a node. */
   public static final int MAX_ROUNDS = 8;
 
-  /** Each may hold a block on the heap. */
-  private static final int MAX_COPIES = 2;
+  
 
   private static final long MAX_AUDIT_MS = TimeUnit.HOURS.toMillis(6);
 
@@ -28,23 +28,20 @@ public final class ShardTier {
 
   /**
    * @param local a pool that does not wait for the store
+ * @param handBack runs a task on the shard's thread
    */
   public ShardTier(
       NodeTier node,
-      int shard,
-      int shards,
+      TierLimits limits,
       SettingValues broker,
       Workers uploads,
       Workers downloads,
-      Workers local) {
+      Workers local, Executor handBack) {
     this.node = node;
-    this.uploads = new Turns(uploads, MAX_ROUNDS);
-    this.copies = new Turns(downloads, MAX_COPIES);
+    this.uploads = new Turns(uploads, limits.rounds, handBack);
+    this.copies = new Turns(downloads, limits.copies, handBack);
     this.broker = broker;
-    long cacheBytes = broker.get(RemoteSettings.CACHE_BYTES) / shards;
-    Path directory = node.cacheDirectory().resolve(Integer.toString(shard));
-    this.reads =
-        new RemoteReads(node, new BlockCache(node, directory, cacheBytes, local), downloads);
+    this.reads = new RemoteReads(node, limits, downloads, local);
   }
 
   public NodeTier node() {

@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import java.util.concurrent.Executor;
 import io.millrace.log.LogTask;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -7,21 +8,40 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit on the work that is under way; the rest waits in order.
+ * A shard's access to a limit on the work that is under way on its node; the rest waits in order.
  *
  * <p>Threading: the shard's thread.
  */
 public final class Turns implements Workers {
   private final Workers pool;
-  private final int maxRunning;
+  private final Slots slots; private final Executor handBack;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private int running;
+  private int granted;
   private boolean isStarting;
 
-  Turns(Workers pool, int maxRunning) {
-    this.pool = pool;
-    this.maxRunning = maxRunning;
-  }
+  /** The limit itself, for all shards. Thread-safe. */
+static final class Slots {
+ private final ArrayDeque<Turns> queue = new ArrayDeque<>();
+ private int free;
+
+ Slots(int count) { this.free = count; }
+
+ private synchronized boolean takeOrQueue(Turns shard) {
+  if (free == 0) { queue.add(shard); return false; }
+  free--; return true;
+ }
+
+ /** Returns the shard that has the slot now; null if none was waiting. */
+ private synchronized @Nullable Turns release() {
+  if (queue.isEmpty()) { free++; }
+  return queue.poll();
+ }
+}
+
+/**
+ * @param handBack runs a task on the shard's thread; called on any thread
+ */
+Turns(Workers pool, Slots slots, Executor handBack) { this.pool = pool; this.slots = slots; this.handBack = handBack; }
 
   /** The pool for whoever has a turn. */
   public Workers pool() {
@@ -30,23 +50,20 @@ public final class Turns implements Workers {
 
   /** Begins some work now or when its turn comes; it must call {@link #end} once. */
   public void take(Runnable work) {
-    waiting.add(work);
-    startWaiting();
+    waiting.add(work); if (slots.takeOrQueue(this)) { onGranted(); }
   }
 
   public void end() {
-    running--;
-    startWaiting();
+    Turns next = slots.release(); if (next == this) { onGranted(); } else if (next != null) { next.handBack.execute(next::onGranted); }
   }
 
-  private void startWaiting() {
+  private void onGranted() { granted++;
     if (isStarting) {
       return;
     }
     isStarting = true;
     try {
-      while (running < maxRunning && !waiting.isEmpty()) {
-        running++;
+      while (granted > 0) { granted--;
         waiting.remove().run();
       }
     } finally {

@@ -1,5 +1,7 @@
 package io.millrace.partition;
 
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.tier.TierLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.LogTask;
@@ -130,7 +132,7 @@ final class TieredReplica {
             world.settings);
     Workers workers = TestTiers.workers(world.tasks::add);
     NodeTier node = TestTiers.node(world.storeOfNodes, world.time, world.random::nextLong);
-    shard = new ShardTier(node, 0, 1, BROKER, workers, workers, workers);
+    shard = new ShardTier(node, new TierLimits(node, BROKER.get(RemoteSettings.CACHE_BYTES)), BROKER, workers, workers, workers, Runnable::run);
     partition.tier().attach(new Host());
     compactor =
         new Compactor(

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.verticle.shard.NodeLimits;
 import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LatestImage;
@@ -459,7 +460,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     Path cache = OperatedNode.DATA.resolve("remote-cache");
     disk.delete(cache);
     ObjectStore store = world.store().client();
-    return new TierEnvironment(
+    return new TierEnvironment(settings, 
         new NodeTier(
             new OwnedStore(store, () -> image().tiers().owner()),
             store,
@@ -479,7 +480,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     TopicMeters meters = new TopicMeters(Metrics.NONE);
     NodeCompaction compaction =
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
-    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
+    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy(); NodeLimits ofNode = new NodeLimits(settings, admissions.size(), node);
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(
@@ -501,7 +502,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       unserved,
                       mirrors,
                       NoQueues.environment(),
-                      tiers)))
+                      tiers, ofNode)))
           .onFailure(this::giveUp);
     }
   }

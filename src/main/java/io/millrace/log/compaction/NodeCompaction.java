@@ -23,7 +23,7 @@ public final class NodeCompaction {
   private final Metrics.Counter bytes;
   private final Metrics.Counter removedRecords;
   private final Metrics.Timer runs;
-  private int running;
+  private int running; private boolean hasRefused;
   private int uncompactable;
   private double lastSeconds;
   private double longestSeconds;
@@ -62,14 +62,17 @@ public final class NodeCompaction {
   }
 
   synchronized boolean tryBegin() {
-    if (running >= threads) {
+    if (running >= threads) { hasRefused = true;
       return false;
     }
     running++;
     return true;
   }
 
-  synchronized void end() {
+  /** Whether a shard has asked in vain since the last call. */
+synchronized boolean takeRefusal() { boolean refused = hasRefused; hasRefused = false; return refused; }
+
+synchronized void end() {
     running--;
   }
 

@@ -30,6 +30,11 @@ public final class Scrubber {
   private final Map<PartitionId, PartitionLog> logs = new HashMap<>();
   private final ArrayDeque<PartitionId> turns = new ArrayDeque<>();
   private long nextOffset;
+
+/** The end of the present log when its turn began, so that a growing log does not keep it. */
+private long turnEndOffset;
+
+private int passedLogs;
   private long notBeforeNanos;
   private @Nullable Piece out;
 
@@ -84,7 +89,8 @@ public final class Scrubber {
     for (int looked = 0; looked <= logs.size(); looked++) {
       PartitionId partition = turns.getFirst();
       PartitionLog log = logs.get(partition);
-      Optional<LogTask<ReadOutcome>> cold =
+      if (log != null && nextOffset == 0) { turnEndOffset = log.durableEndOffset(); }
+Optional<LogTask<ReadOutcome>> cold =
           log == null ? Optional.empty() : coldAt(log, Math.max(nextOffset, log.startOffset()));
       if (cold.isPresent()) {
         out = new Piece(partition, cold.get());
@@ -96,7 +102,7 @@ public final class Scrubber {
   }
 
   private Optional<LogTask<ReadOutcome>> coldAt(PartitionLog log, long offset) {
-    if (log.damage().isPresent() || offset >= log.durableEndOffset()) {
+    if (log.damage().isPresent() || offset >= Math.min(turnEndOffset, log.durableEndOffset())) {
       return Optional.empty();
     }
     ReadOutcome outcome = log.read(offset, pieceBytes, log.durableEndOffset());
@@ -163,7 +169,17 @@ public final class Scrubber {
     notBeforeNanos = nowNanos + (long) (seconds * NANOS_PER_SECOND);
   }
 
-  private void moveOn() {
+  /** The monotonic time until which the last piece has used up the rate. */
+public long notBeforeNanos() { return notBeforeNanos; }
+
+/** Whether it has gone through all its logs since this last returned true. */
+public boolean endsCycle() {
+ boolean isOver = passedLogs >= logs.size();
+ if (isOver) { passedLogs = 0; }
+ return isOver;
+}
+
+private void moveOn() { passedLogs++;
     nextOffset = 0;
     turns.addLast(turns.removeFirst());
   }

@@ -32,7 +32,7 @@ final class FlushScheduler {
   private final TimeSource time;
   private final int maxInFlight;
   private final Metrics.Timer delay;
-  private final int maxOpenFiles;
+  private final AppendFiles files;
 
   /** The partitions with unflushed writes, oldest write first. */
   private final Map<HostedPartition, Due> dirty = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ final class FlushScheduler {
   /** Partitions that are flushed and still have an open file, longest clean first. */
   private final Set<HostedPartition> clean = new LinkedHashSet<>();
 
-  private int inFlight;
+  private int inFlight; private int countedFiles;
   private long lastNumber;
 
   /** The time of a partition's next fsync; the number keeps equal times in order. */
@@ -57,11 +57,11 @@ final class FlushScheduler {
 
   /**
    * @param maxInFlight the most concurrent fsyncs
-   * @param maxOpenFiles the target for the number of partitions with a file open for appends
+   * @param files the node's count of partitions with a file open for appends
    */
-  FlushScheduler(TimeSource time, Metrics metrics, int maxInFlight, int maxOpenFiles) {
+  FlushScheduler(TimeSource time, Metrics metrics, int maxInFlight, AppendFiles files) {
     this.time = time;
-    this.maxOpenFiles = maxOpenFiles;
+    this.files = files;
     this.maxInFlight = maxInFlight;
     this.delay =
         metrics.timer(
@@ -120,7 +120,7 @@ final class FlushScheduler {
   }
 
   private int tooManyOpen() {
-    return Math.max(0, dirty.size() + inFlight + clean.size() - maxOpenFiles);
+    int before = countedFiles; countedFiles = dirty.size() + inFlight + clean.size(); return files.update(before, countedFiles);
   }
 
   private void closeLongestClean() {

@@ -84,7 +84,7 @@ public final class LogVerticle extends VerticleBase {
             settings.get(LogSettings.LOG_THREADING_STALL_MS),
             settings.get(LogSettings.LOG_THREADING_QUIET_MS),
             worker);
-    tasks = new WorkerTasks(vertx, context, event -> run(event), settings);
+    tasks = new WorkerTasks(vertx, context, event -> run(event), settings, environment.limits());
     shard =
         new Shard(
             environment,

@@ -35,7 +35,6 @@ final class ReplicaFetcher {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final NodeId self;
-  private final int shards;
   private final TimeSource time;
   private final ReplicaPeers peers;
   private final FollowerReplyHandler steps;
@@ -52,12 +51,12 @@ final class ReplicaFetcher {
   private long lastCall;
 
   /**
-   * @param shards the number of shards that share the node's throttle
+   * @param addingBudget the node's throttle, which all its shards share
    * @param brokerEpoch this node's broker epoch, -1 while it is not registered
    */
   ReplicaFetcher(
       NodeId self,
-      int shards,
+      ByteRateLimit addingBudget,
       SettingValues settings,
       TimeSource time,
       ReplicaPeers peers,
@@ -65,7 +64,6 @@ final class ReplicaFetcher {
       LongSupplier brokerEpoch,
       LongSupplier imageVersion) {
     this.self = self;
-    this.shards = shards;
     this.time = time;
     this.peers = peers;
     this.steps = steps;
@@ -76,15 +74,11 @@ final class ReplicaFetcher {
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;
     this.backoffMaxNanos =
         settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MAX_MS) * NANOS_PER_MS;
-    this.addingBudget = new ByteRateLimit(throttle(settings), time.monotonicNanos());
-  }
-
-  private long throttle(SettingValues broker) {
-    return broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC) / shards;
+    this.addingBudget = addingBudget;
   }
 
   void onSettings(SettingValues broker) {
-    addingBudget.setRate(throttle(broker), time.monotonicNanos());
+    addingBudget.setRate(broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), time.monotonicNanos());
   }
 
   /** Called when a partition has applied an image: it may have another leader now, or none. */

@@ -143,7 +143,7 @@ final class Shard {
         environment.time(),
         environment.metrics(),
         environment.settings().get(ServerSettings.BACKGROUND_THREADS),
-        Math.max(1, OpenFiles.ofProcess().forAppending() / environment.shards()));
+        environment.limits().appendFiles());
   }
 
   /** A single-node cluster has no other replicas, and needs none. */
@@ -161,7 +161,7 @@ final class Shard {
       ShardEnvironment environment, ReplicaPeers peers, FollowerReplyHandler replies) {
     return new ReplicaFetcher(
         environment.self(),
-        environment.shards(),
+        environment.limits().moveThrottle(),
         environment.settings(),
         time,
         peers,

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param check what clients' batches must pass before they go to a log
  * @param unserved the registry of unserved partitions, shared by the shards of this node
  * @param mirrors shared by the shards of this node
+ * @param limits shared by the shards of this node
  */
 public record ShardEnvironment(
     int shard,
@@ -46,7 +47,7 @@ public record ShardEnvironment(
     UnservedPartitions unserved,
     Mirrors mirrors,
     ShareEnvironment shares,
-    TierEnvironment tiers) {
+    TierEnvironment tiers, NodeLimits limits) {
   boolean isAlone() {
     return replication.equals(ReplicationEnvironment.ALONE);
   }

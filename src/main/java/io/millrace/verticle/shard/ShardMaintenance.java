@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.log.scrub.ScrubTurns;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
@@ -40,7 +41,7 @@ final class ShardMaintenance implements ShardListener {
   private final PartitionLogs logs;
   private final TimeSource time;
   private final FlushScheduler flushes;
-  private final Scrubber scrubber;
+  private final Scrubber scrubber; private final ScrubTurns scrubTurns;
   private final CompactionScheduler compaction;
   private final KeyIndexScheduler keyIndexes;
   private final RepairEnds repairs;
@@ -79,7 +80,7 @@ final class ShardMaintenance implements ShardListener {
     long bytesPerSecond = settings.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     int stepBytes = settings.get(LogSettings.LOG_READ_STEP_BYTES);
     this.scrubber = new Scrubber(bytesPerSecond, stepBytes, lastCheckpointNanos);
-    this.compaction =
+    this.scrubTurns = environment.limits().scrubTurns(); this.compaction =
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
     this.keyIndexes =
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, compaction::isCompacting);
@@ -98,7 +99,7 @@ final class ShardMaintenance implements ShardListener {
     long scrubRate = next.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     if (scrubRate != broker.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND)) {
       nextScrubNanos = time.monotonicNanos();
-      scrubber.setRate(scrubRate, nextScrubNanos);
+      scrubber.setRate(scrubRate, nextScrubNanos); scrubTurns.pauseUntil(nextScrubNanos);
     }
     long cleanerRate = next.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND);
     if (cleanerRate != broker.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND)) {
@@ -345,11 +346,11 @@ final class ShardMaintenance implements ShardListener {
 
   private void scrub() {
     long now = time.monotonicNanos();
-    if (scrubbing || now - nextScrubNanos < 0) {
+    if (scrubbing || now - nextScrubNanos < 0 || !scrubTurns.mayRead(scrubber, now)) {
       return;
     }
     Scrubber.Piece piece = scrubber.next(now).orElse(null);
-    if (piece == null) {
+    if (piece == null) { scrubTurns.leave(scrubber);
       nextScrubNanos = now + SCRUB_IDLE_NANOS;
       return;
     }
@@ -369,7 +370,9 @@ final class ShardMaintenance implements ShardListener {
 
   private void scrubbed(Scrubber.Piece piece) {
     scrubbing = false;
-    nextScrubNanos = time.monotonicNanos() + scrubStepNanos();
+    long now = time.monotonicNanos();
+scrubTurns.pauseUntil(now + Math.max(scrubStepNanos(), scrubber.notBeforeNanos() - now));
+if (scrubber.endsCycle()) { scrubTurns.leave(scrubber); }
     checkHealth(piece.partition());
   }
 

@@ -54,12 +54,11 @@ final class TierScheduler {
     this.shard =
         new ShardTier(
             environment.tiers().node(),
-            environment.shard(),
-            environment.shards(),
+            environment.tiers().limits(),
             environment.settings(),
             tasks.on(Tasks.Pool.UPLOAD),
             tasks.on(Tasks.Pool.DOWNLOAD),
-            tasks.on(Tasks.Pool.MAINTENANCE));
+            tasks.on(Tasks.Pool.MAINTENANCE), handBack::accept);
   }
 
   /** Called when the partition has taken an image or a pointer. */

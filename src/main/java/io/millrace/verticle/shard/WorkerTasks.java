@@ -28,13 +28,12 @@ final class WorkerTasks implements Tasks, AutoCloseable {
   private final Consumer<Runnable> handBack;
   private final int maxWaitingReads;
   private final Map<Pool, WorkerExecutor> executors = new EnumMap<>(Pool.class);
-  private final Map<Pool, AtomicInteger> waiting =
-      Map.of(Pool.READ, new AtomicInteger(), Pool.DOWNLOAD, new AtomicInteger());
+  private final Map<Pool, AtomicInteger> waiting;
 
   /**
    * @param handBack runs callbacks on the shard's thread; called on {@code home}
    */
-  WorkerTasks(Vertx vertx, Context home, Consumer<Runnable> handBack, SettingValues settings) {
+  WorkerTasks(Vertx vertx, Context home, Consumer<Runnable> handBack, SettingValues settings, NodeLimits limits) { this.waiting = limits.waitingReads();
     this.home = home;
     this.handBack = handBack;
     this.maxWaitingReads = settings.get(LogSettings.LOG_READ_QUEUE_MAX);

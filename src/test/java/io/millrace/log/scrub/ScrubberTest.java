@@ -121,7 +121,20 @@ final class ScrubberTest {
     assertThat(check(2)).containsExactly("1@20", "1@20");
   }
 
-  private List<String> check(int pieces) throws IOException {
+  @Test void shouldMoveOnFromALogThatKeepsGrowing() throws IOException {
+// given
+FakeLog growing = new FakeLog(20, 100);
+scrubber.add(id(1), growing.asLog()); scrubber.add(id(2), new FakeLog(10, 100).asLog());
+check(1);
+
+// when
+growing.end = 1_000;
+
+// then
+assertThat(check(2)).containsExactly("1@10", "2@0");
+}
+
+private List<String> check(int pieces) throws IOException {
     List<String> checked = new ArrayList<>();
     while (checked.size() < pieces) {
       now += SECOND;
@@ -141,7 +154,7 @@ final class ScrubberTest {
   private final class FakeLog {
     private static long lastRead;
 
-    private final long end;
+    private long end;
     private final int batchBytes;
     private long start;
     private long hotFrom = Long.MAX_VALUE;

@@ -1,5 +1,7 @@
 package io.millrace.verticle.controller;
 
+import io.millrace.model.config.RemoteSettings;
+import io.millrace.tier.TierLimits;
 import static io.millrace.partition.ReplicationHistory.check;
 
 import io.millrace.metadata.ControllerDriver;
@@ -128,7 +130,7 @@ final class ClusterTiers {
     Workers workers = TestTiers.workers(task -> node.later(0, isUnlucky(30) ? 2_000 : 20, task));
     NodeTier tier = TestTiers.node(store, world.time(), world.random()::nextLong);
     replica.attach(
-        new ShardTier(tier, 0, 1, BROKER, workers, workers, workers),
+        new ShardTier(tier, new TierLimits(tier, BROKER.get(RemoteSettings.CACHE_BYTES)), BROKER, workers, workers, workers, Runnable::run),
         new SimulatedPartition.Commits() {
           @Override
           public boolean ownsStore() {

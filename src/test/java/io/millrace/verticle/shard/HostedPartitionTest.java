@@ -36,7 +36,7 @@ class HostedPartitionTest {
 
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
-  private final FlushScheduler flushes = new FlushScheduler(time, Metrics.NONE, 2, 100);
+  private final FlushScheduler flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
   private final TopicMeters meters = new TopicMeters(Metrics.NONE);
   private final List<String> events = new ArrayList<>();
 
@@ -197,7 +197,7 @@ class HostedPartitionTest {
   @Test
   void shouldKeepNoMoreFilesOpenThanItMay() {
     // given
-    FlushScheduler few = new FlushScheduler(time, Metrics.NONE, 2, 2);
+    FlushScheduler few = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(2, 32));
     List<InMemoryLog> logs = List.of(new InMemoryLog(), new InMemoryLog(), new InMemoryLog());
 
     // when

@@ -1,5 +1,7 @@
 package io.millrace.verticle.shard;
 
+import java.util.Map;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.TimeSource;
 import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.TestTiers;
@@ -9,7 +11,7 @@ public final class NoTiers {
   private NoTiers() {}
 
   public static TierEnvironment environment() {
-    return new TierEnvironment(
+    return new TierEnvironment(BrokerSettings.of(Map.of()), 
         TestTiers.node(new InMemoryStore(), TimeSource.SYSTEM, () -> 0),
         (partition, leaderEpoch, next) -> {
           throw new IllegalStateException("this test has no tiered topics");

@@ -31,6 +31,7 @@ import io.millrace.partition.TestBatches;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -49,12 +50,12 @@ class ShardMaintenanceTest {
   private final InMemoryLogs logs = new InMemoryLogs();
   private final InMemoryLog log = new InMemoryLog();
   private final Vertx vertx = Vertx.vertx();
-  private ShardMaintenance upkeep;
+  private ShardEnvironment environment; private ShardMaintenance upkeep;
   private HostedPartition hosted;
 
   @BeforeEach
   void start() {
-    ShardEnvironment environment =
+    environment =
         new ShardEnvironment(
             0,
             1,
@@ -78,10 +79,10 @@ class ShardMaintenanceTest {
             unserved,
             new Mirrors(null),
             NoQueues.environment(),
-            NoTiers.environment());
+            NoTiers.environment(), new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
     upkeep =
-        new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, 100));
-    hosted = hosted(environment);
+        new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
+    hosted = hosted(log);
     upkeep.onOpened(hosted);
   }
 
@@ -245,7 +246,35 @@ class ShardMaintenanceTest {
     tasks.runAll();
   }
 
-  private void passCheckpointInterval() {
+  @Test void shouldScrubAllShardsInTurnAtTheRateOfTheNode() throws IOException {
+// given
+Map<ShardMaintenance, Integer> pieces = new LinkedHashMap<>();
+for (int shard = 0; shard < 8; shard++) { pieces.put(shardWithColdRecords(), 0); }
+
+// when
+for (int ms = 0; ms < 10_000; ms += 25) {
+pieces.replaceAll((shard, before) -> { shard.runPieces(); int begun = tasks.waiting(); tasks.runAll(); return before + begun; });
+time.advanceMs(25);
+}
+
+// then
+assertThat(pieces.values()).allMatch(count -> count >= 4);
+assertThat(pieces.values().stream().mapToInt(count -> count).sum()).as("steps of 1 MiB").isEqualTo(40);
+}
+
+private ShardMaintenance shardWithColdRecords() throws IOException {
+InMemoryLog records = new InMemoryLog();
+hosted = hosted(records);
+append();
+hosted.partition().onFlushed(hosted.partition().beginFlush().run());
+records.setCold(true);
+ShardMaintenance shard = new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
+shard.onOpened(hosted);
+shard.run();
+return shard;
+}
+
+private void passCheckpointInterval() {
     time.advanceMs(CHECKPOINT_MS);
     upkeep.run();
   }
@@ -256,14 +285,14 @@ class ShardMaintenanceTest {
         .append(TestBatches.of(1), Acks.ALL, AppendOrigin.CLIENT, Optional.empty(), produced -> {});
   }
 
-  private HostedPartition hosted(ShardEnvironment environment) {
+  private HostedPartition hosted(InMemoryLog records) {
     TopicName topic = new TopicName("flights");
     Partition partition =
         new Partition(
             new PartitionId(new TopicId(1, 2), 0),
             new TopicPartition(topic, 0),
             PartitionEnvironment.alone(SELF, time, 100),
-            new PartitionLogs.OpenedLog(log, 0),
+            new PartitionLogs.OpenedLog(records, 0),
             TopicSettings.of(Map.of()));
     partition.follow(
         new PartitionImage(0, Optional.of(SELF), 1, 0, List.of(SELF), List.of(SELF)),

@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.config.ServerSettings;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.Addresses;
@@ -79,11 +80,16 @@ final class ShardPair implements AutoCloseable {
     this(partitions, brokerSettings, true);
   }
 
-  ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) {
+  ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) { this(brokerSettings, image(partitions, isFollowerInSync, List.of())); }
+
+/** A pair with one partition, which is being moved to the follower. */
+static ShardPair moving(Map<String, String> brokerSettings) { return new ShardPair(brokerSettings, image(1, false, List.of(FOLLOWER))); }
+
+private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
     SettingValues settings = BrokerSettings.of(brokerSettings);
     leader = shard(LEADER, new InMemoryLogs(), settings);
     follower = shard(FOLLOWER, followerLogs, settings);
-    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image(partitions, isFollowerInSync));
+    ImageUpdate update = new ImageUpdate(0, Addresses.loop(0), image);
     for (Shard shard : List.of(leader, follower)) {
       shard.run(() -> shard.onImage(update));
       while (tasks.waiting() > 0) {
@@ -93,10 +99,7 @@ final class ShardPair implements AutoCloseable {
   }
 
   private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings) {
-    ShardEnvironment environment =
-        new ShardEnvironment(
-            0,
-            1,
+    int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS)); ShardEnvironment environment = new ShardEnvironment(new PartitionId(TOPIC, 0).shard(shards), shards,
             self,
             bus,
             logs,
@@ -115,7 +118,7 @@ final class ShardPair implements AutoCloseable {
             new UnservedPartitions(),
             new Mirrors(null),
             NoQueues.environment(),
-            NoTiers.environment());
+            NoTiers.environment(), new NodeLimits(settings, shards, time));
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),
@@ -127,7 +130,7 @@ final class ShardPair implements AutoCloseable {
         messages::add);
   }
 
-  private static ClusterImage image(int count, boolean isFollowerInSync) {
+  private static ClusterImage image(int count, boolean isFollowerInSync, List<NodeId> adding) {
     List<NodeId> both = List.of(LEADER, FOLLOWER);
     List<PartitionImage> partitions =
         IntStream.range(0, count)
@@ -139,7 +142,7 @@ final class ShardPair implements AutoCloseable {
                         1,
                         1,
                         both,
-                        isFollowerInSync ? both : List.of(LEADER)))
+                        isFollowerInSync ? both : List.of(LEADER), adding, List.of(), List.of(), false, List.of()))
             .toList();
     return TestImage.of(
         1,

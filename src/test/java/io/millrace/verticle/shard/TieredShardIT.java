@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.model.config.BrokerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.client.RecordTimes;
@@ -71,7 +72,7 @@ class TieredShardIT {
   @BeforeAll
   static void upload() {
     TierEnvironment tiers =
-        new TierEnvironment(
+        new TierEnvironment(BrokerSettings.of(Map.of()), 
             TestTiers.node(STORE, TimeSource.SYSTEM, Seeds.random(1)::nextLong),
             (partition, epoch, next) ->
                 CompletableFuture.supplyAsync(() -> commit(next), CONTROLLER));
