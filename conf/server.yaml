@@ -13,7 +13,7 @@
 # The directory of all data on this node. [string, any text]
 #data.dir: "millrace-data"
 
-# Number of event-loop threads for sockets and log shards; 0 for one per two processors. [int, 0 to 1024]
+# Number of event loops; 0 for one per two processors, at most one per 64 MiB of heap and 32 MiB of direct memory. [int, 0 to 1024]
 #event.loops: 0
 
 # Number of shards that the partitions are divided into; 0 for one per event loop. [int, 0 to 1024]
@@ -630,8 +630,8 @@
 # Size at which a batch of single records is written without waiting longer. [int, bytes, 0 to 16777216]
 #stream.batch.bytes: 16384
 
-# Maximum size of single records waiting to be written at one event loop; more are answered THROTTLED. [int, bytes, 1024 to 2147483647]
-#stream.batch.buffer.bytes: 33554432
+# Memory for single records waiting to be written on this node; more are answered THROTTLED. 0 for 1/8 of the heap, at least 32 MiB. [int, bytes, 0 to 2147483647]
+#stream.batch.buffer.bytes: 0
 
 # Encoded records that one shared reader keeps for its subscribers; a subscriber further behind reads from the log. [int, bytes, 65536 to 2147483647]
 #stream.tail.buffer.bytes: 4194304

@@ -37,9 +37,9 @@ public final class ByteRateLimit {
 
   private void fill(long nowNanos) {
     // Another thread may have been here with a later time.
-long passedNanos = Math.max(0, nowNanos - filledNanos);
-left = Math.min(bytesPerSecond, left + passedNanos / NANOS_PER_SECOND * bytesPerSecond);
-filledNanos += passedNanos;
+    long passedNanos = Math.max(0, nowNanos - filledNanos);
+    left = Math.min(bytesPerSecond, left + passedNanos / NANOS_PER_SECOND * bytesPerSecond);
+    filledNanos += passedNanos;
   }
 
   public synchronized void take(long bytes) {

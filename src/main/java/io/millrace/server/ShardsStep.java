@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.verticle.shard.NodeLimits;
 import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.TypedBus;
@@ -25,6 +24,7 @@ import io.millrace.tier.TierStatus;
 import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.BatchedTierCommits;
 import io.millrace.verticle.shard.LogVerticle;
+import io.millrace.verticle.shard.NodeLimits;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ShardEnvironment;
 import io.millrace.verticle.shard.ShareEnvironment;
@@ -196,7 +196,8 @@ final class ShardsStep implements StartStep {
     tierCommits = openTierCommits();
     tierStatus = new TierStatus(loops.metrics());
     TierEnvironment tiers = new TierEnvironment(settings, openTier(), tierCommits);
-    ReplicationEnvironment parts = replication.get(); NodeLimits limits = new NodeLimits(settings, shards(), TimeSource.SYSTEM);
+    ReplicationEnvironment parts = replication.get();
+    NodeLimits limits = new NodeLimits(settings, shards(), TimeSource.SYSTEM);
     for (int shard = 0; shard < shards(); shard++) {
       ShardEnvironment environment =
           new ShardEnvironment(
@@ -217,7 +218,8 @@ final class ShardsStep implements StartStep {
               unserved,
               mirrors,
               shares,
-              tiers, limits);
+              tiers,
+              limits);
       deployments.add(loops.deploy(new LogVerticle(environment), "starting a shard"));
     }
   }

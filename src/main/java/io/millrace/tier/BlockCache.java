@@ -27,14 +27,15 @@ final class BlockCache {
 
   private static final long EXPIRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-/** A small block counts as this much, which limits their number. */
+  /** A small block counts as this much, which limits their number. */
   private static final int MIN_BLOCK_BYTES = 64 << 10;
 
   private final NodeTier node;
   private final long maxBytes;
   private final Map<Manifest.Block, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
   private long usedBytes;
-  private long lastFile; private long expiredNanos;
+  private long lastFile;
+  private long expiredNanos;
 
   /** A block's place in the cache. */
   static final class Entry {
@@ -58,7 +59,11 @@ final class BlockCache {
     }
   }
 
-  BlockCache(NodeTier node, long maxBytes) { this.node = node; this.maxBytes = maxBytes; this.expiredNanos = node.time().monotonicNanos(); }
+  BlockCache(NodeTier node, long maxBytes) {
+    this.node = node;
+    this.maxBytes = maxBytes;
+    this.expiredNanos = node.time().monotonicNanos();
+  }
 
   /** The entry of a block, which is then the last to be evicted; null if it has none. */
   synchronized @Nullable Entry use(Manifest.Block block, Workers workers) {
@@ -78,8 +83,10 @@ final class BlockCache {
   }
 
   /** Reserves the space for a block; null if there is none. An empty cache takes any block. */
-  synchronized @Nullable Entry reserve(Manifest.Block block, Workers workers) { if (entries.containsKey(block)) { return null; // Another shard has just reserved it.
-}
+  synchronized @Nullable Entry reserve(Manifest.Block block, Workers workers) {
+    if (entries.containsKey(block)) {
+      return null; // Another shard has just reserved it.
+    }
     long now = node.time().monotonicNanos();
     evict(entry -> usedBytes + cost(block) > maxBytes && isEvictable(entry, now), workers);
     if (usedBytes + cost(block) > maxBytes && !entries.isEmpty()) {
@@ -114,7 +121,10 @@ final class BlockCache {
   /** Gives back the space of blocks that are too old to be served. */
   synchronized void expire(Workers workers) {
     long now = node.time().monotonicNanos();
-    if (now - expiredNanos >= EXPIRY_INTERVAL_NANOS) { expiredNanos = now; evict(entry -> isOld(entry, now), workers); }
+    if (now - expiredNanos >= EXPIRY_INTERVAL_NANOS) {
+      expiredNanos = now;
+      evict(entry -> isOld(entry, now), workers);
+    }
   }
 
   private void evict(Predicate<Entry> which, Workers workers) {

@@ -1,6 +1,5 @@
 package io.millrace.tier;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
 import io.millrace.model.image.TierPointer;
@@ -11,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +36,9 @@ public final class RemoteReads {
 
   private final NodeTier node;
   private final Workers downloads;
-  private final Workers local; private final BlockCache cache; private final AtomicInteger runningOnNode;
+  private final Workers local;
+  private final BlockCache cache;
+  private final AtomicInteger runningOnNode;
 
   /** Who waits for each download, by the name of a manifest or by a block. */
   private final Map<Object, Set<Runnable>> running = new HashMap<>();
@@ -44,12 +46,14 @@ public final class RemoteReads {
   private final Map<Object, Backoff> failures = new LinkedHashMap<>();
 
   /**
- * @param local a pool that does not wait for the store
- */
-RemoteReads(NodeTier node, TierLimits limits, Workers downloads, Workers local) {
+   * @param local a pool that does not wait for the store
+   */
+  RemoteReads(NodeTier node, TierLimits limits, Workers downloads, Workers local) {
     this.node = node;
     this.downloads = downloads;
-    this.local = local; this.cache = limits.cache; this.runningOnNode = limits.downloads;
+    this.local = local;
+    this.cache = limits.cache;
+    this.runningOnNode = limits.downloads;
   }
 
   /**
@@ -178,7 +182,8 @@ RemoteReads(NodeTier node, TierLimits limits, Workers downloads, Workers local) 
   }
 
   private <T> void start(Object wanted, LogTask<T> task, Consumer<T> take, Runnable undo) {
-    running.put(wanted, new LinkedHashSet<>()); runningOnNode.incrementAndGet();
+    running.put(wanted, new LinkedHashSet<>());
+    runningOnNode.incrementAndGet();
     downloads.run(
         task,
         result -> {
@@ -196,7 +201,8 @@ RemoteReads(NodeTier node, TierLimits limits, Workers downloads, Workers local) 
         });
   }
 
-  private void end(Object wanted, @Nullable IOException failure) { runningOnNode.decrementAndGet();
+  private void end(Object wanted, @Nullable IOException failure) {
+    runningOnNode.decrementAndGet();
     if (node.status().onDownloaded(wanted.toString(), failure)) {
       LOG.error("cannot read history: cause={}", Objects.requireNonNull(failure).getMessage());
     }

@@ -1,10 +1,9 @@
 package io.millrace.tier;
 
-import java.util.concurrent.Executor;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
-import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,8 +15,6 @@ public final class ShardTier {
   /** The number of rounds that run at once on a node. */
   public static final int MAX_ROUNDS = 8;
 
-  
-
   private static final long MAX_AUDIT_MS = TimeUnit.HOURS.toMillis(6);
 
   private final NodeTier node;
@@ -28,7 +25,7 @@ public final class ShardTier {
 
   /**
    * @param local a pool that does not wait for the store
- * @param handBack runs a task on the shard's thread
+   * @param handBack runs a task on the shard's thread
    */
   public ShardTier(
       NodeTier node,
@@ -36,7 +33,8 @@ public final class ShardTier {
       SettingValues broker,
       Workers uploads,
       Workers downloads,
-      Workers local, Executor handBack) {
+      Workers local,
+      Executor handBack) {
     this.node = node;
     this.uploads = new Turns(uploads, limits.rounds, handBack);
     this.copies = new Turns(downloads, limits.copies, handBack);

@@ -1,6 +1,7 @@
 package io.millrace.tier;
 
 import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * The limits of tiered storage that hold for all shards of a node together.
  *
@@ -20,5 +21,7 @@ public final class TierLimits {
   /**
    * @param cacheBytes remote.cache.bytes
    */
-  public TierLimits(NodeTier node, long cacheBytes) { this.cache = new BlockCache(node, cacheBytes); }
+  public TierLimits(NodeTier node, long cacheBytes) {
+    this.cache = new BlockCache(node, cacheBytes);
+  }
 }

@@ -1,9 +1,9 @@
 package io.millrace.tier;
 
-import java.util.concurrent.Executor;
 import io.millrace.log.LogTask;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,34 +14,47 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Turns implements Workers {
   private final Workers pool;
-  private final Slots slots; private final Executor handBack;
+  private final Slots slots;
+  private final Executor handBack;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private int granted;
   private boolean isStarting;
 
   /** The limit itself, for all shards. Thread-safe. */
-static final class Slots {
- private final ArrayDeque<Turns> queue = new ArrayDeque<>();
- private int free;
+  static final class Slots {
+    private final ArrayDeque<Turns> queue = new ArrayDeque<>();
+    private int free;
 
- Slots(int count) { this.free = count; }
+    Slots(int count) {
+      this.free = count;
+    }
 
- private synchronized boolean takeOrQueue(Turns shard) {
-  if (free == 0) { queue.add(shard); return false; }
-  free--; return true;
- }
+    private synchronized boolean takeOrQueue(Turns shard) {
+      if (free == 0) {
+        queue.add(shard);
+        return false;
+      }
+      free--;
+      return true;
+    }
 
- /** Returns the shard that has the slot now; null if none was waiting. */
- private synchronized @Nullable Turns release() {
-  if (queue.isEmpty()) { free++; }
-  return queue.poll();
- }
-}
+    /** Returns the shard that has the slot now; null if none was waiting. */
+    private synchronized @Nullable Turns release() {
+      if (queue.isEmpty()) {
+        free++;
+      }
+      return queue.poll();
+    }
+  }
 
-/**
- * @param handBack runs a task on the shard's thread; called on any thread
- */
-Turns(Workers pool, Slots slots, Executor handBack) { this.pool = pool; this.slots = slots; this.handBack = handBack; }
+  /**
+   * @param handBack runs a task on the shard's thread; called on any thread
+   */
+  Turns(Workers pool, Slots slots, Executor handBack) {
+    this.pool = pool;
+    this.slots = slots;
+    this.handBack = handBack;
+  }
 
   /** The pool for whoever has a turn. */
   public Workers pool() {
@@ -50,20 +63,30 @@ Turns(Workers pool, Slots slots, Executor handBack) { this.pool = pool; this.slo
 
   /** Begins some work now or when its turn comes; it must call {@link #end} once. */
   public void take(Runnable work) {
-    waiting.add(work); if (slots.takeOrQueue(this)) { onGranted(); }
+    waiting.add(work);
+    if (slots.takeOrQueue(this)) {
+      onGranted();
+    }
   }
 
   public void end() {
-    Turns next = slots.release(); if (next == this) { onGranted(); } else if (next != null) { next.handBack.execute(next::onGranted); }
+    Turns next = slots.release();
+    if (next == this) {
+      onGranted();
+    } else if (next != null) {
+      next.handBack.execute(next::onGranted);
+    }
   }
 
-  private void onGranted() { granted++;
+  private void onGranted() {
+    granted++;
     if (isStarting) {
       return;
     }
     isStarting = true;
     try {
-      while (granted > 0) { granted--;
+      while (granted > 0) {
+        granted--;
         waiting.remove().run();
       }
     } finally {

@@ -1,7 +1,5 @@
 package io.millrace.partition;
 
-import io.millrace.model.config.RemoteSettings;
-import io.millrace.tier.TierLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.LogTask;
@@ -20,6 +18,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.Removal.Cut;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.CommittedSlice;
@@ -31,6 +30,7 @@ import io.millrace.testing.SettingPairs;
 import io.millrace.tier.NodeTier;
 import io.millrace.tier.ShardTier;
 import io.millrace.tier.TestTiers;
+import io.millrace.tier.TierLimits;
 import io.millrace.tier.Workers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,15 @@ final class TieredReplica {
             world.settings);
     Workers workers = TestTiers.workers(world.tasks::add);
     NodeTier node = TestTiers.node(world.storeOfNodes, world.time, world.random::nextLong);
-    shard = new ShardTier(node, new TierLimits(node, BROKER.get(RemoteSettings.CACHE_BYTES)), BROKER, workers, workers, workers, Runnable::run);
+    shard =
+        new ShardTier(
+            node,
+            new TierLimits(node, BROKER.get(RemoteSettings.CACHE_BYTES)),
+            BROKER,
+            workers,
+            workers,
+            workers,
+            Runnable::run);
     partition.tier().attach(new Host());
     compactor =
         new Compactor(

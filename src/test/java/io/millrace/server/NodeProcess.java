@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.verticle.shard.NodeLimits;
 import io.millrace.bus.Admission;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.LatestImage;
@@ -91,6 +90,7 @@ import io.millrace.verticle.shard.BatchCheck;
 import io.millrace.verticle.shard.BatchedTierCommits;
 import io.millrace.verticle.shard.LogVerticle;
 import io.millrace.verticle.shard.NoQueues;
+import io.millrace.verticle.shard.NodeLimits;
 import io.millrace.verticle.shard.ReplicationEnvironment;
 import io.millrace.verticle.shard.ReplicationVerticle;
 import io.millrace.verticle.shard.ShardEnvironment;
@@ -460,7 +460,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     Path cache = OperatedNode.DATA.resolve("remote-cache");
     disk.delete(cache);
     ObjectStore store = world.store().client();
-    return new TierEnvironment(settings, 
+    return new TierEnvironment(
+        settings,
         new NodeTier(
             new OwnedStore(store, () -> image().tiers().owner()),
             store,
@@ -480,7 +481,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
     TopicMeters meters = new TopicMeters(Metrics.NONE);
     NodeCompaction compaction =
         new NodeCompaction(settings, Metrics.NONE, world.random()::nextLong);
-    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy(); NodeLimits ofNode = new NodeLimits(settings, admissions.size(), node);
+    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
+    NodeLimits ofNode = new NodeLimits(settings, admissions.size(), node);
     for (int shard = 0; shard < admissions.size(); shard++) {
       deploy(
               new LogVerticle(
@@ -502,7 +504,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                       unserved,
                       mirrors,
                       NoQueues.environment(),
-                      tiers, ofNode)))
+                      tiers,
+                      ofNode)))
           .onFailure(this::giveUp);
     }
   }

@@ -30,7 +30,8 @@ class RemoteReadsTest {
   private final ManualTime time = new ManualTime();
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final NodeTier node = TestTiers.node(store, time, () -> 0);
-  private RemoteReads reads; private RemoteReads otherShard;
+  private RemoteReads reads;
+  private RemoteReads otherShard;
 
   @BeforeAll
   static void upload() throws IOException {
@@ -62,7 +63,9 @@ class RemoteReadsTest {
     store.objects().putAll(UPLOADED.objects());
     Workers workers = TestTiers.workers(tasks::add);
     long cacheBytes = (long) cacheBlocks * ObjectDraft.BLOCK_BYTES;
-    TierLimits limits = new TierLimits(node, cacheBytes); reads = new RemoteReads(node, limits, workers, workers); otherShard = new RemoteReads(node, limits, workers, workers);
+    TierLimits limits = new TierLimits(node, cacheBytes);
+    reads = new RemoteReads(node, limits, workers, workers);
+    otherShard = new RemoteReads(node, limits, workers, workers);
   }
 
   /** Reads, after the downloads of the manifest and of a block; the slice is released. */
@@ -181,21 +184,22 @@ class RemoteReadsTest {
     assertThat(store.requests()).isEmpty();
   }
 
-@Test void shouldGiveTheWholeCacheToAnyShardButNoMoreToAll() throws IOException {
-// given
-open(2);
-assertThat(read(0, 1)).isInstanceOf(ReadOutcome.Batches.class);
-assertThat(read(4, 1)).isInstanceOf(ReadOutcome.Batches.class);
-reads = otherShard;
+  @Test
+  void shouldGiveTheWholeCacheToAnyShardButNoMoreToAll() throws IOException {
+    // given
+    open(2);
+    assertThat(read(0, 1)).isInstanceOf(ReadOutcome.Batches.class);
+    assertThat(read(4, 1)).isInstanceOf(ReadOutcome.Batches.class);
+    reads = otherShard;
 
-// when
-ReadOutcome whileHeld = read(8, 1);
-time.advanceMs(31_000);
+    // when
+    ReadOutcome whileHeld = read(8, 1);
+    time.advanceMs(31_000);
 
-// then
-assertThat(whileHeld).isInstanceOf(ReadOutcome.Pending.class);
-assertThat(read(8, 1)).isInstanceOf(ReadOutcome.Batches.class);
-assertThat(read(12, 1)).isInstanceOf(ReadOutcome.Batches.class);
-assertThat(files()).isEqualTo(2);
-}
+    // then
+    assertThat(whileHeld).isInstanceOf(ReadOutcome.Pending.class);
+    assertThat(read(8, 1)).isInstanceOf(ReadOutcome.Batches.class);
+    assertThat(read(12, 1)).isInstanceOf(ReadOutcome.Batches.class);
+    assertThat(files()).isEqualTo(2);
+  }
 }

@@ -1,27 +1,36 @@
 package io.millrace.tier;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.ArrayDeque;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
-final class TurnsTest {
-@Test void shouldShareTheSlotsAmongShardsInOrderAndOnTheirOwnThreads() {
-// given
-Turns.Slots slots = new Turns.Slots(2);
-ArrayDeque<Runnable> secondThread = new ArrayDeque<>();
-Workers pool = TestTiers.workers(Runnable::run);
-Turns first = new Turns(pool, slots, Runnable::run);
-Turns second = new Turns(pool, slots, secondThread::add);
-List<String> begun = new ArrayList<>();
-first.take(() -> begun.add("a")); first.take(() -> begun.add("b")); second.take(() -> begun.add("c")); first.take(() -> begun.add("d"));
 
-// when / then
-first.end();
-assertThat(begun).containsExactly("a", "b");
-secondThread.remove().run();
-assertThat(begun).containsExactly("a", "b", "c");
-second.end(); first.end();
-second.take(() -> begun.add("e")); second.take(() -> begun.add("f"));
-assertThat(begun).containsExactly("a", "b", "c", "d", "e");
-}}
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class TurnsTest {
+  @Test
+  void shouldShareTheSlotsAmongShardsInOrderAndOnTheirOwnThreads() {
+    // given
+    Turns.Slots slots = new Turns.Slots(2);
+    ArrayDeque<Runnable> secondThread = new ArrayDeque<>();
+    Workers pool = TestTiers.workers(Runnable::run);
+    Turns first = new Turns(pool, slots, Runnable::run);
+    Turns second = new Turns(pool, slots, secondThread::add);
+    List<String> begun = new ArrayList<>();
+    first.take(() -> begun.add("a"));
+    first.take(() -> begun.add("b"));
+    second.take(() -> begun.add("c"));
+    first.take(() -> begun.add("d"));
+
+    // when / then
+    first.end();
+    assertThat(begun).containsExactly("a", "b");
+    secondThread.remove().run();
+    assertThat(begun).containsExactly("a", "b", "c");
+    second.end();
+    first.end();
+    second.take(() -> begun.add("e"));
+    second.take(() -> begun.add("f"));
+    assertThat(begun).containsExactly("a", "b", "c", "d", "e");
+  }
+}

@@ -1,7 +1,5 @@
 package io.millrace.bus.client;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.millrace.bus.Admission;
 import io.millrace.bus.LatestImage;
 import io.millrace.bus.LoopBus;
@@ -22,8 +20,10 @@ import io.millrace.model.StreamException;
 import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -50,7 +50,8 @@ public final class BusPartitionClient implements PartitionClient {
   private final ShardPorts ports;
   private final boolean patient;
   private final LongSupplier imageVersion;
-  private final Map<Integer, SessionShards> sessions = new HashMap<>(); private final Set<FetchCall> fetches = new LinkedHashSet<>();
+  private final Map<Integer, SessionShards> sessions = new HashMap<>();
+  private final Set<FetchCall> fetches = new LinkedHashSet<>();
   private final Set<ProduceCall> produces = new LinkedHashSet<>();
 
   /**
@@ -142,14 +143,23 @@ public final class BusPartitionClient implements PartitionClient {
 
   @Override
   public Waiting fetch(FetchRequest request, Consumer<FetchReply> whenDone) {
-    SessionShards session = request.session().map(named -> sessions.computeIfAbsent(named.id(), first -> new SessionShards())).orElse(null); FetchCall call = new FetchCall(loop, ports, request, session, whenDone);
+    SessionShards session =
+        request
+            .session()
+            .map(named -> sessions.computeIfAbsent(named.id(), first -> new SessionShards()))
+            .orElse(null);
+    FetchCall call = new FetchCall(loop, ports, request, session, whenDone);
     call.start(fetches);
     return call;
   }
 
   /** The image version keeps it behind the session's reads that wait for an image. */
   @Override
-  public void endSession(int id) { SessionShards session = sessions.remove(id); if (session != null) { session.take().forEach(FetchPart::drop); }
+  public void endSession(int id) {
+    SessionShards session = sessions.remove(id);
+    if (session != null) {
+      session.take().forEach(FetchPart::drop);
+    }
     ShardRequest end =
         new ShardRequest.EndSession(
             id, loop.address(), imageVersion.getAsLong(), loop.nowNanos() + Long.MAX_VALUE / 2);

@@ -1,18 +1,18 @@
 package io.millrace.bus.client;
 
-import java.util.Map;
-import java.util.HashMap;
-import io.millrace.model.PartitionId;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pending fetch. It runs in rounds, each with one read per shard. If a round finds too few
  * records, each shard keeps watching its partitions; new records in any of them, or the deadline,
- * start the next round. That round asks only the shards with news, where any record would have woken the others. The round after the deadline answers with the available records.
+ * start the next round. That round asks only the shards with news, where any record would have
+ * woken the others. The round after the deadline answers with the available records.
  *
  * <p>A fetch without a minimum waits too if all its records are still in the object store, and gets
  * a retriable error if they do not arrive: its sender might take nothing for an empty range.
@@ -34,7 +35,8 @@ final class FetchCall implements PartitionClient.Waiting {
   private final LoopBus loop;
   private final ShardPorts ports;
   private final FetchRequest request;
-  private final @Nullable SessionShards session; private int minBytes;
+  private final @Nullable SessionShards session;
+  private int minBytes;
   private long deadlineNanos;
   private List<ShardSplit<FetchRequest.Entry>> splits;
   private long splitVersion;
@@ -44,10 +46,16 @@ final class FetchCall implements PartitionClient.Waiting {
   private boolean lastRound;
   private @Nullable Set<FetchCall> waitingFetches;
 
-  FetchCall(LoopBus loop, ShardPorts ports, FetchRequest request, @Nullable SessionShards session, Consumer<FetchReply> whenDone) {
+  FetchCall(
+      LoopBus loop,
+      ShardPorts ports,
+      FetchRequest request,
+      @Nullable SessionShards session,
+      Consumer<FetchReply> whenDone) {
     this.loop = loop;
     this.ports = ports;
-    this.request = request; this.session = session;
+    this.request = request;
+    this.session = session;
     this.minBytes = request.minBytes();
     this.deadlineNanos = request.deadlineNanos();
     this.whenDone = whenDone;
@@ -60,7 +68,10 @@ final class FetchCall implements PartitionClient.Waiting {
    * @param waiting the set that holds this fetch until it is answered or cancelled, if partitions
    *     can move
    */
-  void start(Set<FetchCall> waiting) { if (session != null) { parts = session.take(); }
+  void start(Set<FetchCall> waiting) {
+    if (session != null) {
+      parts = session.take();
+    }
     nextRound();
     if (whenDone != null && splitVersion > 0) {
       waiting.add(this);
@@ -68,9 +79,11 @@ final class FetchCall implements PartitionClient.Waiting {
     }
   }
 
-  boolean isDone() { return whenDone == null; }
+  boolean isDone() {
+    return whenDone == null;
+  }
 
-private void toDone() {
+  private void toDone() {
     whenDone = null;
     if (waitingFetches != null) {
       waitingFetches.remove(this);
@@ -90,49 +103,68 @@ private void toDone() {
   }
 
   /** Starts a round, which keeps the quiet parts of the round before and drops the others. */
-void nextRound() {
+  void nextRound() {
     if (splitVersion != ports.version()) {
       splits = split();
     }
     lastRound = minBytes <= 0 || deadlineNanos - loop.nowNanos() <= 0;
     Map<Integer, FetchPart> quiet = takeQuietParts();
-List<FetchPart> round = new ArrayList<>(splits.size());
-List<FetchPart> unsent = new ArrayList<>(splits.size());
-for (ShardSplit<FetchRequest.Entry> split : splits) {
- FetchPart part = quiet.get(split.port());
- if (part != null && part.continueFor(this, split)) { quiet.remove(split.port()); }
- else { part = new FetchPart(loop, ports.port(split.port()), this, split, hardDeadlineNanos()); unsent.add(part); }
- round.add(part);
-}
-quiet.values().forEach(FetchPart::drop);
-parts = round;
-if (round.isEmpty()) { answer(); return; }
-ShardRequest.WaitFor waitFor = waitFor();
-// One more, so that the round ends only after all is sent, and also if there is nothing to send.
-missing = unsent.size() + 1;
-for (FetchPart part : unsent) { part.read(request, waitFor); }
-onPart();
-}
+    List<FetchPart> round = new ArrayList<>(splits.size());
+    List<FetchPart> unsent = new ArrayList<>(splits.size());
+    for (ShardSplit<FetchRequest.Entry> split : splits) {
+      FetchPart part = quiet.get(split.port());
+      if (part != null && part.continueFor(this, split)) {
+        quiet.remove(split.port());
+      } else {
+        part = new FetchPart(loop, ports.port(split.port()), this, split, hardDeadlineNanos());
+        unsent.add(part);
+      }
+      round.add(part);
+    }
+    quiet.values().forEach(FetchPart::drop);
+    parts = round;
+    if (round.isEmpty()) {
+      answer();
+      return;
+    }
+    ShardRequest.WaitFor waitFor = waitFor();
+    // One more, so that the round ends only after all is sent, and also if there is nothing to
+    // send.
+    missing = unsent.size() + 1;
+    for (FetchPart part : unsent) {
+      part.read(request, waitFor);
+    }
+    onPart();
+  }
 
-/** The parts whose watches can serve the next round, by port; the others are dropped. */
-private Map<Integer, FetchPart> takeQuietParts() {
- Map<Integer, FetchPart> quiet = new HashMap<>();
- for (FetchPart part : parts) {
-  if (!lastRound && !loop.isClosed() && part.isQuietUntil(deadlineNanos) && !forgetsAt(part.portNumber())) { quiet.put(part.portNumber(), part); }
-  else { part.drop(); }
- }
- return quiet;
-}
+  /** The parts whose watches can serve the next round, by port; the others are dropped. */
+  private Map<Integer, FetchPart> takeQuietParts() {
+    Map<Integer, FetchPart> quiet = new HashMap<>();
+    for (FetchPart part : parts) {
+      if (!lastRound
+          && !loop.isClosed()
+          && part.isQuietUntil(deadlineNanos)
+          && !forgetsAt(part.portNumber())) {
+        quiet.put(part.portNumber(), part);
+      } else {
+        part.drop();
+      }
+    }
+    return quiet;
+  }
 
-/** Whether this shard has to hear of partitions that the session no longer wants. */
-private boolean forgetsAt(int shard) {
- for (PartitionId partition : request.session().map(FetchRequest.Session::forgotten).orElse(List.of())) {
-  if (partition.shard(ports.localCount()) == shard) { return true; }
- }
- return false;
-}
+  /** Whether this shard has to hear of partitions that the session no longer wants. */
+  private boolean forgetsAt(int shard) {
+    for (PartitionId partition :
+        request.session().map(FetchRequest.Session::forgotten).orElse(List.of())) {
+      if (partition.shard(ports.localCount()) == shard) {
+        return true;
+      }
+    }
+    return false;
+  }
 
-private ShardRequest.WaitFor waitFor() {
+  private ShardRequest.WaitFor waitFor() {
     if (lastRound) {
       return ShardRequest.WaitFor.NOTHING;
     }
@@ -239,7 +271,13 @@ private ShardRequest.WaitFor waitFor() {
       part.handOver(results, news);
       isWatched &= part.isSessionWatched();
     }
-    if (session == null) { parts.forEach(FetchPart::drop); } else { session.keep(List.copyOf(takeQuietParts().values())); } parts = List.of(); if (callback != null) {
+    if (session == null) {
+      parts.forEach(FetchPart::drop);
+    } else {
+      session.keep(List.copyOf(takeQuietParts().values()));
+    }
+    parts = List.of();
+    if (callback != null) {
       callback.accept(new FetchReply(bounded(results, isInVain), news, isWatched));
     }
   }

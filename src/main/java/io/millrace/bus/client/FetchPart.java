@@ -11,13 +11,19 @@ import io.millrace.record.RecordSlice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The read from one shard in one round of a fetch, and in later rounds for as long as the shard is quiet. */
+/**
+ * The read from one shard in one round of a fetch, and in later rounds for as long as the shard is
+ * quiet.
+ */
 final class FetchPart extends ShardCall {
   private FetchCall fetch;
   private ShardSplit<FetchRequest.Entry> split;
   private List<ReadResult> results = List.of();
   private List<FetchRequest.Entry> sessionNews = List.of();
-  private final long watchEndNanos; private boolean wakesOnAnyRecord; private boolean foundNothing; private boolean isSessionWatched;
+  private final long watchEndNanos;
+  private boolean wakesOnAnyRecord;
+  private boolean foundNothing;
+  private boolean isSessionWatched;
   private boolean gathered;
   private boolean watching;
   private boolean news;
@@ -31,10 +37,12 @@ final class FetchPart extends ShardCall {
       long deadlineNanos) {
     super(loop, port, 0, deadlineNanos);
     this.fetch = fetch;
-    this.split = split; this.watchEndNanos = deadlineNanos;
+    this.split = split;
+    this.watchEndNanos = deadlineNanos;
   }
 
-  void read(FetchRequest request, ShardRequest.WaitFor waitFor) { wakesOnAnyRecord = !port.remote() && !waitFor.sole() && waitFor.wakeBytes() == 1;
+  void read(FetchRequest request, ShardRequest.WaitFor waitFor) {
+    wakesOnAnyRecord = !port.remote() && !waitFor.sole() && waitFor.wakeBytes() == 1;
     FetchRequest.Session session = port.remote() ? null : request.session().orElse(null);
     send(
         id -> {
@@ -51,23 +59,31 @@ final class FetchPart extends ShardCall {
         });
   }
 
-  int portNumber() { return split.port(); }
+  int portNumber() {
+    return split.port();
+  }
 
-/** Whether the shard had no records, and reports the first one that comes before this time. */
-boolean isQuietUntil(long nanos) { return watching && wakesOnAnyRecord && foundNothing && watchEndNanos - nanos > 0; }
+  /** Whether the shard had no records, and reports the first one that comes before this time. */
+  boolean isQuietUntil(long nanos) {
+    return watching && wakesOnAnyRecord && foundNothing && watchEndNanos - nanos > 0;
+  }
 
-/**
- * Makes a quiet part one of a new round: of its own fetch, or of a later one of its session.
- *
- * @return false if that round has something else to ask of the shard
- */
-boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
- if (next == fetch ? asked != split : !asked.entries().isEmpty()) { return false; }
- fetch = next; split = asked; moveDeadline(watchEndNanos);
- return true;
-}
+  /**
+   * Makes a quiet part one of a new round: of its own fetch, or of a later one of its session.
+   *
+   * @return false if that round has something else to ask of the shard
+   */
+  boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
+    if (next == fetch ? asked != split : !asked.entries().isEmpty()) {
+      return false;
+    }
+    fetch = next;
+    split = asked;
+    moveDeadline(watchEndNanos);
+    return true;
+  }
 
-/** Whether the shard has answered for the session, and so keeps watching it. */
+  /** Whether the shard has answered for the session, and so keeps watching it. */
   boolean isSessionWatched() {
     return isSessionWatched;
   }
@@ -109,7 +125,10 @@ boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
 
   /** Waits for new records or this deadline. Releases the slices, since the wait may be long. */
   void waitUntil(long deadlineNanos) {
-    if (!foundNothing) { releaseSlices(); } moveDeadline(deadlineNanos);
+    if (!foundNothing) {
+      releaseSlices();
+    }
+    moveDeadline(deadlineNanos);
   }
 
   /** Moves the results into the fetch's reply: to their entry's position, or news to the end. */
@@ -166,7 +185,8 @@ boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
     } else if (reply instanceof ShardReply.ReadDone done) {
       releaseSlices();
       results = done.results();
-      watching = done.watching(); foundNothing = watching && sizeBytes() == 0 && !isPending() && !isFailed();
+      watching = done.watching();
+      foundNothing = watching && sizeBytes() == 0 && !isPending() && !isFailed();
       if (!watching) {
         end();
       }
@@ -196,8 +216,10 @@ boolean continueFor(FetchCall next, ShardSplit<FetchRequest.Entry> asked) {
   }
 
   @Override
-  void timedOut() { if (fetch.isDone()) { drop(); // Its session has not fetched again.
-} else if (gathered) {
+  void timedOut() {
+    if (fetch.isDone()) {
+      drop(); // Its session has not fetched again.
+    } else if (gathered) {
       fetch.onNews();
     } else {
       gathered = true;

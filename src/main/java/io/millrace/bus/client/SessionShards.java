@@ -1,12 +1,13 @@
 package io.millrace.bus.client;
 
-import java.util.List;
-import java.util.BitSet;
 import io.millrace.bus.request.FetchRequest;
+import java.util.BitSet;
+import java.util.List;
 
 /**
- * The shards that a fetch session reads from, and the watches that its last fetch left at those without
- * news. The next fetch takes these over, so a quiet shard gets no message until its watch expires.
+ * The shards that a fetch session reads from, and the watches that its last fetch left at those
+ * without news. The next fetch takes these over, so a quiet shard gets no message until its watch
+ * expires.
  *
  * <p>Threading: the session's loop.
  */
@@ -15,10 +16,14 @@ final class SessionShards {
   private List<FetchPart> quiet = List.of();
 
   /** These splits, and an empty one for each other shard that may have news for the session. */
-  List<ShardSplit<FetchRequest.Entry>> complete(List<ShardSplit<FetchRequest.Entry>> listed, int shards) {
+  List<ShardSplit<FetchRequest.Entry>> complete(
+      List<ShardSplit<FetchRequest.Entry>> listed, int shards) {
     BitSet others = (BitSet) ports.clone();
     for (ShardSplit<FetchRequest.Entry> split : listed) {
-      if (split.port() >= 0 && split.port() < shards) { ports.set(split.port()); others.clear(split.port()); }
+      if (split.port() >= 0 && split.port() < shards) {
+        ports.set(split.port());
+        others.clear(split.port());
+      }
     }
     if (listed.isEmpty() && others.isEmpty()) {
       others.set(0, shards); // A fetch that asks no shard would not wait.
@@ -27,8 +32,15 @@ final class SessionShards {
   }
 
   /** Keeps these watches in place of the former ones. */
-  void keep(List<FetchPart> parts) { take().forEach(FetchPart::drop); quiet = parts; }
+  void keep(List<FetchPart> parts) {
+    take().forEach(FetchPart::drop);
+    quiet = parts;
+  }
 
   /** The watches, which the caller must use or drop. */
-  List<FetchPart> take() { List<FetchPart> taken = quiet; quiet = List.of(); return taken; }
+  List<FetchPart> take() {
+    List<FetchPart> taken = quiet;
+    quiet = List.of();
+    return taken;
+  }
 }

@@ -1,9 +1,9 @@
 package io.millrace.bus.client;
 
-import java.util.BitSet;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -80,10 +80,12 @@ final class ShardSplit<E> {
   }
 
   /** These splits, and an empty one for each of these other ports. */
-static <E> List<ShardSplit<E>> withPorts(List<ShardSplit<E>> splits, BitSet others) {
-List<ShardSplit<E>> all = new ArrayList<>(splits);
-for (int port = others.nextSetBit(0); port >= 0; port = others.nextSetBit(port + 1)) { all.add(new ShardSplit<>(port, List.of(), new int[0])); }
-return all;
+  static <E> List<ShardSplit<E>> withPorts(List<ShardSplit<E>> splits, BitSet others) {
+    List<ShardSplit<E>> all = new ArrayList<>(splits);
+    for (int port = others.nextSetBit(0); port >= 0; port = others.nextSetBit(port + 1)) {
+      all.add(new ShardSplit<>(port, List.of(), new int[0]));
+    }
+    return all;
   }
 
   private static <E> ShardSplit<E> splitOf(int port, List<E> all, int[] owner) {

@@ -37,11 +37,12 @@ public final class FetchActivity {
   }
 
   /** The same for a request of a session, whose quiet partitions count as fetched. */
-public void onFetch(@Nullable String client, FetchSession session, long deadlineNanos) {
- onFetch(client, session.size() <= MAX_PARTITIONS ? session.partitions() : List.of(), deadlineNanos);
-}
+  public void onFetch(@Nullable String client, FetchSession session, long deadlineNanos) {
+    onFetch(
+        client, session.size() <= MAX_PARTITIONS ? session.partitions() : List.of(), deadlineNanos);
+  }
 
-/** The client as the reader of those of these partitions that it has asked for. */
+  /** The client as the reader of those of these partitions that it has asked for. */
   List<Reading> readers(Set<PartitionId> wanted, String host, ClientQuotas quotas, long nowNanos) {
     List<Reading> readers = new ArrayList<>();
     for (FetchedPartition each : partitions) {

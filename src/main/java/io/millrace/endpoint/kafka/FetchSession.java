@@ -22,8 +22,8 @@ import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
  * client need not repeat them. Each request has the next epoch. A partition that returned records
  * moves to the end of the reading order, so that one with many records does not starve the others.
  *
- * <p>A session of more than a few partitions is {@link FetchRequest.Session watched} by the shards. A
- * partition whose reader is at its end then becomes quiet: fetches leave it out until the client
+ * <p>A session of more than a few partitions is {@link FetchRequest.Session watched} by the shards.
+ * A partition whose reader is at its end then becomes quiet: fetches leave it out until the client
  * asks for something else or a shard reports a change, so that they cost as much as there is news.
  *
  * <p>Threading: its connection's event loop.

@@ -259,9 +259,11 @@ public final class Compactor {
     Running ended = completed;
     completed = null;
     if (ended != null) {
-      report(ended, nowNanos); if (node.takeRefusal()) {
-// Other shards ask again meanwhile. A shard that always has work would shut them out.
-notBeforeNanos += BUSY_NANOS * 5 / 4; }
+      report(ended, nowNanos);
+      if (node.takeRefusal()) {
+        // Other shards ask again meanwhile. A shard that always has work would shut them out.
+        notBeforeNanos += BUSY_NANOS * 5 / 4;
+      }
       return Optional.empty();
     }
     return running != null && !logs.containsKey(current.id)

@@ -23,7 +23,8 @@ public final class NodeCompaction {
   private final Metrics.Counter bytes;
   private final Metrics.Counter removedRecords;
   private final Metrics.Timer runs;
-  private int running; private boolean hasRefused;
+  private int running;
+  private boolean hasRefused;
   private int uncompactable;
   private double lastSeconds;
   private double longestSeconds;
@@ -62,7 +63,8 @@ public final class NodeCompaction {
   }
 
   synchronized boolean tryBegin() {
-    if (running >= threads) { hasRefused = true;
+    if (running >= threads) {
+      hasRefused = true;
       return false;
     }
     running++;
@@ -70,9 +72,13 @@ public final class NodeCompaction {
   }
 
   /** Whether a shard has asked in vain since the last call. */
-synchronized boolean takeRefusal() { boolean refused = hasRefused; hasRefused = false; return refused; }
+  synchronized boolean takeRefusal() {
+    boolean refused = hasRefused;
+    hasRefused = false;
+    return refused;
+  }
 
-synchronized void end() {
+  synchronized void end() {
     running--;
   }
 

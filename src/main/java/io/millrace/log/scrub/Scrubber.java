@@ -31,10 +31,10 @@ public final class Scrubber {
   private final ArrayDeque<PartitionId> turns = new ArrayDeque<>();
   private long nextOffset;
 
-/** The end of the present log when its turn began, so that a growing log does not keep it. */
-private long turnEndOffset;
+  /** The end of the present log when its turn began, so that a growing log does not keep it. */
+  private long turnEndOffset;
 
-private int passedLogs;
+  private int passedLogs;
   private long notBeforeNanos;
   private @Nullable Piece out;
 
@@ -89,8 +89,10 @@ private int passedLogs;
     for (int looked = 0; looked <= logs.size(); looked++) {
       PartitionId partition = turns.getFirst();
       PartitionLog log = logs.get(partition);
-      if (log != null && nextOffset == 0) { turnEndOffset = log.durableEndOffset(); }
-Optional<LogTask<ReadOutcome>> cold =
+      if (log != null && nextOffset == 0) {
+        turnEndOffset = log.durableEndOffset();
+      }
+      Optional<LogTask<ReadOutcome>> cold =
           log == null ? Optional.empty() : coldAt(log, Math.max(nextOffset, log.startOffset()));
       if (cold.isPresent()) {
         out = new Piece(partition, cold.get());
@@ -170,16 +172,21 @@ Optional<LogTask<ReadOutcome>> cold =
   }
 
   /** The monotonic time until which the last piece has used up the rate. */
-public long notBeforeNanos() { return notBeforeNanos; }
+  public long notBeforeNanos() {
+    return notBeforeNanos;
+  }
 
-/** Whether it has gone through all its logs since this last returned true. */
-public boolean endsCycle() {
- boolean isOver = passedLogs >= logs.size();
- if (isOver) { passedLogs = 0; }
- return isOver;
-}
+  /** Whether it has gone through all its logs since this last returned true. */
+  public boolean endsCycle() {
+    boolean isOver = passedLogs >= logs.size();
+    if (isOver) {
+      passedLogs = 0;
+    }
+    return isOver;
+  }
 
-private void moveOn() { passedLogs++;
+  private void moveOn() {
+    passedLogs++;
     nextOffset = 0;
     turns.addLast(turns.removeFirst());
   }

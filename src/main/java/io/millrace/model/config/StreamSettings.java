@@ -55,10 +55,9 @@ public final class StreamSettings {
       Setting.integer("stream.batch.bytes", 16_384, 0, 16_777_216)
           .doc("Size at which a batch of single records is written without waiting longer.");
   public static final Setting<Integer> STREAM_BATCH_BUFFER_BYTES =
-      Setting.integer("stream.batch.buffer.bytes", 33_554_432, 1_024, Integer.MAX_VALUE)
+      Setting.integer("stream.batch.buffer.bytes", 0, 0, Integer.MAX_VALUE)
           .doc(
-              "Maximum size of single records waiting to be written at one event loop; more are"
-                  + " answered THROTTLED.");
+              "Memory for single records waiting to be written on this node; more are answered THROTTLED. 0 for 1/8 of the heap, at least 32 MiB.");
   public static final Setting<Integer> STREAM_TAIL_BUFFER_BYTES =
       Setting.integer("stream.tail.buffer.bytes", 4_194_304, 65_536, Integer.MAX_VALUE)
           .doc(

@@ -42,7 +42,8 @@ final class FlushScheduler {
   /** Partitions that are flushed and still have an open file, longest clean first. */
   private final Set<HostedPartition> clean = new LinkedHashSet<>();
 
-  private int inFlight; private int countedFiles;
+  private int inFlight;
+  private int countedFiles;
   private long lastNumber;
 
   /** The time of a partition's next fsync; the number keeps equal times in order. */
@@ -120,7 +121,9 @@ final class FlushScheduler {
   }
 
   private int tooManyOpen() {
-    int before = countedFiles; countedFiles = dirty.size() + inFlight + clean.size(); return files.update(before, countedFiles);
+    int before = countedFiles;
+    countedFiles = dirty.size() + inFlight + clean.size();
+    return files.update(before, countedFiles);
   }
 
   private void closeLongestClean() {

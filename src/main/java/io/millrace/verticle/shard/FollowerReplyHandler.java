@@ -29,9 +29,9 @@ final class FollowerReplyHandler {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
   /** A reply from this size on goes through the heap, since each shard keeps its direct buffer. */
-private static final int MAX_SCRATCH_BYTES = 2 << 20;
+  private static final int MAX_SCRATCH_BYTES = 2 << 20;
 
-private final PartitionLogs logs;
+  private final PartitionLogs logs;
   private final FlushScheduler flushes;
   private final ShardMaintenance upkeep;
   private ByteBuffer scratch = ByteBuffer.allocateDirect(AdaptiveFetchSize.LEAST_BYTES);
@@ -135,8 +135,10 @@ private final PartitionLogs logs;
     if (slice == null) {
       return NOTHING;
     }
-    if (slice.sizeBytes() >= MAX_SCRATCH_BYTES) { return slice.readAll(); }
-if (scratch.capacity() < slice.sizeBytes()) {
+    if (slice.sizeBytes() >= MAX_SCRATCH_BYTES) {
+      return slice.readAll();
+    }
+    if (scratch.capacity() < slice.sizeBytes()) {
       scratch = ByteBuffer.allocateDirect(Integer.highestOneBit(slice.sizeBytes()) * 2);
     }
     scratch.clear().limit(slice.sizeBytes());

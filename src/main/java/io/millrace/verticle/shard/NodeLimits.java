@@ -1,13 +1,14 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.log.scrub.ScrubTurns;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.model.ByteRateLimit;
 import io.millrace.model.OpenFiles;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.SettingValues;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * The limits and rates that hold for all shards of a node together. One shard may use all of each.
  *
@@ -17,22 +18,33 @@ public final class NodeLimits {
   private final ByteRateLimit moveThrottle;
   private final AppendFiles appendFiles;
   private final ScrubTurns scrubTurns;
-  private final Map<Tasks.Pool, AtomicInteger> waitingReads = Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
+  private final Map<Tasks.Pool, AtomicInteger> waitingReads =
+      Map.of(Tasks.Pool.READ, new AtomicInteger(), Tasks.Pool.DOWNLOAD, new AtomicInteger());
 
   public NodeLimits(SettingValues broker, int shards, TimeSource time) {
     long nowNanos = time.monotonicNanos();
-    this.moveThrottle = new ByteRateLimit(broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), nowNanos);
+    this.moveThrottle =
+        new ByteRateLimit(
+            broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), nowNanos);
     this.appendFiles = new AppendFiles(OpenFiles.ofProcess().forAppending(), shards);
     this.scrubTurns = new ScrubTurns(nowNanos);
   }
 
   /** The rate at which partitions are copied that are being added to the node. */
-  ByteRateLimit moveThrottle() { return moveThrottle; }
+  ByteRateLimit moveThrottle() {
+    return moveThrottle;
+  }
 
-  AppendFiles appendFiles() { return appendFiles; }
+  AppendFiles appendFiles() {
+    return appendFiles;
+  }
 
-  ScrubTurns scrubTurns() { return scrubTurns; }
+  ScrubTurns scrubTurns() {
+    return scrubTurns;
+  }
 
   /** The number of unfinished tasks in each pool to which {@code log.read.queue.max} applies. */
-  Map<Tasks.Pool, AtomicInteger> waitingReads() { return waitingReads; }
+  Map<Tasks.Pool, AtomicInteger> waitingReads() {
+    return waitingReads;
+  }
 }

@@ -78,7 +78,8 @@ final class ReplicaFetcher {
   }
 
   void onSettings(SettingValues broker) {
-    addingBudget.setRate(broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), time.monotonicNanos());
+    addingBudget.setRate(
+        broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), time.monotonicNanos());
   }
 
   /** Called when a partition has applied an image: it may have another leader now, or none. */

@@ -4,7 +4,6 @@ import io.millrace.bus.request.ImageUpdate;
 import io.millrace.bus.request.MetadataReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
-import io.millrace.model.OpenFiles;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaSettings;

@@ -47,7 +47,8 @@ public record ShardEnvironment(
     UnservedPartitions unserved,
     Mirrors mirrors,
     ShareEnvironment shares,
-    TierEnvironment tiers, NodeLimits limits) {
+    TierEnvironment tiers,
+    NodeLimits limits) {
   boolean isAlone() {
     return replication.equals(ReplicationEnvironment.ALONE);
   }

@@ -1,10 +1,10 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.log.scrub.ScrubTurns;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.TransientDiskException;
+import io.millrace.log.scrub.ScrubTurns;
 import io.millrace.log.scrub.Scrubber;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
@@ -41,7 +41,8 @@ final class ShardMaintenance implements ShardListener {
   private final PartitionLogs logs;
   private final TimeSource time;
   private final FlushScheduler flushes;
-  private final Scrubber scrubber; private final ScrubTurns scrubTurns;
+  private final Scrubber scrubber;
+  private final ScrubTurns scrubTurns;
   private final CompactionScheduler compaction;
   private final KeyIndexScheduler keyIndexes;
   private final RepairEnds repairs;
@@ -80,7 +81,8 @@ final class ShardMaintenance implements ShardListener {
     long bytesPerSecond = settings.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     int stepBytes = settings.get(LogSettings.LOG_READ_STEP_BYTES);
     this.scrubber = new Scrubber(bytesPerSecond, stepBytes, lastCheckpointNanos);
-    this.scrubTurns = environment.limits().scrubTurns(); this.compaction =
+    this.scrubTurns = environment.limits().scrubTurns();
+    this.compaction =
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
     this.keyIndexes =
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, compaction::isCompacting);
@@ -99,7 +101,8 @@ final class ShardMaintenance implements ShardListener {
     long scrubRate = next.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND);
     if (scrubRate != broker.get(LogSettings.LOG_SCRUB_BYTES_PER_SECOND)) {
       nextScrubNanos = time.monotonicNanos();
-      scrubber.setRate(scrubRate, nextScrubNanos); scrubTurns.pauseUntil(nextScrubNanos);
+      scrubber.setRate(scrubRate, nextScrubNanos);
+      scrubTurns.pauseUntil(nextScrubNanos);
     }
     long cleanerRate = next.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND);
     if (cleanerRate != broker.get(LogSettings.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND)) {
@@ -350,7 +353,8 @@ final class ShardMaintenance implements ShardListener {
       return;
     }
     Scrubber.Piece piece = scrubber.next(now).orElse(null);
-    if (piece == null) { scrubTurns.leave(scrubber);
+    if (piece == null) {
+      scrubTurns.leave(scrubber);
       nextScrubNanos = now + SCRUB_IDLE_NANOS;
       return;
     }
@@ -371,8 +375,10 @@ final class ShardMaintenance implements ShardListener {
   private void scrubbed(Scrubber.Piece piece) {
     scrubbing = false;
     long now = time.monotonicNanos();
-scrubTurns.pauseUntil(now + Math.max(scrubStepNanos(), scrubber.notBeforeNanos() - now));
-if (scrubber.endsCycle()) { scrubTurns.leave(scrubber); }
+    scrubTurns.pauseUntil(now + Math.max(scrubStepNanos(), scrubber.notBeforeNanos() - now));
+    if (scrubber.endsCycle()) {
+      scrubTurns.leave(scrubber);
+    }
     checkHealth(piece.partition());
   }
 

@@ -58,7 +58,8 @@ final class TierScheduler {
             environment.settings(),
             tasks.on(Tasks.Pool.UPLOAD),
             tasks.on(Tasks.Pool.DOWNLOAD),
-            tasks.on(Tasks.Pool.MAINTENANCE), handBack::accept);
+            tasks.on(Tasks.Pool.MAINTENANCE),
+            handBack::accept);
   }
 
   /** Called when the partition has taken an image or a pointer. */

@@ -33,7 +33,13 @@ final class WorkerTasks implements Tasks, AutoCloseable {
   /**
    * @param handBack runs callbacks on the shard's thread; called on {@code home}
    */
-  WorkerTasks(Vertx vertx, Context home, Consumer<Runnable> handBack, SettingValues settings, NodeLimits limits) { this.waiting = limits.waitingReads();
+  WorkerTasks(
+      Vertx vertx,
+      Context home,
+      Consumer<Runnable> handBack,
+      SettingValues settings,
+      NodeLimits limits) {
+    this.waiting = limits.waitingReads();
     this.home = home;
     this.handBack = handBack;
     this.maxWaitingReads = settings.get(LogSettings.LOG_READ_QUEUE_MAX);

@@ -1,6 +1,5 @@
 package io.millrace.bus.client;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.Admission;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,7 +46,8 @@ class BusPartitionClientIT {
   private final List<Admission> admissions =
       List.of(new Admission(4, 1_000), new Admission(4, 1_000));
   private final List<ScriptedShard> shards = new ArrayList<>();
-  private final long sessionDeadlineNanos = inMs(FAR_MS); private Vertx vertx;
+  private final long sessionDeadlineNanos = inMs(FAR_MS);
+  private Vertx vertx;
   private TestLoop loop;
   private LoopBus loopBus;
   private PartitionClient client;
@@ -399,83 +400,114 @@ class BusPartitionClientIT {
     return admissions.stream().map(Admission::messages).toList();
   }
 
-  @Test void shouldAskAQuietShardOnceForSeveralFetchesOfASession() {
-// given
-start(2);
-ShardRequest.SessionRead quiet = leaveWatchAtSecondShard();
+  @Test
+  void shouldAskAQuietShardOnceForSeveralFetchesOfASession() {
+    // given
+    start(2);
+    ShardRequest.SessionRead quiet = leaveWatchAtSecondShard();
 
-// when
-CompletableFuture<FetchReply> second = fetchInSession(List.of(on(0)), List.of());
-answerInSession(0, new HeldSlice(5));
+    // when
+    CompletableFuture<FetchReply> second = fetchInSession(List.of(on(0)), List.of());
+    answerInSession(0, new HeldSlice(5));
 
-// then
-assertThat(TestLoop.get(second).isWatched()).isTrue();
-loop.run(() -> client.endSession(1));
-assertThat(shards.get(1).next(ShardRequest.Forget.class).correlationId()).isEqualTo(quiet.correlationId());
-shards.forEach(shard -> shard.next(ShardRequest.EndSession.class));
-assertNothingPending();
-}
+    // then
+    assertThat(TestLoop.get(second).isWatched()).isTrue();
+    loop.run(() -> client.endSession(1));
+    assertThat(shards.get(1).next(ShardRequest.Forget.class).correlationId())
+        .isEqualTo(quiet.correlationId());
+    shards.forEach(shard -> shard.next(ShardRequest.EndSession.class));
+    assertNothingPending();
+  }
 
-@ParameterizedTest @ValueSource(booleans = {false, true})
-void shouldAskAQuietShardAgainOnceItHasNews(boolean isBetweenFetches) {
-// given
-start(1);
-ShardRequest.SessionRead quiet = leaveWatchAtSecondShard();
-ShardReply news = new ShardReply.Woken(quiet.correlationId());
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldAskAQuietShardAgainOnceItHasNews(boolean isBetweenFetches) {
+    // given
+    start(1);
+    ShardRequest.SessionRead quiet = leaveWatchAtSecondShard();
+    ShardReply news = new ShardReply.Woken(quiet.correlationId());
 
-// when
-if (isBetweenFetches) { shards.get(1).reply(quiet, news); }
-CompletableFuture<FetchReply> second = fetchInSession(List.of(on(0)), List.of());
-answerInSession(0, null);
-if (!isBetweenFetches) { shards.get(1).reply(quiet, news); }
-answerInSession(1, new HeldSlice(5));
+    // when
+    if (isBetweenFetches) {
+      shards.get(1).reply(quiet, news);
+    }
+    CompletableFuture<FetchReply> second = fetchInSession(List.of(on(0)), List.of());
+    answerInSession(0, null);
+    if (!isBetweenFetches) {
+      shards.get(1).reply(quiet, news);
+    }
+    answerInSession(1, new HeldSlice(5));
 
-// then
-assertThat(TestLoop.get(second).news()).extracting(FetchRequest.Entry::partition).containsExactly(on(1));
-assertThat(shards.get(0).isIdle()).isTrue();
-}
+    // then
+    assertThat(TestLoop.get(second).news())
+        .extracting(FetchRequest.Entry::partition)
+        .containsExactly(on(1));
+    assertThat(shards.get(0).isIdle()).isTrue();
+  }
 
-@ParameterizedTest @ValueSource(booleans = {false, true})
-void shouldTellAQuietShardOfAPartitionThatIsListedOrForgotten(boolean isListed) {
-// given
-start(1);
-leaveWatchAtSecondShard();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldTellAQuietShardOfAPartitionThatIsListedOrForgotten(boolean isListed) {
+    // given
+    start(1);
+    leaveWatchAtSecondShard();
 
-// when
-var unused = isListed ? fetchInSession(List.of(on(1)), List.of()) : fetchInSession(List.of(), List.of(on(1)));
+    // when
+    var unused =
+        isListed
+            ? fetchInSession(List.of(on(1)), List.of())
+            : fetchInSession(List.of(), List.of(on(1)));
 
-// then
-shards.get(1).next(ShardRequest.Forget.class);
-assertThat(shards.get(1).next(ShardRequest.SessionRead.class).read().entries()).hasSize(isListed ? 1 : 0);
-}
+    // then
+    shards.get(1).next(ShardRequest.Forget.class);
+    assertThat(shards.get(1).next(ShardRequest.SessionRead.class).read().entries())
+        .hasSize(isListed ? 1 : 0);
+  }
 
-/** Runs a fetch of both shards that the first one wakes; returns the read at the second. */
-private ShardRequest.SessionRead leaveWatchAtSecondShard() {
-CompletableFuture<FetchReply> reply = fetchInSession(List.of(on(0), on(1)), List.of());
-ShardRequest.SessionRead busy = answerInSession(0, null);
-ShardRequest.SessionRead quiet = answerInSession(1, null);
-shards.get(0).reply(busy, new ShardReply.Woken(busy.correlationId()));
-answerInSession(0, new HeldSlice(5));
-assertThat(TestLoop.get(reply).results()).extracting(ReadResult::error).containsExactly(ErrorCode.NONE, ErrorCode.NONE);
-return quiet;
-}
+  /** Runs a fetch of both shards that the first one wakes; returns the read at the second. */
+  private ShardRequest.SessionRead leaveWatchAtSecondShard() {
+    CompletableFuture<FetchReply> reply = fetchInSession(List.of(on(0), on(1)), List.of());
+    ShardRequest.SessionRead busy = answerInSession(0, null);
+    ShardRequest.SessionRead quiet = answerInSession(1, null);
+    shards.get(0).reply(busy, new ShardReply.Woken(busy.correlationId()));
+    answerInSession(0, new HeldSlice(5));
+    assertThat(TestLoop.get(reply).results())
+        .extracting(ReadResult::error)
+        .containsExactly(ErrorCode.NONE, ErrorCode.NONE);
+    return quiet;
+  }
 
-private CompletableFuture<FetchReply> fetchInSession(List<PartitionId> listed, List<PartitionId> forgotten) {
-FetchRequest request = new FetchRequest(request(1, FAR_MS, listed).entries(), 1, 1_000, 1, sessionDeadlineNanos, Optional.of(new FetchRequest.Session(1, forgotten)));
-CompletableFuture<FetchReply> reply = new CompletableFuture<>();
-loop.run(() -> client.fetch(request, reply::complete));
-return reply;
-}
+  private CompletableFuture<FetchReply> fetchInSession(
+      List<PartitionId> listed, List<PartitionId> forgotten) {
+    FetchRequest request =
+        new FetchRequest(
+            request(1, FAR_MS, listed).entries(),
+            1,
+            1_000,
+            1,
+            sessionDeadlineNanos,
+            Optional.of(new FetchRequest.Session(1, forgotten)));
+    CompletableFuture<FetchReply> reply = new CompletableFuture<>();
+    loop.run(() -> client.fetch(request, reply::complete));
+    return reply;
+  }
 
-/** Answers a shard's next read with these records, or with a watch for null. */
-private ShardRequest.SessionRead answerInSession(int shard, HeldSlice slice) {
-ShardRequest.SessionRead read = shards.get(shard).next(ShardRequest.SessionRead.class);
-List<FetchRequest.Entry> news = read.read().entries().isEmpty() ? List.of(new FetchRequest.Entry(on(shard), 0, -1, 1_000)) : List.of();
-shards.get(shard).reply(read, new ShardReply.SessionReadDone(readDone(read.read(), slice == null, slice), news));
-return read;
-}
+  /** Answers a shard's next read with these records, or with a watch for null. */
+  private ShardRequest.SessionRead answerInSession(int shard, HeldSlice slice) {
+    ShardRequest.SessionRead read = shards.get(shard).next(ShardRequest.SessionRead.class);
+    List<FetchRequest.Entry> news =
+        read.read().entries().isEmpty()
+            ? List.of(new FetchRequest.Entry(on(shard), 0, -1, 1_000))
+            : List.of();
+    shards
+        .get(shard)
+        .reply(
+            read,
+            new ShardReply.SessionReadDone(readDone(read.read(), slice == null, slice), news));
+    return read;
+  }
 
-private void assertNothingPending() {
+  private void assertNothingPending() {
     assertThat(admissionsLeft()).containsExactly(0, 0);
     assertThat(admissions).extracting(Admission::bytes).containsExactly(0L, 0L);
     assertThat(loop.<Integer>call(loopBus::pendingCalls)).isZero();

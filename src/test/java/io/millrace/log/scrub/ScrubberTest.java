@@ -121,20 +121,22 @@ final class ScrubberTest {
     assertThat(check(2)).containsExactly("1@20", "1@20");
   }
 
-  @Test void shouldMoveOnFromALogThatKeepsGrowing() throws IOException {
-// given
-FakeLog growing = new FakeLog(20, 100);
-scrubber.add(id(1), growing.asLog()); scrubber.add(id(2), new FakeLog(10, 100).asLog());
-check(1);
+  @Test
+  void shouldMoveOnFromALogThatKeepsGrowing() throws IOException {
+    // given
+    FakeLog growing = new FakeLog(20, 100);
+    scrubber.add(id(1), growing.asLog());
+    scrubber.add(id(2), new FakeLog(10, 100).asLog());
+    check(1);
 
-// when
-growing.end = 1_000;
+    // when
+    growing.end = 1_000;
 
-// then
-assertThat(check(2)).containsExactly("1@10", "2@0");
-}
+    // then
+    assertThat(check(2)).containsExactly("1@10", "2@0");
+  }
 
-private List<String> check(int pieces) throws IOException {
+  private List<String> check(int pieces) throws IOException {
     List<String> checked = new ArrayList<>();
     while (checked.size() < pieces) {
       now += SECOND;

@@ -1,7 +1,5 @@
 package io.millrace.verticle.controller;
 
-import io.millrace.model.config.RemoteSettings;
-import io.millrace.tier.TierLimits;
 import static io.millrace.partition.ReplicationHistory.check;
 
 import io.millrace.metadata.ControllerDriver;
@@ -9,6 +7,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
@@ -24,6 +23,7 @@ import io.millrace.tier.InMemoryStore;
 import io.millrace.tier.NodeTier;
 import io.millrace.tier.ShardTier;
 import io.millrace.tier.TestTiers;
+import io.millrace.tier.TierLimits;
 import io.millrace.tier.Workers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -130,7 +130,14 @@ final class ClusterTiers {
     Workers workers = TestTiers.workers(task -> node.later(0, isUnlucky(30) ? 2_000 : 20, task));
     NodeTier tier = TestTiers.node(store, world.time(), world.random()::nextLong);
     replica.attach(
-        new ShardTier(tier, new TierLimits(tier, BROKER.get(RemoteSettings.CACHE_BYTES)), BROKER, workers, workers, workers, Runnable::run),
+        new ShardTier(
+            tier,
+            new TierLimits(tier, BROKER.get(RemoteSettings.CACHE_BYTES)),
+            BROKER,
+            workers,
+            workers,
+            workers,
+            Runnable::run),
         new SimulatedPartition.Commits() {
           @Override
           public boolean ownsStore() {

@@ -36,7 +36,8 @@ class HostedPartitionTest {
 
   private final QueuedTasks tasks = new QueuedTasks();
   private final ManualTime time = new ManualTime();
-  private final FlushScheduler flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
+  private final FlushScheduler flushes =
+      new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
   private final TopicMeters meters = new TopicMeters(Metrics.NONE);
   private final List<String> events = new ArrayList<>();
 

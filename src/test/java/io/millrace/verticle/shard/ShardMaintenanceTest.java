@@ -30,8 +30,8 @@ import io.millrace.partition.PartitionLogs.Progress;
 import io.millrace.partition.TestBatches;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.util.List;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +50,8 @@ class ShardMaintenanceTest {
   private final InMemoryLogs logs = new InMemoryLogs();
   private final InMemoryLog log = new InMemoryLog();
   private final Vertx vertx = Vertx.vertx();
-  private ShardEnvironment environment; private ShardMaintenance upkeep;
+  private ShardEnvironment environment;
+  private ShardMaintenance upkeep;
   private HostedPartition hosted;
 
   @BeforeEach
@@ -79,9 +80,11 @@ class ShardMaintenanceTest {
             unserved,
             new Mirrors(null),
             NoQueues.environment(),
-            NoTiers.environment(), new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
+            NoTiers.environment(),
+            new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
     upkeep =
-        new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
+        new ShardMaintenance(
+            environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
     hosted = hosted(log);
     upkeep.onOpened(hosted);
   }
@@ -246,35 +249,48 @@ class ShardMaintenanceTest {
     tasks.runAll();
   }
 
-  @Test void shouldScrubAllShardsInTurnAtTheRateOfTheNode() throws IOException {
-// given
-Map<ShardMaintenance, Integer> pieces = new LinkedHashMap<>();
-for (int shard = 0; shard < 8; shard++) { pieces.put(shardWithColdRecords(), 0); }
+  @Test
+  void shouldScrubAllShardsInTurnAtTheRateOfTheNode() throws IOException {
+    // given
+    Map<ShardMaintenance, Integer> pieces = new LinkedHashMap<>();
+    for (int shard = 0; shard < 8; shard++) {
+      pieces.put(shardWithColdRecords(), 0);
+    }
 
-// when
-for (int ms = 0; ms < 10_000; ms += 25) {
-pieces.replaceAll((shard, before) -> { shard.runPieces(); int begun = tasks.waiting(); tasks.runAll(); return before + begun; });
-time.advanceMs(25);
-}
+    // when
+    for (int ms = 0; ms < 10_000; ms += 25) {
+      pieces.replaceAll(
+          (shard, before) -> {
+            shard.runPieces();
+            int begun = tasks.waiting();
+            tasks.runAll();
+            return before + begun;
+          });
+      time.advanceMs(25);
+    }
 
-// then
-assertThat(pieces.values()).allMatch(count -> count >= 4);
-assertThat(pieces.values().stream().mapToInt(count -> count).sum()).as("steps of 1 MiB").isEqualTo(40);
-}
+    // then
+    assertThat(pieces.values()).allMatch(count -> count >= 4);
+    assertThat(pieces.values().stream().mapToInt(count -> count).sum())
+        .as("steps of 1 MiB")
+        .isEqualTo(40);
+  }
 
-private ShardMaintenance shardWithColdRecords() throws IOException {
-InMemoryLog records = new InMemoryLog();
-hosted = hosted(records);
-append();
-hosted.partition().onFlushed(hosted.partition().beginFlush().run());
-records.setCold(true);
-ShardMaintenance shard = new ShardMaintenance(environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
-shard.onOpened(hosted);
-shard.run();
-return shard;
-}
+  private ShardMaintenance shardWithColdRecords() throws IOException {
+    InMemoryLog records = new InMemoryLog();
+    hosted = hosted(records);
+    append();
+    hosted.partition().onFlushed(hosted.partition().beginFlush().run());
+    records.setCold(true);
+    ShardMaintenance shard =
+        new ShardMaintenance(
+            environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
+    shard.onOpened(hosted);
+    shard.run();
+    return shard;
+  }
 
-private void passCheckpointInterval() {
+  private void passCheckpointInterval() {
     time.advanceMs(CHECKPOINT_MS);
     upkeep.run();
   }

@@ -1,6 +1,5 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.model.config.ServerSettings;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.ReplicaClient;
 import io.millrace.bus.request.Addresses;
@@ -23,6 +22,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
@@ -80,12 +80,16 @@ final class ShardPair implements AutoCloseable {
     this(partitions, brokerSettings, true);
   }
 
-  ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) { this(brokerSettings, image(partitions, isFollowerInSync, List.of())); }
+  ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) {
+    this(brokerSettings, image(partitions, isFollowerInSync, List.of()));
+  }
 
-/** A pair with one partition, which is being moved to the follower. */
-static ShardPair moving(Map<String, String> brokerSettings) { return new ShardPair(brokerSettings, image(1, false, List.of(FOLLOWER))); }
+  /** A pair with one partition, which is being moved to the follower. */
+  static ShardPair moving(Map<String, String> brokerSettings) {
+    return new ShardPair(brokerSettings, image(1, false, List.of(FOLLOWER)));
+  }
 
-private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
+  private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
     SettingValues settings = BrokerSettings.of(brokerSettings);
     leader = shard(LEADER, new InMemoryLogs(), settings);
     follower = shard(FOLLOWER, followerLogs, settings);
@@ -99,7 +103,11 @@ private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
   }
 
   private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings) {
-    int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS)); ShardEnvironment environment = new ShardEnvironment(new PartitionId(TOPIC, 0).shard(shards), shards,
+    int shards = Math.max(1, settings.get(ServerSettings.LOG_SHARDS));
+    ShardEnvironment environment =
+        new ShardEnvironment(
+            new PartitionId(TOPIC, 0).shard(shards),
+            shards,
             self,
             bus,
             logs,
@@ -118,7 +126,8 @@ private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
             new UnservedPartitions(),
             new Mirrors(null),
             NoQueues.environment(),
-            NoTiers.environment(), new NodeLimits(settings, shards, time));
+            NoTiers.environment(),
+            new NodeLimits(settings, shards, time));
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),
@@ -142,7 +151,12 @@ private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
                         1,
                         1,
                         both,
-                        isFollowerInSync ? both : List.of(LEADER), adding, List.of(), List.of(), false, List.of()))
+                        isFollowerInSync ? both : List.of(LEADER),
+                        adding,
+                        List.of(),
+                        List.of(),
+                        false,
+                        List.of()))
             .toList();
     return TestImage.of(
         1,

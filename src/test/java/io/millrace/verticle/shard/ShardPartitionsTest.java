@@ -63,7 +63,8 @@ class ShardPartitionsTest {
         unserved,
         new Mirrors(null),
         NoQueues.environment(),
-        NoTiers.environment(), new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
+        NoTiers.environment(),
+        new NodeLimits(BrokerSettings.of(Map.of()), 1, time));
   }
 
   @AfterEach

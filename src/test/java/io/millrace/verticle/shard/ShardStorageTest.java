@@ -112,13 +112,21 @@ final class ShardStorageTest {
             new UnservedPartitions(),
             new Mirrors(null),
             NoQueues.environment(),
-            NoTiers.environment(), new NodeLimits(settings, 1, time));
+            NoTiers.environment(),
+            new NodeLimits(settings, 1, time));
     flushes = new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1));
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
         new ReplicaFetcher(
-            SELF, environment.limits().moveThrottle(), settings, time, (leader, question, listener) -> {}, replies, () -> 1, () -> 1);
+            SELF,
+            environment.limits().moveThrottle(),
+            settings,
+            time,
+            (leader, question, listener) -> {},
+            replies,
+            () -> 1,
+            () -> 1);
     partitions =
         new ShardPartitions(
             environment,
@@ -127,7 +135,8 @@ final class ShardStorageTest {
                 upkeep,
                 idle,
                 new MirrorFetcher(environment, null, null, null, null),
-                new TierScheduler(environment, tasks, () -> partitions, upkeep, replies, Runnable::run),
+                new TierScheduler(
+                    environment, tasks, () -> partitions, upkeep, replies, Runnable::run),
                 new ReplicaMoves(environment, tasks, ClusterImage::empty),
                 closed -> {}),
             TransactionVerifier.NOBODY);

@@ -180,7 +180,8 @@ public final class TestNode implements AutoCloseable {
       TierEnvironment tiers) {
     TopicMeters meters = new TopicMeters(metrics);
     NodeCompaction compaction = new NodeCompaction(settings, metrics, () -> 1);
-    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy(); NodeLimits ofNode = new NodeLimits(settings, count, TimeSource.SYSTEM);
+    NodeKeyIndexes keyIndexes = TestKeyIndexes.roomy();
+    NodeLimits ofNode = new NodeLimits(settings, count, TimeSource.SYSTEM);
     return IntStream.range(0, count)
         .mapToObj(
             shard ->
@@ -202,7 +203,8 @@ public final class TestNode implements AutoCloseable {
                     new UnservedPartitions(),
                     new Mirrors(null),
                     NoQueues.environment(),
-                    tiers, ofNode))
+                    tiers,
+                    ofNode))
         .toList();
   }
 

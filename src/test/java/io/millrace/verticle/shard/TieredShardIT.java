@@ -1,6 +1,5 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.model.config.BrokerSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.client.RecordTimes;
@@ -12,6 +11,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.group.FirstRecord;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TierPointer;
@@ -72,7 +72,8 @@ class TieredShardIT {
   @BeforeAll
   static void upload() {
     TierEnvironment tiers =
-        new TierEnvironment(BrokerSettings.of(Map.of()), 
+        new TierEnvironment(
+            BrokerSettings.of(Map.of()),
             TestTiers.node(STORE, TimeSource.SYSTEM, Seeds.random(1)::nextLong),
             (partition, epoch, next) ->
                 CompletableFuture.supplyAsync(() -> commit(next), CONTROLLER));

@@ -102,12 +102,15 @@ final class FetchResponseBuilder {
   }
 
   /** Notes the request as its connection's last one. */
-void noteActivity(long deadlineNanos) {
- if (session == null) { call.connection().fetches().onFetch(call.head().clientId(), partitions, deadlineNanos); }
- else { call.connection().fetches().onFetch(call.head().clientId(), session, deadlineNanos); }
-}
+  void noteActivity(long deadlineNanos) {
+    if (session == null) {
+      call.connection().fetches().onFetch(call.head().clientId(), partitions, deadlineNanos);
+    } else {
+      call.connection().fetches().onFetch(call.head().clientId(), session, deadlineNanos);
+    }
+  }
 
-/** Sends the results; takes ownership of the slices. */
+  /** Sends the results; takes ownership of the slices. */
   void send(FetchReply reply) {
     // First, so that news without records come before the partitions that had their turn.
     List<Optional<FetchedPartition>> news = new ArrayList<>();
