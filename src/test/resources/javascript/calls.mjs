@@ -149,6 +149,8 @@ for (const [call, message] of [
   [(client) => client.send('t', [{ value: 'v', headers: [{ name: 'h', vaule: 'v' }] }]), /vaule/],
   [(client) => client.send('t', [{ valueJson: { sum: NaN } }]), /NaN as sum/],
   [(client) => client.send('t', [{ valueJson: 1, schemaId: 7 }]), /schemaId/],
+  [(client) => client.send('t', [{ valueJson: 1, headers: [{ name: '__value_schema_id' }] }], { encode: 'schema' }), /__value_schema_id/],
+  [(client) => client.send('t', [{ value: 'v', header: [] }]), /header/],
   [(client) => client.send('t', t, {}, { ifKeyOffset: 1 }), /ifKeyOffset/],
   [(client) => client.send('t', t, new Map([['ifKeyOffset', 1]])), /condition/],
   [(client) => client.subscribe({ topics: ['t'] }, { where: 'key = 1' }), /where/],

@@ -5,7 +5,7 @@ import { CONDITIONS, INT, OBJECT, TEXT, WHOLE, check, listOf, refuseIgnored, req
 
 const VALUE_FORMS = ['value', 'valueJson', 'valueBase64'];
 const RECORD_MEMBERS = ['key', 'keyJson', 'keyBase64', ...VALUE_FORMS, 'headers', 'partition', 'timestampMs'];
-const MISPLACED_IN_RECORDS = ['header', 'timestamp', 'encode', ...Object.keys(CONDITIONS)];
+const MISPLACED_IN_RECORDS = ['timestamp', 'encode', ...Object.keys(CONDITIONS)];
 const OF_RECORDS = { partition: INT, timestampMs: WHOLE };
 const RECORDS = listOf('records', OBJECT.fits);
 const HEADERS = listOf('headers', (header) => TEXT.fits(header?.name));
@@ -90,8 +90,8 @@ function toPlainRecord(record, isEncoded) {
     throw new TypeError(`the record {${Object.keys(record).join(', ')}} has no value, valueJson or valueBase64; value: null deletes its key`);
   }
   refuseIgnored(record, RECORD_MEMBERS, MISPLACED_IN_RECORDS);
-  refuseLostSchema(record, isEncoded);
   if (!HEADERS.fits(headers)) throw new TypeError('each header must be {name, value} in an array, with a string as its name');
+  refuseLostSchema(record, isEncoded);
   return { ...content(record, 'key'), ...content(record, 'value'), headers: headers.map(toPlainHeader), partition, timestampMs };
 }
 
@@ -106,6 +106,8 @@ function refuseLostSchema(record, isEncoded) {
   if (id && !isSentOn) throw new TypeError(`${id} has no effect in a record; give encode: 'schema' or schemaId in the options of the call`);
   const lost = ['messageType', 'unknownFields', 'keyMessageType', 'keyUnknownFields'].find((name) => record[name] != null);
   if (lost) throw new TypeError(`${lost} cannot be written; to copy such a record, read it without decode`);
+  const header = isEncoded && record.headers?.find((/** @type {Fields} */ { name }) => /^__(key|value)_schema_id$/.test(name));
+  if (header) throw new TypeError(`the header ${header.name} would contradict the encoded bytes, which name their schema; leave it out`);
 }
 
 /**
