@@ -29,6 +29,9 @@ source scripts/lib/fault-run.sh
 # shellcheck source=scripts/lib/fault-scenarios.sh
 source scripts/lib/fault-scenarios.sh
 
+# Several event loops, as on the machines of users; by default a small machine has one.
+export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-4}
+
 case ${1:-} in
   --list) for scenario in $(scenario_names); do printf '%-24s%s\n' "$scenario" "$(about "$scenario")"; done; exit 0 ;;
   --quick)

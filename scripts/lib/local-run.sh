@@ -11,6 +11,8 @@ source scripts/lib/nodes.sh
 # shellcheck source=scripts/lib/clients.sh
 source scripts/lib/clients.sh
 
+# Several event loops, as on the machines of users; by default a small machine has one.
+export MILLRACE_EVENT_LOOPS=${MILLRACE_EVENT_LOOPS:-4}
 NODES_DIR=$(mktemp -d)
 RATE=${RATE:-500}
 DRAIN_SECONDS=60

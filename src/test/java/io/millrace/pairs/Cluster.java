@@ -36,7 +36,7 @@ final class Cluster implements AutoCloseable {
           Map.entry("security.mode", "enforce"),
           Map.entry("allow.everyone.if.no.acl.found", "true"),
           Map.entry("links.max", "100"),
-          Map.entry("event.loops", "2"),
+          Map.entry("event.loops", "4"),
           Map.entry("shutdown.timeout.ms", "1000"),
           Map.entry("offsets.topic.num.partitions", "3"),
           Map.entry("share.coordinator.state.topic.num.partitions", "3"),

@@ -1,5 +1,6 @@
 package io.millrace.process;
 
+import io.millrace.testing.SettingPairs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -84,6 +85,7 @@ final class BrokerProcess implements AutoCloseable {
     command.addAll(List.of("-Xmx512m", "-jar", JAR.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putIfAbsent("MILLRACE_EVENT_LOOPS", SettingPairs.LOOPS);
     builder.environment().putAll(environment);
     return builder.start();
   }

@@ -6,6 +6,9 @@ import java.util.Map;
 
 /** Settings that a test names in one line. */
 public final class SettingPairs {
+  /** The event loops of a broker in tests; by default a small machine would have only one. */
+  public static final String LOOPS = "4";
+
   private SettingPairs() {}
 
   /** A map of names and values, given in turn. */
@@ -25,7 +28,17 @@ public final class SettingPairs {
   /** The settings of a broker that listens on free ports. */
   public static Map<String, String> ofBroker(Path data, String... more) {
     return over(
-        Map.of("data.dir", data.toString(), "tcp.port", "0", "http.port", "0", "kafka.port", "0"),
+        Map.of(
+            "data.dir",
+            data.toString(),
+            "tcp.port",
+            "0",
+            "http.port",
+            "0",
+            "kafka.port",
+            "0",
+            "event.loops",
+            LOOPS),
         more);
   }
 }

@@ -21,6 +21,7 @@ final class KafkaBroker implements AutoCloseable {
 
   KafkaBroker(Path data, String... keyValues) {
     settings.put("data.dir", data.toString());
+    settings.put("event.loops", SettingPairs.LOOPS);
     settings.put("tcp.port", "-1");
     settings.put("http.port", "-1");
     settings.put("kafka.port", Integer.toString(FreePorts.next()));
