@@ -24,13 +24,16 @@ summarize() {
 
 [[ $# -gt 0 ]] || set -- Serial G1
 NODES_ALONE=yes
-SETTINGS=(group.initial.rebalance.delay.ms=0 group.consumer.session.timeout.ms=1800000)
+# Large segments keep compaction from taking the CPU that fills the heap.
+SETTINGS=(offsets.topic.segment.bytes=1073741824 offsets.topic.num.partitions=4
+  group.initial.rebalance.delay.ms=0 group.consumer.session.timeout.ms=1800000)
 javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp target/millrace.jar -d "$NODES_DIR/classes" scripts/full.d/programs/StateGrowth.java
 for collector in "$@"; do
   echo "$collector, with a heap of ${HEAP:=8g}:"
   export MILLRACE_JAVA_OPTS="-XX:+Use${collector}GC -Xmx$HEAP -XX:-ExplicitGCInvokesConcurrent -Xlog:gc:file=$NODES_DIR/$collector.gc"
   start_nodes 1 1
-  java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$NODES_DIR/classes:target/millrace.jar" StateGrowth \
+  # With many partitions, few requests make much state.
+  java -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dpartitions=1000 -cp "$NODES_DIR/classes:target/millrace.jar" StateGrowth \
     "$(node_port 1 kafka)" "$(node_port 1 http)" "$(node_pid 1)" "$NODES_DIR/notes" "${KIND:-offsets}" fill "${LOAD_SECONDS:-90}"
   jcmd "$(node_pid 1)" GC.run >/dev/null
   kill_node 1

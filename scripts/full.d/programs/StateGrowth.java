@@ -45,7 +45,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 final class StateGrowth {
   private static final int CLIENTS = 16;
   private static final String TOPIC = "orders";
-  private static final int PARTITIONS = 50;
+  private static final int PARTITIONS = Integer.getInteger("partitions", 50);
   private static final double MB = 1e6;
 
   /** The heap that classes and pools add while the broker works. */
