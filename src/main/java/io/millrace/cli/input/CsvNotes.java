@@ -17,6 +17,7 @@ final class CsvNotes {
       Pattern.compile("[-+]?[0-9][-+0-9.,:/ TZ]*|[^@ ]+@[^@. ]+\\.[^@ ]+|https?://.*");
 
   private static final Pattern CODE = Pattern.compile("[0-9]+[eE][0-9]+");
+  private static final Pattern WITH_COMMA = Pattern.compile("-?[0-9][0-9.\\h]*,[0-9][0-9.,]*");
   private static final Pattern THOUSANDS = Pattern.compile("-?[1-9][0-9]{0,2}\\.[0-9]{3}");
 
   private final Consumer<String> notes;
@@ -69,6 +70,8 @@ final class CsvNotes {
       noteColumn(line, column, "has " + cell + ", which is read as a number with an exponent");
     } else if (separator == ';' && THOUSANDS.matcher(cell).matches()) {
       noteColumn(line, column, "has " + cell + ", whose dot is read as a decimal point");
+    } else if (WITH_COMMA.matcher(cell).matches()) {
+      noteColumn(line, column, "has " + cell + ", which stays a text because of its comma");
     }
   }
 

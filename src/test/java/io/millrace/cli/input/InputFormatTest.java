@@ -399,6 +399,7 @@ class InputFormatTest {
           a, "b"/1,2                      | line 1 has spaces around a cell
           a;b/1.5;x/12,5;y/13,5;z         | line 3: column 'a' mixes numbers and texts
           a;b/1.234;x                     | 1.234, whose dot is read as a decimal point
+          a;b/1.234,5;x/7,25;y            | 1.234,5, which stays a text
           a,b/12E345,x                    | 12E345, which is read as a number
           """)
   void shouldNoteOnceWhatCsvMayMeanOtherwise(String lines, String note) throws Exception {
