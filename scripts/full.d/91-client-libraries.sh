@@ -18,24 +18,19 @@ maven() {
 maven -Pquick,client install
 find "$work/repository/io/millrace" -name '*.jar' -printf '%f, %s bytes\n' | sort
 
-mkdir -p "$work/app/src/main/java/io/millrace/process"
-cat >"$work/app/pom.xml" <<POM
-<project xmlns="http://maven.apache.org/POM/4.0.0">
-  <modelVersion>4.0.0</modelVersion><groupId>app</groupId><artifactId>app</artifactId><version>1</version>
-  <properties><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target><project.build.sourceEncoding>UTF-8</project.build.sourceEncoding></properties>
-  <dependencies>
-$(sed -n '/^```xml$/,/^```$/{/^```/!p}' docs/clients.md)
-  </dependencies>
-</project>
-POM
-sed 's/^final class ClientTour {/&\n  public static void main(String[] args) throws Exception { run(args[0], System.out); }/' \
-  src/test/java/io/millrace/process/ClientTour.java >"$work/app/src/main/java/io/millrace/process/ClientTour.java"
+# first_block LANGUAGE   of the guide to the Java client
+first_block() { awk -v fence='```' -v language="$1" 'inside && $0 == fence { exit } inside; $0 == fence language { inside = 1 }' docs/java.md; }
+
+# With the plain artifact: 91-spring-boot.sh runs the shaded one.
+mkdir -p "$work/app/src/main/java"
+first_block xml | sed 's/millrace-client-shaded/millrace-client/' >"$work/app/pom.xml"
+first_block java >"$work/app/src/main/java/Hello.java"
 maven -f "$work/app/pom.xml" package dependency:copy-dependencies -DincludeScope=runtime
 echo "it needs: $(cd "$work/app/target/dependency" && printf '%s ' *.jar)"
 
 in_java() {
   # shellcheck disable=SC2154
-  java -cp "$work/app/target/classes:$work/app/target/dependency/*" io.millrace.process.ClientTour "$tcp" | tee "$work/said"
+  java -cp "$work/app/target/classes:$work/app/target/dependency/*" Hello "$tcp" | tee "$work/said"
   grep -q '^ATL boarding$' "$work/said"
 }
 
@@ -52,7 +47,7 @@ in_javascript() {
 }
 
 compat_start
-scripts/millrace topic create flights -b "$tcp"
+scripts/millrace topic create flights notices -b "$tcp"
 check 'a Java program with the dependency writes and reads a record' in_java
 if node --experimental-websocket -e WebSocket 2>/dev/null; then
   check 'a TypeScript program with the package writes and reads a record' in_javascript

@@ -2,10 +2,9 @@ package io.millrace.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import io.millrace.cli.TerminalRun;
+import java.io.File;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ReadmeIT {
   private static final Path TOURS = Path.of("src", "test", "java", "io", "millrace", "process");
+  private static final Path JAVA = Path.of("docs/java.md");
   private static final int STEPS_AT_LEAST = 15;
   private static final long STEP_SECONDS = 60;
 
@@ -34,6 +35,7 @@ class ReadmeIT {
     // given
     List<Step> steps = steps(Readme.TOUR);
     steps.addAll(steps(Readme.APPLICATIONS));
+    steps.addAll(steps(Path.of("docs/command-line.md")));
     assertThat(steps).hasSizeGreaterThanOrEqualTo(STEPS_AT_LEAST);
     try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"))) {
       for (Step step : steps) {
@@ -48,41 +50,40 @@ class ReadmeIT {
   }
 
   @Test
-  void shouldReadInJavaWhatJavaWrote() throws Exception {
+  void shouldCompileTheJavaProgramsAndRunTheFirst() throws Exception {
     // given
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    String classPath = BrokerProcess.JAR + File.pathSeparator + folder;
+    List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath));
+    for (List<String> block : Readme.blocks(JAVA, "java")) {
+      String source = String.join("\n", block).replace("io.millrace.shaded.", "");
+      String name = source.replaceFirst("(?s).*public class (\\w+).*", "$1.java");
+      arguments.add(Files.writeString(folder.resolve(name), source).toString());
+    }
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, arguments.toArray(String[]::new)))
+        .isZero();
     try (BrokerProcess broker = BrokerProcess.start(folder.resolve("data"))) {
       String address = "127.0.0.1:" + broker.tcpPort();
-      Outcome created = run("scripts/millrace topic create flights --bootstrap-server " + address);
-      assertThat(created.exitCode()).as(created.output()).isZero();
+      TerminalRun.run("topic", "create", "notices", "-b", address);
 
       // when
-      ClientTour.run(address, new PrintStream(printed, true, StandardCharsets.UTF_8));
-    }
+      Outcome hello =
+          run(
+              "'%s/bin/java' -cp '%s' Hello %s"
+                  .formatted(System.getProperty("java.home"), classPath, address));
 
-    // then
-    assertThat(printed.toString(StandardCharsets.UTF_8))
-        .hasLineCount(2)
-        .contains("stored as 0@0", "ATL boarding");
+      // then
+      assertThat(hello.output()).contains("stored as 0@0", "ATL boarding");
+    }
   }
 
   @Test
-  void shouldShowTheJavaThatTheTestsRun() throws IOException {
-    // given
-    String client = unindented(Files.readAllLines(TOURS.resolve("ClientTour.java")));
-    String exactlyOnce = unindented(Files.readAllLines(TOURS.resolve("ExactlyOnceTour.java")));
-
-    // when
-    List<List<String>> blocks = Readme.blocks(Readme.CLIENTS, "java");
-
-    // then
-    assertThat(blocks).hasSize(2);
-    assertThat(client).contains(unindented(blocks.get(0)));
-    assertThat(exactlyOnce).contains(unindented(blocks.get(1)));
-  }
-
-  private static String unindented(List<String> lines) {
-    return lines.stream().map(String::strip).collect(Collectors.joining("\n"));
+  void shouldShowTheTransactionsThatTheTestsRun() throws IOException {
+    String tested = Files.readString(TOURS.resolve("ExactlyOnceTour.java"));
+    assertThat(JAVA)
+        .content()
+        .contains(tested.substring(tested.indexOf("public static void main")));
   }
 
   private static List<Step> steps(Path page) throws IOException {
