@@ -23,7 +23,7 @@ const loopOf = (reader) => {
 
 const ID = { name: 'id', type: 'int' };
 const SUM = { name: 'sum', type: 'long' };
-await post('/v1/topics', { name: 'orders', partitions: 1, settings: { 'key.index.enable': 'true' } });
+await post('/v1/topics/orders', { partitions: 1, settings: { 'key.index.enable': 'true' } });
 const keySchemaId = await register('orders-key', ID);
 const schemaId = await register('orders-value', SUM);
 
