@@ -106,11 +106,6 @@ analyse() {
   maven --quiet compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
 }
 
-# client_artifacts: builds the jars of the Java client and the test broker, with their Javadoc, from the compiled classes.
-client_artifacts() {
-  maven --quiet -Pquick,client,test-broker antrun:run@client antrun:run@test-broker && echo 'ok      the Java client and the test broker'
-}
-
 # fuzz: runs the fuzzers, without sharing a file with the tests that run meanwhile.
 fuzz() {
   local search=()
@@ -128,7 +123,7 @@ show_fuzzers() {
 require_java
 require_maven
 # Now, because apt runs only once at a time. Each step that lacks one of them says so.
-for tool in shellcheck npm kcat curl openssl ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
+for tool in shellcheck npm kcat curl openssl python3 ps:procps; do has_tool "${tool%:*}" "${tool#*:}" || :; done
 # Several Mavens fill one local repository: each download gets a temporary file of its own.
 export MAVEN_FLAGS="-Daether.connector.resumeDownloads=false ${MAVEN_FLAGS:-}"
 
@@ -153,7 +148,7 @@ if [[ -f target/millrace.jar ]]; then
   # From here on the steps mostly wait.
   start fuzz 19 fuzz
   start programs 19 scripts/check/compile-programs.sh
-  start artifacts 19 client_artifacts
+  start artifacts 19 scripts/check/client-artifacts.sh
   start releases 19 newer_releases
 
   step 'The jar as a process'

@@ -31,7 +31,10 @@ read_reports() {
     /<testcase / { test = value($0, "classname") "." value($0, "name") }
     match($0, /<(failure|error|skipped)[ >\/]/) {
       kind = substr($0, RSTART + 1, RLENGTH - 2)
-      print kind ": " test ": " reason(value($0, "message") == "" ? value($0, "type") : value($0, "message"))
+      why = value($0, "message") == "" ? value($0, "type") : value($0, "message")
+      # The reason of an assumption is only in its stack trace.
+      if (kind == "skipped" && match($0, /CDATA.*Assumption failed: /)) why = substr($0, RSTART + RLENGTH)
+      print kind ": " test ": " reason(why)
     }
     END { print tests + 0, failed + 0, skipped + 0 }' "$@"
 }

@@ -1,5 +1,6 @@
 package io.millrace.process;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -42,7 +43,7 @@ final class FullDiskIT {
         Files.isExecutable(Path.of("/bin/mount"))
             && exitCode("/bin/mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", disk.toString())
                 == 0;
-    assumeThat(mounted).as("a small disk can be mounted here").isTrue();
+    assumeTrue(mounted, "needs root, to mount a small disk");
   }
 
   @AfterEach

@@ -71,7 +71,7 @@ class LauncherIT {
         inFile + System.lineSeparator());
     ProcessBuilder launcher = new ProcessBuilder("bash", script.toString(), "serve");
     launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    launcher.environment().put("MILLRACE_JAR", Files.createFile(home.resolve("a.jar")).toString());
+    launcher.environment().put("MILLRACE_JAR", BrokerProcess.JAR.toString());
     launcher.environment().put("MILLRACE_JAVA_OPTS", inVariable + " -Xlog:gc -version");
 
     // when

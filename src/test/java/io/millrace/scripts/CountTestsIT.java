@@ -53,7 +53,7 @@ class CountTestsIT {
     Files.writeString(
         first.resolve("TEST-Named.xml"),
         """
-        <testsuite name="Named" tests="4" errors="1" skipped="1" failures="1">
+        <testsuite name="Named" tests="5" errors="1" skipped="2" failures="1">
           <testcase name="shouldPass" classname="a.Named" time="0.1"/>
           <testcase name="shouldFail" classname="a.Named" time="0.1">
             <failure message="expected 1&#10;but was 2" type="a.WrongError">a stack</failure>
@@ -63,6 +63,10 @@ class CountTestsIT {
           </testcase>
           <testcase name="shouldWait" classname="a.Named" time="0.1">
             <skipped message="no browser"/>
+          </testcase>
+          <testcase name="shouldAssume" classname="a.Named" time="0.1">
+            <skipped type="a.Aborted"><![CDATA[a.Aborted: Assumption failed: needs curl
+            a stack]]></skipped>
           </testcase>
         </testsuite>
         """);
@@ -78,7 +82,8 @@ class CountTestsIT {
                 but was 2
             error: a.Named.shouldBreak: a.BrokenError
             skipped: a.Named.shouldWait: no browser
-            1 passed, 2 failed, 1 skipped
+            skipped: a.Named.shouldAssume: needs curl
+            1 passed, 2 failed, 2 skipped
             """);
     assertThat(run.exitCode()).isOne();
   }

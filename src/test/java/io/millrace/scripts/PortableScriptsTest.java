@@ -31,6 +31,7 @@ class PortableScriptsTest {
       strings = {
         "packaging/stage-manual.sh",
         "scripts/check.sh",
+        "scripts/check/client-artifacts.sh",
         "scripts/check/compile-programs.sh",
         "scripts/class-archive.sh",
         "scripts/cluster-local.sh",
