@@ -1,8 +1,7 @@
 package io.millrace.process;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.CommandResult;
 import java.io.IOException;
