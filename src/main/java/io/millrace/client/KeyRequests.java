@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the loop.
  */
 final class KeyRequests {
-  private final EventLoop loop;
+  private static final long LOOKUP_OVERHEAD_BYTES = 64;
+
+ private final EventLoop loop;
   private final Connection connection;
   private final int timeoutMs;
   private final Set<Future<SendOutcome>> writes = new HashSet<>();
@@ -87,7 +89,9 @@ final class KeyRequests {
 
     @Override
     public @Nullable StreamException beforeSend(Welcome broker) {
-      return unsupported(broker);
+      long sizeBytes = LOOKUP_OVERHEAD_BYTES + query.key().remaining() + 3L * (query.topic() + query.select()).length();
+ return sizeBytes <= broker.getMaxFrameBytes() ? unsupported(broker)
+ : new StreamException(ErrorCode.MESSAGE_TOO_LARGE, "the lookup has up to %d bytes, the broker accepts %d".formatted(sizeBytes, broker.getMaxFrameBytes()));
     }
 
     @Override

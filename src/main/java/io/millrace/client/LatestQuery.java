@@ -1,7 +1,9 @@
 package io.millrace.client;
 
+import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param select as in a {@link Subscription}
  */
 public record LatestQuery(String topic, ByteBuffer key, int partition, @Nullable String select) {
-  public static LatestQuery of(String topic, ByteBuffer key) {
+  public LatestQuery { Objects.requireNonNull(topic, "topic"); Objects.requireNonNull(key, "key"); }
+
+ public static LatestQuery of(String topic, ByteBuffer key) {
     return new LatestQuery(topic, key, ProducerRecord.ANY_PARTITION, null);
   }
 
   /** The key as UTF-8. */
   public static LatestQuery of(String topic, String key) {
-    return of(topic, ByteBuffer.wrap(key.getBytes(StandardCharsets.UTF_8)));
+    return of(topic, ByteBuffer.wrap(RecordText.bytes("the key", key)));
   }
 
   public LatestQuery withPartition(int chosen) {

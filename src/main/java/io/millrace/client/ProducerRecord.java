@@ -1,6 +1,9 @@
 package io.millrace.client;
 
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
+import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,6 +32,7 @@ public record ProducerRecord(
 
   public ProducerRecord {
     headers = headers.isEmpty() ? List.of() : List.copyOf(headers);
+ for (int at = 0; at < headers.size(); at++) { if (headers.get(at).key() == null) { throw new StreamException(ErrorCode.INVALID_RECORD, "header " + at + " has no name"); } }
   }
 
   public ProducerRecord(String topic, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
@@ -39,9 +43,13 @@ public record ProducerRecord(
     this(topic, wrap(key), wrap(value));
   }
 
-  /** Key and value as UTF-8. */
+  /**
+ * Key and value as UTF-8.
+ *
+ * @throws StreamException INVALID_RECORD if one has a lone surrogate
+ */
   public static ProducerRecord ofText(String topic, @Nullable String key, @Nullable String value) {
-    return new ProducerRecord(topic, utf8(key), utf8(value));
+    return new ProducerRecord(topic, utf8("the key", key), utf8("the value", value));
   }
 
   public ProducerRecord withPartition(int chosen) {
@@ -60,7 +68,7 @@ public record ProducerRecord(
     return bytes == null ? null : ByteBuffer.wrap(bytes);
   }
 
-  private static byte @Nullable [] utf8(@Nullable String text) {
-    return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+  private static byte @Nullable [] utf8(String what, @Nullable String text) {
+    return text == null ? null : RecordText.bytes(what, text);
   }
 }

@@ -38,6 +38,10 @@ final class TransactionSender {
   private final Backoff backoff;
   private final int requestTimeoutMs;
   private final int deliveryTimeoutMs;
+
+ /** The wait for a missing topic, which leaves time for the transactions behind. */
+ private final int topicTimeoutMs;
+
   private String transactionalId;
   private final ArrayDeque<Sending> queue = new ArrayDeque<>();
   private boolean busy; // An attempt at the first in the queue is under way, or waits for its time.
@@ -83,6 +87,7 @@ final class TransactionSender {
     this.backoff = backoff;
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
     this.deliveryTimeoutMs = settings.get(ProducerSettings.DELIVERY_TIMEOUT_MS);
+ this.topicTimeoutMs = Math.min(settings.get(ProducerSettings.MAX_BLOCK_MS), deliveryTimeoutMs / 2);
     this.transactionalId = settings.get(ProducerSettings.TRANSACTIONAL_ID);
   }
 
@@ -199,7 +204,7 @@ final class TransactionSender {
     boolean takesOver = code == ErrorCode.PRODUCER_FENCED && isNew && !sending.mayBeCommitted;
     if (takesOver) {
       lastCommitId = null; // The older producer has committed one more.
-    } else if (!code.retriable() && code != ErrorCode.UNKNOWN_OUTCOME) {
+    } else if (isFinal(sending, code)) {
       busy = false;
       fail(sending, failure);
       return;
@@ -215,7 +220,13 @@ final class TransactionSender {
         });
   }
 
-  /** Fails what is older than {@code delivery.timeout.ms}. */
+  private boolean isFinal(Sending sending, ErrorCode code) {
+ if (code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !sending.mayBeCommitted) {
+ long leftMs = TimeUnit.NANOSECONDS.toMillis(sending.deadlineNanos - loop.nanoTime());
+ return deliveryTimeoutMs - leftMs >= topicTimeoutMs; }
+ return !code.retriable() && code != ErrorCode.UNKNOWN_OUTCOME; }
+
+ /** Fails what is older than {@code delivery.timeout.ms}. */
   void expire() {
     Sending oldest = queue.peek();
     while (oldest != null && !busy && loop.nanoTime() - oldest.deadlineNanos >= 0) {

@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -21,23 +22,28 @@ import java.util.function.BiConsumer;
 
 /**
  * The resources of the HTTP listener on one event loop: paths with their methods, each registered
- * with the rights that it needs.
+ * with the rights that it needs and the inputs that it obeys.
  */
 public final class Resources {
   private static final int TOO_MANY_REQUESTS = 429;
 
+ /** The paths of Millrace's own API. Probes, files and the registry get the queries of others. */
+ private static final String API = "/v1/";
+
   private final Router router;
   private final AccessControl access;
+ private final RouteInputs.Check check;
   private final List<Request> requests = new ArrayList<>();
   private final Map<HttpConnection, ClientAccess> clients = new WeakHashMap<>();
 
-  public Resources(Router router, AccessControl access) {
+  public Resources(Router router, AccessControl access, RouteInputs.Check check) {
     this.router = router;
     this.access = access;
+ this.check = check;
   }
 
   /** A method of a path, such as {@code GET} of {@code /v1/topics/:topic}. */
-  public record Request(HttpMethod method, String path, Needs needs) {}
+  public record Request(HttpMethod method, String path, Needs needs, RouteInputs inputs) {}
 
   /** Adds methods to a path. */
   public Resource at(String path) {
@@ -90,6 +96,7 @@ public final class Resources {
   public final class Resource {
     private final String path;
     private final List<String> methods = new ArrayList<>();
+ private int last = -1;
 
     private Resource(String path) {
       this.path = path;
@@ -102,7 +109,11 @@ public final class Resources {
      */
     public Resource on(
         HttpMethod method, Needs needs, BiConsumer<RoutingContext, ClientAccess> handler) {
-      requests.add(new Request(method, path, needs));
+      return register(method, needs, false, handler); }
+
+ private Resource register(HttpMethod method, Needs needs, boolean hasBody, BiConsumer<RoutingContext, ClientAccess> handler) {
+ last = requests.size();
+ requests.add(new Request(method, path, needs, new RouteInputs(List.of(), false, hasBody, !path.startsWith(API))));
       add(method, needs, handler);
       if (method.equals(HttpMethod.GET)) {
         add(HttpMethod.HEAD, needs, handler);
@@ -121,15 +132,30 @@ public final class Resources {
         Handler<RoutingContext> body,
         BiConsumer<RoutingContext, ClientAccess> handler) {
       router.route(method, path).handler(body);
-      return on(method, needs, handler);
-    }
+      return register(method, needs, true, handler); }
+
+ /** Names the query parameters of the method that was added last; without this it has none. */
+ public Resource taking(String... parameters) { return declare(List.of(parameters), false, false); }
+
+ /** As {@link #taking}, for a parameter that may be repeated. */
+ public Resource takingSeveral(String parameter) { return declare(List.of(parameter), true, false); }
+
+ /** As {@link #taking}, for a handler that refuses all others, or passes the request on. */
+ public Resource checkingItself(Collection<String> parameters) { return declare(List.copyOf(parameters), false, true); }
+
+ private Resource declare(List<String> parameters, boolean areRepeatable, boolean isOpen) {
+ Request added = requests.get(last);
+ RouteInputs inputs = new RouteInputs(parameters, areRepeatable, added.inputs().hasBody(), isOpen);
+ requests.set(last, new Request(added.method(), path, added.needs(), inputs));
+ return this; }
 
     private void add(
         HttpMethod method, Needs needs, BiConsumer<RoutingContext, ClientAccess> handler) {
-      router
-          .route(method, path)
-          .handler(
-              context -> handle(context, accessOf(context, needs, method + " " + path), handler));
+      int index = last;
+ router.route(method, path)
+ .handler(context -> check.readUnusedBody(context, requests.get(index).inputs()))
+ .handler(context -> { check.refuseIgnored(context, requests.get(index).inputs());
+ handle(context, accessOf(context, needs, method + " " + path), handler); });
       methods.add(method.name());
     }
 

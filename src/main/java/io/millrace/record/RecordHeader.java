@@ -11,6 +11,6 @@ import org.jspecify.annotations.Nullable;
 public record RecordHeader(String key, @Nullable ByteBuffer value) {
   /** Creates a header with a string in UTF-8 as its value. */
   public static RecordHeader ofText(String key, String value) {
-    return new RecordHeader(key, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));
+    return new RecordHeader(key, ByteBuffer.wrap(RecordText.bytes("a header's value", value)));
   }
 }

@@ -32,6 +32,16 @@ class KeyRequestsTest {
   }
 
   @Test
+ void shouldNotSendALookupOverWhichTheBrokerWouldCloseTheConnection() {
+ // when
+ Future<?> lookup = producer.latest("orders", "k".repeat(1 << 20));
+ loop.runFor(10);
+
+ // then
+ assertThat(broker.received(GetLatest.class).size()).isZero();
+ assertThat(code(lookup)).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE); }
+
+ @Test
   void shouldRepeatALookupButNeverAWrite() {
     // given
     Future<SendOutcome> write = pay("paid");

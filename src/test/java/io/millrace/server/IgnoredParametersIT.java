@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,7 @@ class IgnoredParametersIT {
         "GET | topics/t/keys/seat | where |",
         "POST | topics/t/restore | before | {}",
         "DELETE | trash | partition |",
+ "GET | groups | topic |", "GET | topics | serach |", "GET | topics/t/records | fromOffset |", "POST | topics/u | replication-factor | {}", "POST | links/old/failover | topics | {}", "DELETE | groups/g | topic |",
         "DELETE | topics/t/records | before |",
         "DELETE | topics/t | partition |"
       })
@@ -77,7 +79,35 @@ class IgnoredParametersIT {
         .doesNotContain("bob");
   }
 
-  @Test
+  @ParameterizedTest
+ @CsvSource(delimiter = '|', value = {
+ "GET | topics/t/records?offset=0&OFFSET=1 | | has several values",
+ "GET | topics/t/records | {'where':'value.n = 1'} | no effect in the body",
+ "POST | topics/t/records?_=1;ifKeyOffset=-1 | {'key':'seat','value':'bob'} | behind a ;",
+ "POST | groups/g/positions | {'topic':'t','to':'latest','timestampMs':5} | timestampMs",
+ "POST | links/old/failover | {'topics':[]} | topics is empty"})
+ void shouldRefuseOtherInputThatWouldBeLost(String method, String path, String body, String reason) throws Exception {
+ assertThat(send(method, path, body).body()).contains("INVALID_REQUEST", reason); }
+
+ @Test
+ void shouldWriteAWholeKeyButNotPastAHeaderThatMatters() throws Exception {
+ // given
+ send("POST", "topics/raw", "{}");
+ HttpRequest.Builder write = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/topics/raw/records?key=x;y")).header("Content-Type", "application/octet-stream").POST(HttpRequest.BodyPublishers.ofString("v"));
+
+ // when
+ CLIENT.send(write.build(), HttpResponse.BodyHandlers.discarding());
+
+ // then
+ assertThat(send("GET", "topics/raw/records", null).body()).contains("\"key\":\"x;y\"");
+ for (String name : List.of("If-None-Match", "Millrace-Key")) {
+ assertThat(CLIENT.send(write.copy().header(name, "*").build(), HttpResponse.BodyHandlers.ofString()).body()).contains("'" + name + "' has no effect"); } }
+
+ @Test
+ void shouldListAllMembersOfATicket() throws Exception {
+ assertThat(send("POST", "tickets", "{'topics':['t'],'operations':['read'],'keyPrefix':'a'}").body()).contains("known are keyPrefixes"); }
+
+ @Test
   void shouldObeyAParameterInAnyCase() throws Exception {
     assertThat(send("GET", "topics/t/records?OFFSET=1", null).body()).contains("\"records\":[]");
   }

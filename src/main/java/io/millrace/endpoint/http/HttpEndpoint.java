@@ -88,7 +88,7 @@ public final class HttpEndpoint extends ListenerVerticle {
                 Math.min(settings.get(ListenerSettings.CONNECTIONS_MAX_IDLE_MS), Integer.MAX_VALUE))
         .setMaxHeaderSize(settings.get(ListenerSettings.HTTP_MAX_HEADER_BYTES))
         .setMaxInitialLineLength(settings.get(ListenerSettings.HTTP_MAX_LINE_BYTES))
-        .setUseAlpn(false)
+        .setUseSemicolonAsQueryParamDelimiter(false).setUseAlpn(false)
         .setHttp2ClearTextEnabled(false)
         .setMaxWebSocketFrameSize(maxFrameBytes)
         .setMaxWebSocketMessageSize(maxFrameBytes)
@@ -202,9 +202,8 @@ public final class HttpEndpoint extends ListenerVerticle {
                 listener.logins(),
                 settings.get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE));
     router.route().handler(this::markKnown);
-    DryRunGuard.mount(router, bodies);
     router.route().failureHandler(HttpErrors::respond);
-    Resources resources = new Resources(router, loop.access());
+    Resources resources = new Resources(router, loop.access(), new IgnoredInputs(bodies));
     routes.forEach(contributed -> contributed.mount(resources));
     for (int status : ERROR_STATUSES) {
       router.errorHandler(status, HttpErrors::respond);

@@ -18,20 +18,22 @@ import org.jspecify.annotations.Nullable;
 final class JsonMembers {
   private final Map<String, Object> left;
   private final Set<String> known = new TreeSet<>();
+  private final Set<String> parameters;
 
-  private JsonMembers(Map<String, Object> members) {
+ private JsonMembers(Map<String, Object> members, RoutingContext context) {
+ this.parameters = context.queryParams().names();
     this.left = members;
   }
 
   static JsonMembers of(RoutingContext context) {
     ByteBuf body = BodyReader.bytes(context);
     if (!body.isReadable()) {
-      return new JsonMembers(new HashMap<>());
+      return new JsonMembers(new HashMap<>(), context);
     }
     try {
       Object value = Buffer.buffer(ByteBufUtil.getBytes(body)).toJsonValue();
       if (value instanceof JsonObject object) {
-        return new JsonMembers(new HashMap<>(object.getMap()));
+        return new JsonMembers(new HashMap<>(object.getMap()), context);
       }
     } catch (RuntimeException e) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "the body is not JSON", e);
@@ -149,8 +151,12 @@ final class JsonMembers {
     throw mistyped(name, "an object of strings");
   }
 
-  /** Refuses members that nothing has asked for. */
-  void refuseOthers() {
+  /** Refuses members that nothing has asked for, and known ones that are in the query. */
+ void refuseOthers() {
+ for (String name : parameters) {
+ // A dry run that has come this far is switched off.
+ if (!IgnoredInputs.isDryRun(name) && known.stream().anyMatch(member -> IgnoredInputs.resembles(name, member))) {
+ throw IgnoredInputs.refusal(name, "in the query", "it belongs in the body"); } }
     if (!left.isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,

@@ -43,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class KeyRoutes implements HttpRoutes {
-  private static final QueryNames PARAMETERS =
-      new QueryNames("partition", "timeoutMs", "decode", "select", "encoding");
-
   private static final Pattern PATH = Pattern.compile("/v1/topics/[^/]+/keys/(.*)");
 
   private final SessionLoop sessions;
@@ -60,13 +57,12 @@ final class KeyRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/topics/:topic/keys/*")
-        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest)
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest).taking("partition", "timeoutMs", "decode", "select", "encoding")
         .end();
   }
 
   private void latest(RoutingContext context, ClientAccess client) {
     ClientAccess access = client.filteringKeys();
-    PARAMETERS.check(context);
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, READ, access);
     int partition = ReadQuery.number(request, "partition", -1, Integer.MAX_VALUE);

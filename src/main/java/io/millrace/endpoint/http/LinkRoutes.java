@@ -5,6 +5,8 @@ import io.millrace.endpoint.Resources;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.AdminServices;
 import io.millrace.endpoint.admin.LinkAdmin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.MirrorState;
@@ -105,7 +107,9 @@ final class LinkRoutes implements HttpRoutes {
   private void switchTo(RoutingContext context, ClientAccess access, MirrorState state) {
     access.require(Operation.ALTER);
     JsonMembers body = JsonMembers.of(context);
-    List<String> topics = body.optionalList("topics");
+    boolean isLimited = body.has("topics");
+ List<String> topics = body.optionalList("topics");
+ if (isLimited && topics.isEmpty()) { throw new StreamException(ErrorCode.INVALID_REQUEST, "topics is empty; leave it out to switch the whole link"); }
     body.refuseOthers();
     done(context, new LinkAdmin(admin, access).switchTo(name(context), state, topics));
   }

@@ -15,7 +15,9 @@ record PositionMove(String group, String topic, long timestampMs) {
    * @throws StreamException INVALID_REQUEST that says what was expected
    */
   static PositionMove of(String group, String topic, String to, String timestampMs) {
-    return new PositionMove(
+    if (!timestampMs.isEmpty() && (to.equals("earliest") || to.equals("latest"))) {
+ throw IgnoredInputs.refusal("timestampMs", "with \"to\":\"" + to + "\"", "it needs \"to\":\"timestamp\""); }
+ return new PositionMove(
         group,
         topic,
         switch (to) {

@@ -29,10 +29,6 @@ record ReadQuery(
     Isolation isolation,
     boolean decodesSchemas,
     Query filter) {
-  private static final QueryNames PARAMETERS =
-      new QueryNames(
-          "partition", "offset", "max", "waitMs", "isolation", "decode", "where", "select");
-
   static final int MAX_WAIT_MS = 30_000;
   private static final int DEFAULT_RECORDS = 100;
   private static final int MAX_RECORDS = 10_000;
@@ -41,7 +37,6 @@ record ReadQuery(
    * @throws StreamException if a parameter is invalid, or there is no such topic or partition
    */
   static ReadQuery of(RoutingContext context, ClientAccess access) {
-    PARAMETERS.check(context);
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, Operation.READ, access);
     return new ReadQuery(

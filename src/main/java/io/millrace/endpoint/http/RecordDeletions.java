@@ -41,7 +41,6 @@ final class RecordDeletions {
 
   /** Deletes the records that the topic in the path has now. */
   void handle(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     TopicImage topic = TopicRoutes.topic(context, Operation.DELETE, access);
     topic.requireUnprotected();
     long deadlineNanos = time.monotonicNanos() + timeoutNanos;

@@ -26,6 +26,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
@@ -42,20 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class RecordWrites {
-  private static final QueryNames OF_JSON =
-      new QueryNames("acks", "timeoutMs", "ifKeyOffset", "ifEndOffset", "encode", "schemaId");
-  private static final QueryNames OF_BYTES =
-      new QueryNames(
-          "acks",
-          "timeoutMs",
-          "ifKeyOffset",
-          "ifEndOffset",
-          "encode",
-          "schemaId",
-          "key",
-          "partition");
+  private static final List<String> CONDITION_HEADERS = List.of("If-Match", "If-None-Match", "ifKeyOffset", "If-Key-Offset", "ifEndOffset", "If-End-Offset");
 
-  static final int MAX_TIMEOUT_MS = 600_000;
+ static final int MAX_TIMEOUT_MS = 600_000;
 
   /** The character that a decoder inserts for invalid bytes. */
   private static final char REPLACEMENT = '\uFFFD';
@@ -72,7 +62,7 @@ final class RecordWrites {
   void handle(RoutingContext context, ClientAccess access) {
     HttpServerRequest request = context.request();
     boolean isBytes = MediaTypes.of(request).equals(MediaTypes.BYTES);
-    (isBytes ? OF_BYTES : OF_JSON).check(context);
+    refuseMisplaced(request, isBytes);
     // The session that gets the message checks its keys.
     TopicImage image = TopicRoutes.topic(context, Operation.WRITE, access.filteringKeys());
     String topic = image.name().value();
@@ -133,7 +123,18 @@ final class RecordWrites {
     JsonReply.send(context, 202, new JsonObject().put("results", List.of()));
   }
 
-  /** The same records under the condition that the query has, if any. */
+  /** Refuses a key, partition or condition in a place where this write does not look for it. */
+ private static void refuseMisplaced(HttpServerRequest request, boolean isBytes) {
+ for (String name : List.of("key", "partition")) {
+  if (!isBytes && request.getParam(name) != null) { throw IgnoredInputs.refusal(name, "in the query", "with JSON, it belongs in each record"); } }
+ String header = request.getHeader(RequestFilter.KEY_HEADER);
+ if (header != null && (!isBytes || !Arrays.equals(key(request), header.getBytes(StandardCharsets.ISO_8859_1)))) {
+  throw IgnoredInputs.refusal(RequestFilter.KEY_HEADER, "beside JSON or another ?key=", "give the key in one place"); }
+ for (String name : CONDITION_HEADERS) {
+  if (request.headers().contains(name)) { throw IgnoredInputs.refusal(name, "as a header", "a condition is ?ifKeyOffset= or ?ifEndOffset="); } }
+ }
+
+ /** The same records under the condition that the query has, if any. */
   private static SpecificRecord underCondition(HttpServerRequest request, ProduceRecords message) {
     Long keyOffset = offset(request, "ifKeyOffset");
     Long endOffset = offset(request, "ifEndOffset");
@@ -156,7 +157,6 @@ final class RecordWrites {
   }
 
   void handleTransaction(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     ByteBuf body = BodyReader.bytes(context);
     write(
         context,

@@ -46,7 +46,6 @@ final class RestoreRoutes implements HttpRoutes {
   }
 
   private void restore(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     access.require(ALTER);
     String topic = context.pathParam("topic");
     JsonMembers body = JsonMembers.of(context);

@@ -37,9 +37,6 @@ record SearchQuery(
     Map<PartitionId, Long> positions,
     boolean decodesSchemas,
     Query filter) {
-  private static final QueryNames PARAMETERS =
-      new QueryNames("partition", "from", "match", "limit", "next", "decode", "where", "select");
-
   private static final int DEFAULT_LIMIT = 50;
   private static final int MAX_LIMIT = 1_000;
   private static final String TIMESTAMP = "timestamp:";
@@ -62,7 +59,6 @@ record SearchQuery(
    * @throws StreamException if a parameter is invalid, or there is no such topic or partition
    */
   static SearchQuery of(RoutingContext context, ClientAccess access) {
-    PARAMETERS.check(context);
     HttpServerRequest request = context.request();
     TopicImage topic = TopicRoutes.topic(context, Operation.READ, access);
     String from = request.getParam("from", "newest");

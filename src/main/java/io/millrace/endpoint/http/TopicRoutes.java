@@ -75,7 +75,7 @@ final class TopicRoutes implements HttpRoutes {
         .end();
     resources
         .at("/v1/topics")
-        .on(HttpMethod.GET, Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC), this::list)
+        .on(HttpMethod.GET, Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC), this::list).taking("search", "sort", "limit", "internal")
         .end();
     resources
         .at("/v1/topics/:topic")
@@ -261,7 +261,6 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void delete(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     TopicImage topic = topic(context, DELETE, access);
     access
         .controller()
@@ -279,7 +278,6 @@ final class TopicRoutes implements HttpRoutes {
   }
 
   private void acceptLoss(RoutingContext context, ClientAccess access) {
-    QueryNames.NONE.check(context);
     TopicName name = topicName(context);
     JsonMembers body = JsonMembers.of(context);
     int partition = body.integer("partition", Integer.MIN_VALUE);

@@ -14,8 +14,6 @@ import java.util.List;
 
 /** Routes that list and purge the trash of all nodes. */
 final class TrashRoutes implements HttpRoutes {
-  private static final QueryNames OF_PURGE = new QueryNames("topic", "all");
-
   private final AdminServices admin;
 
   TrashRoutes(AdminServices admin) {
@@ -26,8 +24,8 @@ final class TrashRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/trash")
-        .on(HttpMethod.GET, TrashAdmin.TO_LIST, this::list)
-        .on(HttpMethod.DELETE, TrashAdmin.TO_PURGE, this::purge)
+        .on(HttpMethod.GET, TrashAdmin.TO_LIST, this::list).taking("topic")
+        .on(HttpMethod.DELETE, TrashAdmin.TO_PURGE, this::purge).taking("topic", "all")
         .end();
   }
 
@@ -36,7 +34,6 @@ final class TrashRoutes implements HttpRoutes {
   }
 
   private void purge(RoutingContext context, ClientAccess access) {
-    OF_PURGE.check(context);
     boolean isAll = context.queryParam("all").equals(List.of("true"));
     answer(context, new TrashAdmin(admin, access).purge(topic(context), isAll));
   }

@@ -32,7 +32,7 @@ final class StreamUrl {
 
   private static final String WHERE = "where";
   private static final String SELECT = "select";
-  private static final Set<String> PARAMETERS =
+  static final Set<String> PARAMETERS =
       Set.of("from", "partitions", "onSlow", "onOutOfRange", ISOLATION, DECODE, WHERE, SELECT);
   private static final int MAX_PARTITIONS_NAMED = 10_000;
 

@@ -137,7 +137,7 @@ final class JsonInput {
     for (int at = 0; at < text.length(); at++) {
       if (Character.isSurrogate(text.charAt(at))) {
         if (Character.charCount(text.codePointAt(at)) == 1) {
-          throw wrong(path, "valid Unicode");
+          throw wrong(path, "valid Unicode, without a lone surrogate");
         }
         at++;
       }
@@ -189,7 +189,7 @@ final class JsonInput {
     }
     byte[] text = JsonText.strictUtf8(parser.getText());
     if (text.length == 0 && !parser.getText().isEmpty()) {
-      throw wrong(path, "valid Unicode; for other bytes use " + lastName(path) + "Base64");
+      throw wrong(path, "valid Unicode, without a lone surrogate; for other bytes use " + lastName(path) + "Base64");
     }
     return ByteBuffer.wrap(text);
   }
