@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Routes for the web console: its page, and below {@code /console/} the files that the page names
  * with their version. Browsers keep those for good, and ask for others after an upgrade. The page
  * connects to this server only, as its content security policy demands. Pages of others import the
- * JavaScript client from {@code /millrace.js}.
+ * JavaScript client from {@code /millrace.js}, and tools read {@code /openapi.yaml}.
  *
  * <p>Threading: one event loop.
  */
@@ -56,7 +56,8 @@ final class ConsoleRoutes implements HttpRoutes {
             (context, access) ->
                 answer(context, files -> send(context, files.client(), "no-cache")))
         .end();
-    resources
+    resources.at("/openapi.yaml").on(HttpMethod.GET, Needs.NOTHING, (context, access) -> answer(context, files -> send(context, files.description(), "no-cache"))).end();
+ resources
         .at(FILES + "*")
         .on(
             HttpMethod.GET,

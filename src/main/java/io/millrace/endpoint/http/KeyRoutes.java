@@ -75,7 +75,10 @@ final class KeyRoutes implements HttpRoutes {
     Integer named = partition < 0 ? null : partition;
     (decodes ? encoder.find(lookup, key, named) : lookup.find(key, named))
         .map(found -> found.orElseThrow(() -> absent(topic, !decodes && encoder.encodesKeys())))
-        .compose(found -> json(found, topic, decodes ? access : null))
+        .compose(found -> {
+memory.requireRoom();
+return lookup.toJson(found, decodes);
+})
         .onSuccess(json -> JsonReply.send(context, 200, json))
         .onFailure(context::fail);
   }
@@ -115,25 +118,6 @@ final class KeyRoutes implements HttpRoutes {
     } catch (IllegalArgumentException e) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST, "the key in the path cannot be decoded: " + e.getMessage(), e);
-    }
-  }
-
-  /**
-   * @param decoding the client whose schemas decode the record; null to leave it as it is
-   */
-  private Future<Buffer> json(Found found, TopicImage topic, @Nullable ClientAccess decoding) {
-    memory.requireRoom();
-    ContentDecoder decoder =
-        decoding == null ? null : sessions.schemas().view(decoding).of(topic.name());
-    try (RecordReader record = KeyLookup.read(found)) {
-      ByteBuf json = Unpooled.buffer();
-      ByteBufUtil.writeAscii(json, "{\"partition\":" + found.partition() + ",");
-      new JsonRecordWriter(decoder, Integer.MAX_VALUE).writeMembers(record, json);
-      return Future.succeededFuture(BufferInternal.buffer(json.writeByte('}')));
-    } catch (UnparsedSchemaException e) {
-      Promise<Void> parsed = Promise.promise();
-      e.whenParsed(parsed::complete);
-      return parsed.future().compose(now -> json(found, topic, decoding));
     }
   }
 }

@@ -1,0 +1,2263 @@
+# OpenApiIT holds this description against the routes and their answers, and sends its examples.
+openapi: 3.1.0
+info:
+  title: Millrace HTTP API
+  version: '1'
+  description: Whatever answers GET also answers HEAD, without the body. A request body with an unknown member is refused. Later releases may add members to answers. The schema
+    registry below /registry has the API of Confluent's registry, and is not described here.
+servers:
+  - {url: /}
+security:
+  - {}
+  - {password: []}
+  - {token: []}
+tags:
+  - {name: records}
+  - {name: topics}
+  - {name: transactions}
+  - {name: groups}
+  - {name: queues}
+  - {name: access}
+  - {name: cluster}
+  - {name: links}
+  - {name: monitoring}
+  - {name: files}
+
+paths:
+  /v1/topics/{topic}/records:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: writeRecords
+      tags: [records]
+      summary: Write records
+      description: A JSON body is one record or an array of records. A binary body is the value of one record.
+      parameters:
+        - name: acks
+          in: query
+          description: Answer when all in-sync replicas have the records, when the leader has them, or without a result.
+          schema: {type: string, enum: [all, '-1', '1', '0'], default: all}
+        - name: ifKeyOffset
+          in: query
+          description: Write only if the key's latest record has this offset, or with -1 if the key is absent or deleted. All records need one key, and the topic key.index.enable.
+          schema: {$ref: '#/components/schemas/Long'}
+        - name: ifEndOffset
+          in: query
+          description: Write only if the partition ends here. Markers of transactions take offsets too. The records name one partition, unless the topic has only one.
+          schema: {$ref: '#/components/schemas/Long'}
+        - name: encode
+          in: query
+          description: schema checks and writes each value by the latest schema of TOPIC-value, and each key by TOPIC-key if that exists.
+          schema: {type: string, enum: [none, schema], default: none}
+        - name: schemaId
+          in: query
+          description: As encode=schema, with this schema for the values.
+          schema: {type: integer, minimum: 0}
+        - {name: key, in: query, description: 'The key of a binary body, in UTF-8.', schema: {type: string}}
+        - name: partition
+          in: query
+          description: The partition of a binary body.
+          schema: {type: integer, minimum: 0}
+        - {$ref: '#/components/parameters/timeoutMs'}
+        - name: Millrace-Key
+          in: header
+          description: As the parameter key, which is better for keys beyond ASCII. A browser's fetch rejects or converts those in headers, and curl sends them in the terminal's
+            encoding.
+          schema: {type: string}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              oneOf:
+                - {$ref: '#/components/schemas/NewRecord'}
+                - {type: array, items: {$ref: '#/components/schemas/NewRecord'}}
+            example:
+              - {key: ACME, valueJson: {price: 12.5}, headers: [{name: source, value: shop}]}
+          application/octet-stream: {}
+      responses:
+        '200':
+          description: Where the records are.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Written'}}
+        '202':
+          description: With acks=0. There are no offsets.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Written'}}
+        '409':
+          $ref: '#/components/responses/Failure'
+          description: APPEND_CONDITION_FAILED or KEY_IN_SEVERAL_PARTITIONS. Nothing was written.
+        default: {$ref: '#/components/responses/Failure'}
+    get:
+      operationId: readRecords
+      tags: [records]
+      summary: Read one partition once
+      parameters:
+        - {name: partition, in: query, schema: {type: integer, minimum: 0, default: 0}}
+        - name: offset
+          in: query
+          description: earliest, latest or a number.
+          schema: {type: string, default: earliest}
+        - name: max
+          in: query
+          description: The most records.
+          schema: {type: integer, minimum: 0, maximum: 10000, default: 100}
+        - name: waitMs
+          in: query
+          description: How long to wait if there are none.
+          schema: {type: integer, minimum: 0, maximum: 30000, default: 0}
+        - {$ref: '#/components/parameters/isolation'}
+        - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/where'}
+        - {$ref: '#/components/parameters/select'}
+      responses:
+        '200':
+          description: A page of records.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topic, topicId, partition, leaderEpoch, firstOffset, creditRecords, creditBytes, records, nextOffset, logStartOffset, endOffset]
+                properties:
+                  topic: {type: string}
+                  topicId: {type: string}
+                  partition: {type: integer}
+                  leaderEpoch: {type: integer}
+                  firstOffset: {$ref: '#/components/schemas/Long'}
+                  creditRecords: {$ref: '#/components/schemas/Long'}
+                  creditBytes:
+                    $ref: '#/components/schemas/Long'
+                    description: As in the message records of the stream protocol. A read needs no credit.
+                  records: {type: array, items: {$ref: '#/components/schemas/Record'}}
+                  nextOffset: {$ref: '#/components/schemas/Long', description: The offset to continue from.}
+                  logStartOffset: {$ref: '#/components/schemas/Long'}
+                  endOffset: {$ref: '#/components/schemas/Long'}
+                  gaps: {type: array, items: {$ref: '#/components/schemas/Gap'}}
+                  undecodableRecords: {$ref: '#/components/schemas/Long', description: Only with where or select.}
+        '416': {$ref: '#/components/responses/Failure', description: The offset is out of range.}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: deleteRecords
+      tags: [records]
+      summary: Delete all records that a topic has now
+      responses:
+        '200':
+          description: The new start of each partition.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, partitions]
+                properties:
+                  name: {type: string}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/PartitionStart'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/keys/{key}:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+      - {$ref: '#/components/parameters/key'}
+    get:
+      operationId: getLatest
+      tags: [records]
+      summary: Look up the latest record of a key
+      description: The topic needs key.index.enable=true. Only committed records count. With decode=schema, the key is encoded by TOPIC-key if that exists.
+      parameters:
+        - name: encoding
+          in: query
+          description: base64 if the key is in Base64, with either alphabet.
+          schema: {type: string, enum: [none, base64], default: none}
+        - name: partition
+          in: query
+          description: Only this one. By default all are asked, because clients hash keys differently.
+          schema: {type: integer, minimum: 0}
+        - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/select'}
+        - {$ref: '#/components/parameters/timeoutMs'}
+      responses:
+        '200':
+          description: The record.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Record'}}
+        '404':
+          $ref: '#/components/responses/Failure'
+          description: NOT_FOUND. The key is absent or deleted, or a ticket hides its latest record.
+        '409': {$ref: '#/components/responses/Failure', description: KEY_IN_SEVERAL_PARTITIONS. The message lists them.}
+        '500':
+          $ref: '#/components/responses/Failure'
+          description: KEY_INDEX_INCOMPLETE. The key's latest record may be in a batch that the index could not read.
+        '503': {$ref: '#/components/responses/Failure', description: KEY_INDEX_BEHIND. The index is still being built.}
+        '507': {$ref: '#/components/responses/Failure', description: KEY_INDEX_FULL. The index has no memory.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/find:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    get:
+      operationId: findRecords
+      tags: [records]
+      summary: Find committed records of all partitions by time or text
+      parameters:
+        - name: from
+          in: query
+          description: newest goes back in time. earliest, timestamp:MS and offset:NUMBER go forward.
+          schema: {type: string, default: newest}
+        - name: match
+          in: query
+          description: Words that a record must all have, in capital or small letters. name:value also finds a header or a member of a JSON object, and key:value a whole key.
+            With decode=schema it looks at the JSON.
+          schema: {type: string}
+        - {name: partition, in: query, description: Only this one., schema: {type: integer, minimum: 0}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 1000, default: 50}}
+        - name: next
+          in: query
+          description: The next or previous of an earlier answer, with the other parameters as they were.
+          schema: {type: string}
+        - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/where'}
+        - {$ref: '#/components/parameters/select'}
+      responses:
+        '200':
+          description: The next records by time. Keys, values and headers of more than 1 KiB are cut.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [records, scannedRecords, reachedMs, next, previous, done, missing]
+                properties:
+                  records: {type: array, items: {$ref: '#/components/schemas/Record'}}
+                  scannedRecords: {$ref: '#/components/schemas/Long'}
+                  reachedMs: {$ref: '#/components/schemas/Long', description: How far the search has come.}
+                  next: {type: string, description: Where this answer ended.}
+                  previous: {type: string, description: Where this answer began.}
+                  done: {type: boolean}
+                  missing:
+                    type: array
+                    items: {$ref: '#/components/schemas/UnreadPartition'}
+                    description: The partitions that could not be read, and why.
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/stream:
+    get:
+      operationId: openSession
+      tags: [records]
+      summary: Open a session of the stream protocol
+      security: []
+      responses:
+        '101': {description: 'A WebSocket, whose first message is hello.'}
+        '426': {$ref: '#/components/responses/Failure', description: The request is no upgrade to WebSocket version 13.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics:
+    get:
+      operationId: listTopics
+      tags: [topics]
+      summary: List or find topics
+      description: Without parameters it lists the name, id and number of partitions of every topic. With any parameter it adds sizes, rates, replicas and retention.
+      parameters:
+        - {name: search, in: query, description: Words that a name must all have., schema: {type: string}}
+        - name: sort
+          in: query
+          description: name, partitionCount, sizeBytes, recordsInPerSecond or bytesInPerSecond. With a - before it, the largest comes first.
+          schema: {type: string, default: name}
+        - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
+        - name: internal
+          in: query
+          description: Whether to list internal topics too.
+          schema: {type: boolean, default: false}
+      responses:
+        '200':
+          description: The topics.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topics]
+                properties:
+                  topics: {type: array, items: {$ref: '#/components/schemas/Topic'}}
+                  count: {type: integer, description: All that were found.}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    get:
+      operationId: getTopic
+      tags: [topics]
+      summary: Describe a topic, or subscribe to it
+      description: An upgrade to WebSocket, or a request that accepts text/event-stream, is a subscription. The parameters are for subscriptions only.
+      parameters:
+        - name: from
+          in: query
+          description: latest (the default), earliest, an offset for all partitions, timestamp:MS, resume:TOKEN, last:RECORDS of each partition, table, or table:TOKEN.
+          schema: {type: string}
+        - {name: partitions, in: query, description: 'Such as 0,2. By default all.', schema: {type: string}}
+        - {name: onSlow, in: query, schema: {type: string, enum: [wait, skip], default: wait}}
+        - name: onOutOfRange
+          in: query
+          schema: {type: string, enum: [earliest, latest, error], default: earliest}
+        - name: isolation
+          in: query
+          description: committed (the default) leaves out the records of transactions that are open or were aborted.
+          schema: {type: string, enum: [committed, uncommitted]}
+        - {$ref: '#/components/parameters/decode'}
+        - {$ref: '#/components/parameters/where'}
+        - {$ref: '#/components/parameters/select'}
+        - name: Last-Event-ID
+          in: header
+          description: Continues after this event, whatever from says.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The topic, or its records as server-sent events.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Topic'}}
+            text/event-stream: {schema: {type: string}}
+        '101': {description: A WebSocket with one subscription.}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: createTopic
+      tags: [topics]
+      summary: Create a topic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TopicChange'}
+            example: {partitions: 1, settings: {key.index.enable: 'true'}}
+      responses:
+        '201':
+          description: The topic.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Topic'}}
+        '200':
+          description: It was only validated.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Topic'}}
+        '409': {$ref: '#/components/responses/Failure', description: The topic exists.}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      operationId: alterTopic
+      tags: [topics]
+      summary: Change a topic
+      description: Changes the settings and the replication factor, then raises the number of partitions.
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/TopicChange'}, example: {settings: {retention.ms: '86400000'}}}
+      responses:
+        '200':
+          description: The topic, or with validateOnly what the new settings would delete.
+          content:
+            application/json: {schema: {oneOf: [{$ref: '#/components/schemas/Topic'}, {$ref: '#/components/schemas/Preview'}]}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: deleteTopic
+      tags: [topics]
+      summary: Delete a topic and its records
+      responses:
+        '200':
+          description: It is deleted.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, topicId, deleted]
+                properties: {name: {type: string}, topicId: {type: string}, deleted: {type: boolean}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/deletion-preview:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    get:
+      operationId: previewDeletion
+      tags: [topics]
+      summary: Count what deleting a topic or all its records would delete
+      responses:
+        '200':
+          description: The preview.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Preview'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/restore:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: restoreTopic
+      tags: [topics]
+      summary: Bring back a deleted topic or deleted records
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                newName: {type: string}
+                beforeMs: {$ref: '#/components/schemas/GivenLong'}
+                source: {type: string, default: auto}
+            example: {newName: saved, source: trash}
+      responses:
+        '200':
+          description: The restore is done.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, source, backupMs, groups, partitions, warnings]
+                properties:
+                  name: {type: string}
+                  source: {type: string}
+                  backupMs: {$ref: '#/components/schemas/Long'}
+                  groups: {type: integer}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/RestoredPartition'}}
+                  warnings: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/accept-loss:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: acceptLoss
+      tags: [topics]
+      summary: Give up lost records, so that a partition is served again
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties: {partition: {type: integer}, dryRun: {type: boolean, default: false}}
+            example: {partition: 0, dryRun: true}
+      responses:
+        '200':
+          description: The outcome for each partition.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, dryRun, partitions]
+                properties:
+                  name: {type: string}
+                  dryRun: {type: boolean}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/Loss'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/settings:
+    get:
+      operationId: listTopicSettings
+      tags: [topics]
+      summary: Explain the settings of topics
+      responses:
+        '200':
+          description: The settings.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [settings]
+                properties: {settings: {type: array, items: {$ref: '#/components/schemas/TopicSettingInfo'}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/trash:
+    get:
+      operationId: listTrash
+      tags: [topics]
+      summary: List the trash of all nodes
+      parameters:
+        - {name: topic, in: query, description: Only that of this topic., schema: {type: string}}
+      responses:
+        '200':
+          description: The entries.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Trash'}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: purgeTrash
+      tags: [topics]
+      summary: Purge the trash
+      description: It needs either topic or all=true.
+      parameters:
+        - {name: topic, in: query, schema: {type: string}}
+        - {name: all, in: query, schema: {type: boolean}}
+      responses:
+        '200':
+          description: The purged entries. Records are left unless setAside and missingNodes are empty.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Trash'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/transactions:
+    post:
+      operationId: writeTransaction
+      tags: [transactions]
+      summary: Write to several topics so that readers see all or nothing
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topics: {type: array, items: {$ref: '#/components/schemas/TopicRecords'}, description: Each topic once.}
+                transactionalId: {type: string, description: 'The client''s own id, the same in all its transactions.'}
+                commitId:
+                  type: string
+                  description: Another text for each transaction of this id, by which a resend is recognized.
+                previousCommitId: {type: [string, 'null'], description: 'If another one was committed since, the error is PRODUCER_FENCED.'}
+                group: {type: string}
+                memberId: {type: string}
+                memberEpoch: {type: integer, default: -1}
+                offsets:
+                  type: array
+                  items: {$ref: '#/components/schemas/CommitPosition'}
+                  description: Positions of the group that are committed with the records.
+            example:
+              topics:
+                - {topic: orders, records: [{key: '17', value: paid}]}
+              transactionalId: shop-1
+              commitId: order-17
+      responses:
+        '200':
+          description: Readers can see the records.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topics, duplicate, lastCommitId]
+                properties:
+                  topics: {type: array, items: {$ref: '#/components/schemas/TopicResults'}}
+                  duplicate: {type: boolean, description: Whether an earlier request had written it. There are no results then.}
+                  lastCommitId: {type: string}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/transactions/open:
+    get:
+      operationId: listTransactions
+      tags: [transactions]
+      summary: List open transactions
+      description: It fails unless every coordinator answers.
+      responses:
+        '200':
+          description: The 100 oldest, and the number of all.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [transactions, count]
+                properties:
+                  transactions: {type: array, items: {$ref: '#/components/schemas/OpenTransaction'}}
+                  count: {type: integer}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/transactions/abort:
+    post:
+      operationId: abortTransaction
+      tags: [transactions]
+      summary: Abort an open transaction
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [transactionalId, startMs]
+              properties: {transactionalId: {type: string}, startMs: {$ref: '#/components/schemas/GivenLong'}}
+            example: {transactionalId: shop-1, startMs: '1766540000000'}
+      responses:
+        '200':
+          description: The abort is decided.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Aborted'}}
+        '409': {$ref: '#/components/responses/Failure', description: It is no longer open.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/topics/{topic}/abort-transaction:
+    parameters:
+      - {$ref: '#/components/parameters/topic'}
+    post:
+      operationId: abortHangingTransaction
+      tags: [transactions]
+      summary: Abort a transaction that no coordinator knows, in one partition
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [partition, startOffset]
+              properties:
+                partition: {type: integer}
+                startOffset: {$ref: '#/components/schemas/GivenLong', description: The partition's lastStableOffset.}
+            example: {partition: 0, startOffset: '41'}
+      responses:
+        '200':
+          description: It is aborted.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Aborted'}}
+        '409': {$ref: '#/components/responses/Failure', description: 'None begins there, or a coordinator knows it.'}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/groups:
+    get:
+      operationId: listGroups
+      tags: [groups]
+      summary: List groups
+      responses:
+        '200':
+          description: The groups.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [groups]
+                properties:
+                  groups: {type: array, items: {$ref: '#/components/schemas/ListedGroup'}}
+                  notExamined: {type: integer}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/groups/{group}:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    get:
+      operationId: getGroup
+      tags: [groups]
+      summary: Describe a group
+      responses:
+        '200':
+          description: Its members and positions.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Group'}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: deleteGroup
+      tags: [groups]
+      summary: Delete a group and its offsets
+      responses:
+        '200':
+          description: It is deleted.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, deleted]
+                properties: {name: {type: string}, deleted: {type: boolean}}
+        '409': {$ref: '#/components/responses/Failure', description: It has members.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/groups/{group}/positions:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: movePositions
+      tags: [groups]
+      summary: Move a group's offsets in a topic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [topic, to]
+              properties:
+                topic: {type: string}
+                to: {type: string, enum: [earliest, latest, timestamp]}
+                timestampMs: {$ref: '#/components/schemas/GivenLong'}
+                validateOnly: {type: boolean, default: false}
+            example: {topic: orders, to: earliest}
+      responses:
+        '200':
+          description: The move in each partition.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topic, partitions, allowed, message]
+                properties:
+                  topic: {type: string}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/MovedPosition'}}
+                  allowed: {type: boolean, description: False if members forbid the move.}
+                  message: {type: string}
+        '409': {$ref: '#/components/responses/Failure', description: 'The group has members, and validateOnly is not set.'}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/groups/{group}/skip:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: skipRecord
+      tags: [groups]
+      summary: Skip a record
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [topic, partition, position, offset]
+              properties:
+                topic: {type: string}
+                partition: {type: integer}
+                position: {$ref: '#/components/schemas/GivenLong', description: The committed offset that you have seen.}
+                offset:
+                  $ref: '#/components/schemas/GivenLong'
+                  description: The record's offset. It is higher than the position if markers or deleted records come first.
+            example: {topic: orders, partition: 0, position: '0', offset: '0'}
+      responses:
+        '200':
+          description: The new position.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [position]
+                properties: {position: {$ref: '#/components/schemas/Long'}}
+        '400': {$ref: '#/components/responses/Failure', description: The group's position is another one.}
+        '409': {$ref: '#/components/responses/Failure', description: The group has members.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues:
+    get:
+      operationId: listQueues
+      tags: [queues]
+      summary: List queues
+      responses:
+        '200':
+          description: The queues.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [queues]
+                properties:
+                  queues: {type: array, items: {$ref: '#/components/schemas/ListedGroup'}}
+                  notExamined: {type: integer}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues/{group}:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    get:
+      operationId: getQueue
+      tags: [queues]
+      summary: Describe a queue
+      responses:
+        '200':
+          description: Its own settings, and its figures in all and for each partition.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, state, memberCount, settings, lag, waiting, withheld, locked, delayed, moving, dead, behindMs, partitions]
+                properties:
+                  name: {type: string}
+                  state: {type: string}
+                  memberCount: {type: integer}
+                  settings: {type: object, additionalProperties: {type: string}}
+                  lag: {$ref: '#/components/schemas/LongOrNull'}
+                  waiting: {$ref: '#/components/schemas/LongOrNull'}
+                  withheld: {$ref: '#/components/schemas/LongOrNull'}
+                  locked: {$ref: '#/components/schemas/LongOrNull'}
+                  delayed: {$ref: '#/components/schemas/LongOrNull'}
+                  moving: {$ref: '#/components/schemas/LongOrNull'}
+                  dead: {$ref: '#/components/schemas/LongOrNull'}
+                  behindMs: {$ref: '#/components/schemas/LongOrNull'}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/QueuePartition'}}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      operationId: alterQueue
+      tags: [queues]
+      summary: Change a queue's settings, also before it exists
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [settings]
+              properties: {settings: {$ref: '#/components/schemas/SettingChanges'}}
+            example: {settings: {share.order: key}}
+      responses:
+        '200':
+          description: Its own settings.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, settings]
+                properties: {name: {type: string}, settings: {type: object, additionalProperties: {type: string}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues/{group}/take:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: takeRecords
+      tags: [queues]
+      summary: Lock records of a queue, and create the queue if there is none
+      parameters:
+        - {$ref: '#/components/parameters/decode'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [topics]
+              properties:
+                topics: {type: array, items: {type: string}}
+                maxRecords:
+                  type: integer
+                  minimum: 1
+                  default: 1
+                  description: Up to stream.max.locked.records. There may be fewer although more wait.
+                waitMs:
+                  type: integer
+                  minimum: 0
+                  maximum: 30000
+                  default: 0
+                  description: How long to wait if there are none.
+                fromEarliest:
+                  type: boolean
+                  default: false
+                  description: Begins a new queue with the first record, whatever share.auto.offset.reset says.
+            example: {topics: [orders], waitMs: 20000, fromEarliest: true}
+      responses:
+        '200':
+          description: The locked records.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [records, lockMs]
+                properties: {records: {type: array, items: {$ref: '#/components/schemas/Record'}}, lockMs: {type: integer}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues/{group}/acknowledge:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: acknowledgeRecords
+      tags: [queues]
+      summary: Accept, release or reject records, or renew their locks
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [items]
+              properties: {items: {type: array, items: {$ref: '#/components/schemas/Acknowledgement'}}}
+            example: {items: [{topic: orders, partition: 0, first: '12', deliveryCount: 1, type: accept}]}
+      responses:
+        '200':
+          description: All that is not refused is done. The status is 200 also if some are refused.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [refused]
+                properties: {refused: {type: array, items: {$ref: '#/components/schemas/RefusedRange'}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues/{group}/peek:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: peekQueue
+      tags: [queues]
+      summary: List unfinished records without locking them
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                topic: {type: string}
+                partition: {type: integer}
+                offset: {$ref: '#/components/schemas/GivenLong'}
+                maxRecords: {type: integer, minimum: 1, maximum: 1000, default: 10}
+            example: {topic: orders, maxRecords: 10}
+      responses:
+        '200':
+          description: Their offsets. Read keys and values from the topic.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [records, failed]
+                properties:
+                  records: {type: array, items: {$ref: '#/components/schemas/PeekedRecord'}}
+                  failed: {type: array, items: {$ref: '#/components/schemas/QueueResult'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues/{group}/purge:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: purgeQueue
+      tags: [queues]
+      summary: Finish records that no worker has
+      description: It takes all records, or those of a topic, of its partition, or one offset there.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                all: {type: boolean}
+                topic: {type: string}
+                partition: {type: integer}
+                offset: {$ref: '#/components/schemas/GivenLong'}
+            example: {all: true}
+      responses:
+        '200':
+          description: The number in all and in each partition, or that partition's error.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [purged, partitions]
+                properties:
+                  purged: {$ref: '#/components/schemas/Long'}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/QueueResult'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/tickets:
+    post:
+      operationId: issueTicket
+      tags: [access]
+      summary: Give a page some rights of the user
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [topics, operations]
+              properties:
+                topics:
+                  type: array
+                  items: {type: string}
+                  description: Names, or beginnings of names with a * at the end.
+                operations: {type: array, items: {type: string, enum: [read, write, describe, describe-configs, all]}}
+                keyPrefixes: {type: array, items: {type: string}, description: The page reads only keys that begin so.}
+                where: {type: string, description: The page reads only records that meet this condition.}
+                select: {type: string, description: The page reads only these fields.}
+                writeKeyPrefixes: {type: array, items: {type: string}, description: The page writes only keys that begin so.}
+                seconds: {type: integer, minimum: 1, description: How long it is valid. By default as long as a ticket can be.}
+                label: {type: string, description: Up to 100 characters for the log.}
+            example: {topics: [orders], operations: [read], keyPrefixes: [ann/], seconds: 300}
+      responses:
+        '201':
+          description: The ticket, to be sent as a bearer token.
+          content:
+            application/json: {schema: {type: object, required: [ticket], properties: {ticket: {type: string}}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/whoami:
+    get:
+      operationId: whoami
+      tags: [access]
+      summary: Tell who the client is
+      responses:
+        '200':
+          description: Its user and groups.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [user, groups, superUser, ticket, expiresInMs]
+                properties:
+                  user: {type: string}
+                  groups: {type: array, items: {type: string}}
+                  superUser: {type: boolean}
+                  ticket: {type: boolean}
+                  expiresInMs: {$ref: '#/components/schemas/Long', description: 0 for never.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster:
+    get:
+      operationId: getCluster
+      tags: [cluster]
+      summary: Describe the cluster
+      responses:
+        '200':
+          description: The cluster as this node knows it.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [clusterId, name, nodeId, state, serverVersion, metadataVersion, features, leaseLapsedMs, controller, voters, learners, brokers, topicCount, partitionCount,
+                  offlinePartitionCount, underReplicatedPartitionCount, missing]
+                properties:
+                  clusterId: {type: string}
+                  name: {type: string, description: The setting cluster.name.}
+                  nodeId: {type: integer, description: The node that answers.}
+                  state: {type: string}
+                  serverVersion: {type: string}
+                  metadataVersion: {$ref: '#/components/schemas/Long'}
+                  features: {type: array, items: {type: string}, description: Such as transactions.}
+                  leaseLapsedMs:
+                    $ref: '#/components/schemas/Long'
+                    description: While it is above 0, controller is -1 and the rest is as last known.
+                  controller: {type: integer}
+                  voters: {type: array, items: {type: integer}}
+                  learners: {type: array, items: {type: integer}}
+                  brokers: {type: array, items: {$ref: '#/components/schemas/Broker'}}
+                  topicCount: {type: integer}
+                  partitionCount: {type: integer}
+                  offlinePartitionCount: {type: integer}
+                  underReplicatedPartitionCount: {type: integer}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/settings:
+    get:
+      operationId: getClusterSettings
+      tags: [cluster]
+      summary: Show the broker settings of all nodes
+      parameters:
+        - name: name
+          in: query
+          description: Only these.
+          schema: {type: array, items: {type: string}}
+      responses:
+        '200':
+          description: The settings.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/BrokerSettings'}}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      operationId: alterClusterSettings
+      tags: [cluster]
+      summary: Change broker settings of all nodes
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BrokerChange'}
+            example: {settings: {max.connections: '5000'}, validateOnly: true}
+      responses:
+        '200':
+          description: All are changed.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/BrokerChanged'}}
+        '400': {$ref: '#/components/responses/Failure', description: None is changed. The message has the reason.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/brokers/{node}/settings:
+    parameters:
+      - {$ref: '#/components/parameters/node'}
+    get:
+      operationId: getNodeSettings
+      tags: [cluster]
+      summary: Show the broker settings of one node
+      parameters:
+        - name: name
+          in: query
+          description: Only these.
+          schema: {type: array, items: {type: string}}
+      responses:
+        '200':
+          description: The settings.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/BrokerSettings'}}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      operationId: alterNodeSettings
+      tags: [cluster]
+      summary: Change broker settings of one node
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/BrokerChange'}
+            example: {settings: {max.connections: '5000'}, validateOnly: false}
+      responses:
+        '200':
+          description: All are changed.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/BrokerChanged'}}
+        '400': {$ref: '#/components/responses/Failure', description: None is changed. The message has the reason.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/brokers/{node}/can-stop:
+    parameters:
+      - {$ref: '#/components/parameters/node'}
+    get:
+      operationId: canStop
+      tags: [cluster]
+      summary: Tell whether a broker may be stopped now
+      responses:
+        '200':
+          description: The answer, for yes and for no.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [nodeId, canStop, reasons]
+                properties:
+                  nodeId: {type: integer}
+                  canStop: {type: boolean}
+                  reasons: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/brokers/{node}/drain:
+    parameters:
+      - {$ref: '#/components/parameters/node'}
+    get:
+      operationId: previewDrain
+      tags: [cluster]
+      summary: Tell what a drain would do
+      responses:
+        '200':
+          description: The effects.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/NodeRemoval'}}
+        '403':
+          $ref: '#/components/responses/Failure'
+          description: POLICY_VIOLATION if no other node or no majority would run.
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: drain
+      tags: [cluster]
+      summary: Move a broker's replicas to others
+      responses:
+        '200':
+          description: The drain has begun.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/NodeRemoval'}}
+        '403':
+          $ref: '#/components/responses/Failure'
+          description: POLICY_VIOLATION if no other node or no majority would run.
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: cancelDrain
+      tags: [cluster]
+      summary: Cancel a drain
+      responses:
+        '200':
+          description: It is cancelled.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [nodeId, draining, replicas]
+                properties: {nodeId: {type: integer}, draining: {type: boolean}, replicas: {type: integer}}
+        '403': {$ref: '#/components/responses/Failure', description: POLICY_VIOLATION on a single node.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/brokers/{node}/forget:
+    parameters:
+      - {$ref: '#/components/parameters/node'}
+    get:
+      operationId: previewForget
+      tags: [cluster]
+      summary: Tell what forgetting a broker would do
+      responses:
+        '200':
+          description: The effects.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/NodeRemoval'}}
+        '403':
+          $ref: '#/components/responses/Failure'
+          description: POLICY_VIOLATION as for a drain, and if the broker runs or may hold a last copy.
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: forget
+      tags: [cluster]
+      summary: Remove a stopped broker from the cluster
+      responses:
+        '200':
+          description: It is forgotten.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/NodeRemoval'}}
+        '403':
+          $ref: '#/components/responses/Failure'
+          description: POLICY_VIOLATION as for a drain, and if the broker runs or may hold a last copy.
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/rebalance:
+    post:
+      operationId: rebalance
+      tags: [cluster]
+      summary: Spread replicas and leaders evenly
+      responses:
+        '200':
+          description: The number of moves that have begun.
+          content:
+            application/json: {schema: {type: object, required: [moves], properties: {moves: {type: integer}}}}
+        '403':
+          $ref: '#/components/responses/Failure'
+          description: POLICY_VIOLATION if no other node or no majority would run.
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/cluster/moves:
+    get:
+      operationId: listMoves
+      tags: [cluster]
+      summary: Tell the progress of drains and moves
+      responses:
+        '200':
+          description: It lists up to 1,000 moves, in topics that the client may describe, and counts all.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [count, bytesLeft, bytesPerSecond, moves]
+                properties:
+                  count: {type: integer}
+                  bytesLeft: {$ref: '#/components/schemas/Long'}
+                  bytesPerSecond: {type: number}
+                  moves: {type: array, items: {$ref: '#/components/schemas/Move'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links:
+    get:
+      operationId: listLinks
+      tags: [links]
+      summary: List the links to other clusters
+      responses:
+        '200':
+          description: The links with their mirrors and lags.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [links]
+                properties: {links: {type: array, items: {$ref: '#/components/schemas/Link'}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links/{link}:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+    get:
+      operationId: getLink
+      tags: [links]
+      summary: Describe a link
+      responses:
+        '200':
+          description: The link.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Link'}}
+        default: {$ref: '#/components/responses/Failure'}
+    put:
+      operationId: createLink
+      tags: [links]
+      summary: Create a link
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LinkChange'}
+            example: {settings: {bootstrap.servers: 'kafka.example:9092'}}
+      responses:
+        '200':
+          description: It is created.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      operationId: alterLink
+      tags: [links]
+      summary: Change a link
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/LinkChange'}, example: {overrides: {retention.ms: '60000'}}}
+      responses:
+        '200':
+          description: It is changed.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: deleteLink
+      tags: [links]
+      summary: Delete a link that has no read-only mirror
+      responses:
+        '200':
+          description: It is deleted.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links/{link}/pause:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+    post:
+      operationId: pauseLink
+      tags: [links]
+      summary: Pause copying
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
+      responses:
+        '200':
+          description: The switch has begun.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links/{link}/resume:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+    post:
+      operationId: resumeLink
+      tags: [links]
+      summary: Resume copying, or call a promotion off
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
+      responses:
+        '200':
+          description: The switch has begun.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links/{link}/promote:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+    post:
+      operationId: promoteLink
+      tags: [links]
+      summary: Make mirrors writable once they have all records
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
+      responses:
+        '200':
+          description: The switch has begun.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links/{link}/failover:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+    post:
+      operationId: failoverLink
+      tags: [links]
+      summary: Make mirrors writable without waiting for the source
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
+      responses:
+        '200':
+          description: The switch has begun.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Named'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /health/live:
+    get:
+      operationId: live
+      tags: [monitoring]
+      summary: Tell that the process responds
+      security: []
+      responses:
+        '200':
+          description: It does.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /health/ready:
+    get:
+      operationId: ready
+      tags: [monitoring]
+      summary: Tell whether the node serves requests
+      security: []
+      responses:
+        '200':
+          description: It is ready.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        '503':
+          description: It is starting or stopping.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /health/caught-up:
+    get:
+      operationId: caughtUp
+      tags: [monitoring]
+      summary: Tell whether the node has caught up
+      security: []
+      responses:
+        '200':
+          description: It has.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        '503':
+          description: It is starting, catching up or stopping.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Health'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /metrics:
+    get:
+      operationId: getMetrics
+      tags: [monitoring]
+      summary: Show all metrics
+      responses:
+        '200':
+          description: In Prometheus's text format.
+          content: {text/plain: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/problems:
+    get:
+      operationId: listProblems
+      tags: [monitoring]
+      summary: Tell what is wrong in the cluster, and why
+      responses:
+        '200':
+          description: At most 50 problems, the most severe first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sentence, problems, missing]
+                properties:
+                  sentence: {type: string}
+                  problems: {type: array, items: {$ref: '#/components/schemas/Problem'}}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/why:
+    get:
+      operationId: why
+      tags: [monitoring]
+      summary: Explain one subject
+      parameters:
+        - name: about
+          in: query
+          required: true
+          description: group G, topic T, partition T 3, node 2, link L or client C.
+          schema: {type: string}
+      responses:
+        '200':
+          description: Its problem.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Problem'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/events:
+    get:
+      operationId: listEvents
+      tags: [monitoring]
+      summary: List the last changes of nodes, leaders, topics, settings and members of groups
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, default: 100}}
+      responses:
+        '200':
+          description: The newest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events]
+                properties: {events: {type: array, items: {$ref: '#/components/schemas/Event'}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/history:
+    get:
+      operationId: getHistory
+      tags: [monitoring]
+      summary: Show rates per second over the last hour
+      parameters:
+        - name: of
+          in: query
+          description: records or bytes of the cluster, topic:T for its records, or group:G for the seconds that it is behind.
+          schema: {type: string, default: records}
+        - {name: minutes, in: query, schema: {type: integer, minimum: 1, maximum: 60, default: 60}}
+      responses:
+        '200':
+          description: Each node remembers an hour, until it stops.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [times, series, marks, missing]
+                properties:
+                  times:
+                    type: array
+                    items: {type: integer}
+                    description: In seconds since 1970, in steps of 20 s, or of a minute for topics and groups.
+                  series: {type: array, items: {$ref: '#/components/schemas/Series'}}
+                  marks: {type: array, items: {$ref: '#/components/schemas/Mark'}}
+                  missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /:
+    get:
+      operationId: getConsole
+      tags: [files]
+      summary: Open the console
+      security: []
+      responses:
+        '200':
+          description: Its page.
+          content: {text/html: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /console/{file}:
+    parameters:
+      - {$ref: '#/components/parameters/file'}
+    get:
+      operationId: getConsoleFile
+      tags: [files]
+      summary: Get a file of the console
+      security: []
+      responses:
+        '200':
+          description: The file.
+          content: {'*/*': {schema: {type: string}}}
+        '404': {$ref: '#/components/responses/Failure', description: There is no such file.}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /millrace.js:
+    get:
+      operationId: getClient
+      tags: [files]
+      summary: Get the JavaScript client
+      security: []
+      responses:
+        '200':
+          description: A module. Its types are in millrace.d.ts of the npm package.
+          content: {text/javascript: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /openapi.yaml:
+    get:
+      operationId: getDescription
+      tags: [files]
+      summary: Get this description
+      security: []
+      responses:
+        '200':
+          description: OpenAPI 3.1.
+          content: {application/yaml: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Failure'}
+
+components:
+  securitySchemes:
+    password: {type: http, scheme: basic}
+    token: {type: http, scheme: bearer, description: 'A ticket, or a token of an OAuth 2.0 server.'}
+  parameters:
+    topic:
+      name: topic
+      in: path
+      required: true
+      description: 1 to 249 of the characters A-Z, a-z, 0-9, dot, underscore and hyphen.
+      schema: {type: string}
+    group: {name: group, in: path, required: true, schema: {type: string}}
+    link: {name: link, in: path, required: true, schema: {type: string}}
+    node:
+      name: node
+      in: path
+      required: true
+      description: The id of a broker.
+      schema: {type: integer}
+    key:
+      name: key
+      in: path
+      required: true
+      description: The rest of the path, including slashes. Percent-encode other signs, and any bytes, as in %FF%00. Clients remove the segments . and .. from a path, so send
+        such keys in Base64.
+      schema: {type: string}
+    file:
+      name: file
+      in: path
+      required: true
+      description: The rest of the path.
+      schema: {type: string}
+    isolation:
+      name: isolation
+      in: query
+      description: committed leaves out the records of transactions that are open or were aborted.
+      schema: {type: string, enum: [committed, uncommitted], default: committed}
+    decode:
+      name: decode
+      in: query
+      description: schema shows keys and values that name their schema as JSON.
+      schema: {type: string, enum: [none, schema], default: none}
+    where:
+      name: where
+      in: query
+      description: A condition that records must meet, such as value.delay > 15.
+      schema: {type: string}
+    select:
+      name: select
+      in: query
+      description: The fields of values to keep, separated by commas.
+      schema: {type: string}
+    timeoutMs:
+      name: timeoutMs
+      in: query
+      description: How long to wait for a leader, its replicas or its index. 0 stands for request.timeout.ms.
+      schema: {type: integer, minimum: 0, maximum: 600000, default: 0}
+  responses:
+    Failure:
+      description: An error.
+      content:
+        application/json: {schema: {$ref: '#/components/schemas/Failure'}}
+  schemas:
+    Aborted:
+      type: object
+      required: [aborted]
+      properties: {aborted: {type: boolean}}
+    Acknowledgement:
+      type: object
+      required: [topic, partition, first, deliveryCount]
+      properties:
+        topic: {type: string}
+        topicId:
+          type: [string, 'null']
+          description: As delivered. Without it, whichever topic has the name now is meant.
+        partition: {type: integer}
+        first: {$ref: '#/components/schemas/GivenLong'}
+        last: {$ref: '#/components/schemas/GivenLong', description: Inclusive. By default only the first record is meant.}
+        deliveryCount: {type: integer}
+        type: {type: string, enum: [accept, release, reject, renew], default: accept}
+        delayMs:
+          $ref: '#/components/schemas/GivenLong'
+          description: For release, the time before the next delivery. By default share.retry.backoff.ms.
+    BlockingTransaction:
+      type: object
+      description: The transaction that holds readers of committed records back. -1 stands for unknown.
+      required: [transactionalId, producerId, ageMs, coordinator]
+      properties:
+        transactionalId: {type: string, description: Empty if no coordinator knows it.}
+        producerId: {$ref: '#/components/schemas/Long'}
+        ageMs: {$ref: '#/components/schemas/Long'}
+        coordinator: {type: integer, description: A node.}
+    Broker:
+      type: object
+      description: A node. Its start, disk and rates are left out if it did not answer.
+      required: [nodeId, incarnation, fenced, draining, rack, endpoints, leads, replicas, outOfSync]
+      properties:
+        nodeId: {type: integer}
+        incarnation: {$ref: '#/components/schemas/Long'}
+        fenced: {type: boolean}
+        draining: {type: boolean}
+        rack: {type: string}
+        endpoints: {type: object, additionalProperties: {type: string}}
+        leads: {type: integer, description: The number of partitions that it leads.}
+        replicas: {type: integer}
+        outOfSync: {type: integer}
+        startedMs: {$ref: '#/components/schemas/Long'}
+        diskBytes: {$ref: '#/components/schemas/Long'}
+        usedBytes: {$ref: '#/components/schemas/Long'}
+        recordsBytes: {$ref: '#/components/schemas/Long'}
+        cpu: {type: number, description: 1 is all processors.}
+        recordsInPerSecond: {type: number}
+        bytesInPerSecond: {type: number}
+        recordsOutPerSecond: {type: number}
+        bytesOutPerSecond: {type: number}
+        remote: {$ref: '#/components/schemas/StoreFigures'}
+    BrokerChange:
+      type: object
+      required: [settings]
+      properties:
+        settings: {$ref: '#/components/schemas/SettingChanges'}
+        validateOnly: {type: boolean, default: false}
+    BrokerChanged:
+      type: object
+      required: [changed]
+      properties:
+        changed: {type: integer}
+        deletesBytes: {$ref: '#/components/schemas/Long'}
+        deletes:
+          type: array
+          items: {$ref: '#/components/schemas/TopicPreview'}
+          description: With validateOnly, what the change would delete.
+    BrokerSetting:
+      type: object
+      required: [name, scope, accepts, text, default, clusterValue, values]
+      properties:
+        name: {type: string}
+        scope: {type: string, enum: [restart, cluster, node]}
+        accepts: {type: string}
+        text: {type: string}
+        default: {type: string}
+        clusterValue: {type: string}
+        values: {type: array, items: {$ref: '#/components/schemas/SettingValue'}}
+    BrokerSettings:
+      type: object
+      required: [settings, missing]
+      properties:
+        settings: {type: array, items: {$ref: '#/components/schemas/BrokerSetting'}}
+        missing: {type: array, items: {type: integer}, description: The nodes that did not answer.}
+    CommitPosition:
+      type: object
+      required: [topic, partition, offset]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        offset: {$ref: '#/components/schemas/GivenLong', description: The next offset to read.}
+        leaderEpoch: {type: integer, default: -1}
+        metadata: {type: string}
+    Error:
+      type: object
+      required: [code, name, message, retriable]
+      properties:
+        code: {type: integer}
+        name: {type: string, description: 'The code and the name are stable, and are those of the stream protocol.'}
+        message: {type: string}
+        retriable: {type: boolean}
+        partition: {type: integer}
+        actualOffset:
+          $ref: '#/components/schemas/Long'
+          description: With APPEND_CONDITION_FAILED, the offset that was found in the partition.
+    Event:
+      type: object
+      required: [timeMs, what, text]
+      properties: {timeMs: {$ref: '#/components/schemas/Long'}, what: {type: string}, text: {type: string}}
+    Failure:
+      type: object
+      required: [error]
+      properties: {error: {$ref: '#/components/schemas/Error'}}
+    Gap:
+      type: object
+      description: Records that cannot be read, and were left out.
+      required: [fromOffset, toOffset, cause]
+      properties:
+        fromOffset: {$ref: '#/components/schemas/Long'}
+        toOffset: {$ref: '#/components/schemas/Long', description: 'Exclusive, so 12 and 15 mean that 12 to 14 are missing.'}
+        cause: {type: string, enum: [damaged]}
+    GivenLong:
+      type: [string, integer]
+      pattern: ^-?[0-9]+$
+      description: A 64-bit number in a request, as a string or as a number.
+    Group:
+      type: object
+      description: The totals are null while a partition does not answer. A queue has its own figures here.
+      required: [name, type, state, epoch, assignor, rebalanceCause, lag, behindMs, members, partitions]
+      properties:
+        name: {type: string}
+        type: {type: string}
+        state: {type: string}
+        epoch: {type: integer}
+        assignor: {type: string}
+        rebalanceCause: {type: string, description: The cause of the last rebalance.}
+        lag: {$ref: '#/components/schemas/LongOrNull'}
+        behindMs: {$ref: '#/components/schemas/LongOrNull'}
+        behindTransaction:
+          $ref: '#/components/schemas/Long'
+          description: The records behind an open transaction, which are not in the lag.
+        waiting: {$ref: '#/components/schemas/LongOrNull'}
+        withheld: {$ref: '#/components/schemas/LongOrNull'}
+        locked: {$ref: '#/components/schemas/LongOrNull'}
+        delayed: {$ref: '#/components/schemas/LongOrNull'}
+        moving: {$ref: '#/components/schemas/LongOrNull'}
+        dead: {$ref: '#/components/schemas/LongOrNull'}
+        members: {type: array, items: {$ref: '#/components/schemas/Member'}}
+        partitions:
+          type: array
+          items: {anyOf: [{$ref: '#/components/schemas/GroupPartition'}, {$ref: '#/components/schemas/QueuePartition'}]}
+    GroupPartition:
+      type: object
+      required: [topic, partition, position, startOffset, endOffset, lag, behindMs, memberId]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        position: {$ref: '#/components/schemas/LongOrNull', description: The committed offset.}
+        startOffset: {$ref: '#/components/schemas/LongOrNull'}
+        endOffset: {$ref: '#/components/schemas/LongOrNull'}
+        lag: {$ref: '#/components/schemas/LongOrNull', description: The unread records.}
+        behindMs: {$ref: '#/components/schemas/LongOrNull', description: The age of the first unread record.}
+        memberId: {type: [string, 'null']}
+        behindTransaction:
+          $ref: '#/components/schemas/Long'
+          description: The records behind an open transaction, which are not in the lag.
+    Header:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        value: {type: [string, 'null']}
+        valueBase64: {type: string}
+        valueJson: {}
+        valueBytes: {type: integer, description: 'In a search, the length of a value that was cut.'}
+    Health:
+      type: object
+      required: [status]
+      properties:
+        status: {type: string, enum: [live, ready, caught-up, catching-up, starting, stopping]}
+        leaseLapsedMs: {$ref: '#/components/schemas/Long', description: Only on a node without a lease.}
+    Link:
+      type: object
+      description: A link to another cluster. -1 stands for unknown.
+      required: [name, state, source, lag, behindMs, cause, settings, overrides, syncedMs, groups, notes, waitsFor, stillWritten, mirrors]
+      properties:
+        name: {type: string}
+        state: {type: string}
+        source: {type: string}
+        lag: {type: integer, format: int64}
+        behindMs: {type: integer, format: int64}
+        cause: {type: string}
+        settings: {type: object, additionalProperties: {type: string}}
+        overrides: {type: object, additionalProperties: {type: string}}
+        syncedMs: {type: integer, format: int64}
+        groups: {type: integer}
+        notes: {type: object, additionalProperties: {type: string}}
+        waitsFor: {type: string}
+        stillWritten: {type: array, items: {type: string}}
+        mirrors: {type: array, items: {$ref: '#/components/schemas/Mirror'}}
+    LinkChange:
+      type: object
+      properties:
+        settings: {$ref: '#/components/schemas/SettingChanges'}
+        overrides: {$ref: '#/components/schemas/SettingChanges'}
+    LinkSwitch:
+      type: object
+      properties:
+        topics: {type: array, items: {type: string}, description: Only these mirrors. By default the whole link.}
+    ListedGroup:
+      type: object
+      description: A group that was not examined has no figures, and its coordinator's node is in missing.
+      required: [name, type, state]
+      properties:
+        name: {type: string}
+        type: {type: string}
+        state: {type: string}
+        memberCount: {type: integer}
+        topics: {type: array, items: {type: string}}
+        lag: {$ref: '#/components/schemas/Long'}
+        behindMs: {$ref: '#/components/schemas/LongOrNull'}
+        behindTransaction:
+          $ref: '#/components/schemas/Long'
+          description: The records behind an open transaction, which are not in the lag.
+    Long:
+      type: string
+      pattern: ^-?[0-9]+$
+      description: A 64-bit number. It is a string, because JavaScript's numbers hold only 53 bits.
+    LongOrNull:
+      type: [string, 'null']
+      pattern: ^-?[0-9]+$
+      description: A 64-bit number, or null if it is not known.
+    Loss:
+      type: object
+      required: [partition, accepted, served, text]
+      properties:
+        partition: {type: integer}
+        accepted: {type: boolean}
+        served: {type: boolean}
+        text: {type: string}
+    Mark:
+      type: object
+      required: [time, text]
+      properties: {time: {type: integer}, text: {type: string}}
+    Member:
+      type: object
+      required: [memberId, instanceId, clientId, clientHost, partitionCount]
+      properties:
+        memberId: {type: string}
+        instanceId: {type: [string, 'null']}
+        clientId: {type: string}
+        clientHost: {type: string}
+        partitionCount: {type: integer}
+    Mirror:
+      type: object
+      required: [topic, source, state, lag, behindMs, cause, endedMs, gaps, partitions]
+      properties:
+        topic: {type: string}
+        source: {type: string}
+        state: {type: string}
+        lag: {type: integer, format: int64}
+        behindMs: {type: integer, format: int64}
+        cause: {type: string}
+        endedMs: {type: integer, format: int64}
+        gaps: {type: array, items: {$ref: '#/components/schemas/MirrorGap'}}
+        partitions: {type: array, items: {$ref: '#/components/schemas/MirrorPartition'}}
+    MirrorGap:
+      type: object
+      required: [partition, fromOffset, endOffset, foundMs]
+      properties:
+        partition: {type: integer}
+        fromOffset: {$ref: '#/components/schemas/Long'}
+        endOffset: {$ref: '#/components/schemas/Long'}
+        foundMs: {type: integer, format: int64}
+    MirrorOrigin:
+      type: object
+      description: The origin of a read-only mirror.
+      required: [link, state, sourceTopic, source]
+      properties:
+        link: {type: string}
+        state: {type: string}
+        sourceTopic: {type: string}
+        source: {type: string}
+    MirrorPartition:
+      type: object
+      required: [endOffset, sourceEndOffset, heardMs, behindMs, cause, reason]
+      properties:
+        endOffset: {$ref: '#/components/schemas/Long'}
+        sourceEndOffset: {$ref: '#/components/schemas/Long'}
+        heardMs: {type: integer, format: int64}
+        behindMs: {type: integer, format: int64}
+        cause: {type: string}
+        reason: {type: string}
+    Move:
+      type: object
+      required: [topic, partition, adding, removing, state, bytesLeft, bytesPerSecond, waitsFor]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        adding: {type: array, items: {type: integer}}
+        removing: {type: array, items: {type: integer}}
+        state: {type: string}
+        bytesLeft: {$ref: '#/components/schemas/Long', description: '-1 if unknown. Each node reports up to 5,000 replicas.'}
+        bytesPerSecond: {type: number}
+        waitsFor: {type: string}
+    MovedPosition:
+      type: object
+      required: [partition, from, to]
+      properties:
+        partition: {type: integer}
+        from: {$ref: '#/components/schemas/LongOrNull'}
+        to: {$ref: '#/components/schemas/Long'}
+    Named:
+      type: object
+      required: [name]
+      properties: {name: {type: string}}
+    NewRecord:
+      type: object
+      description: A record to write, with at most one form of its key and of its value. Without a value, or with null, it deletes its key.
+      properties:
+        key: {type: [string, 'null'], description: The key as text.}
+        keyBase64: {type: string, description: The key as bytes.}
+        keyJson: {description: 'The key as any JSON, which is stored byte for byte.'}
+        value: {type: [string, 'null'], description: The value as text.}
+        valueBase64: {type: string, description: The value as bytes.}
+        valueJson: {description: 'The value as any JSON, which is stored byte for byte.'}
+        headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
+        timestampMs: {$ref: '#/components/schemas/GivenLong', description: By default the time at which the broker gets it.}
+        partition:
+          type: [integer, 'null']
+          description: By default that of the key. Requests without keys go to the partitions in turn.
+    NodeRemoval:
+      type: object
+      required: [nodeId, replicas, voters, reducedTopics, warnings]
+      properties:
+        nodeId: {type: integer}
+        draining: {type: boolean}
+        forgotten: {type: boolean}
+        replicas: {type: integer}
+        voters: {type: integer, description: The number of voters that remain.}
+        reducedTopics: {type: array, items: {type: string}, description: 'Up to 1,000 topics that lose a replica.'}
+        warnings: {type: array, items: {type: string}, description: The same in sentences.}
+    OpenTransaction:
+      type: object
+      required: [transactionalId, startMs, timeoutMs, partitions]
+      properties:
+        transactionalId: {type: string}
+        startMs: {$ref: '#/components/schemas/Long'}
+        timeoutMs: {type: integer}
+        partitions: {type: array, items: {$ref: '#/components/schemas/TopicPartition'}}
+    Partition:
+      type: object
+      required: [partition, leader, leaderEpoch, replicas, inSyncReplicas, eligibleLeaderReplicas]
+      properties:
+        partition: {type: integer}
+        leader: {type: [integer, 'null']}
+        leaderEpoch: {type: integer}
+        replicas: {type: array, items: {type: integer}}
+        inSyncReplicas: {type: array, items: {type: integer}}
+        eligibleLeaderReplicas: {type: array, items: {type: integer}}
+        startOffset: {$ref: '#/components/schemas/Long'}
+        endOffset: {$ref: '#/components/schemas/Long', description: The high watermark.}
+        lastStableOffset: {$ref: '#/components/schemas/Long', description: Where readers of committed records are at the end.}
+        sizeBytes: {$ref: '#/components/schemas/Long'}
+        blockingTransaction: {$ref: '#/components/schemas/BlockingTransaction'}
+        error: {$ref: '#/components/schemas/PartitionError'}
+    PartitionError:
+      type: object
+      description: Stands in place of the offsets of a partition that does not respond.
+      required: [code, name, message]
+      properties: {code: {type: integer}, name: {type: string}, message: {type: string}}
+    PartitionStart:
+      type: object
+      required: [partition, startOffset]
+      properties: {partition: {type: integer}, startOffset: {$ref: '#/components/schemas/Long'}}
+    PeekedRecord:
+      type: object
+      required: [topic, partition, offset, state, deliveryCount, dueMs]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        offset: {$ref: '#/components/schemas/Long'}
+        state: {type: string, enum: [waiting, locked, delayed, moving, scheduled, withheld]}
+        deliveryCount: {type: integer}
+        dueMs: {$ref: '#/components/schemas/LongOrNull'}
+    Preview:
+      type: object
+      description: What a change would delete.
+      required: [deletesBytes, deletes]
+      properties:
+        deletesBytes: {$ref: '#/components/schemas/Long', description: 'Local and stored bytes, or -1 if their sum is unknown.'}
+        deletes: {type: array, items: {$ref: '#/components/schemas/TopicPreview'}}
+    Problem:
+      type: object
+      required: [id, level, sinceMs, subject, text, cause, evidence, todo, command]
+      properties:
+        id: {type: string}
+        level:
+          type: string
+          enum: [warn, note, none]
+          description: A note may be as it should. Only /v1/why answers none, if nothing is known to be wrong.
+        sinceMs: {$ref: '#/components/schemas/Long'}
+        subject: {type: string}
+        text: {type: string}
+        cause: {type: string}
+        evidence:
+          type: array
+          items: {type: array, items: {type: string}}
+          description: Pairs of a name and a value.
+        todo: {type: string}
+        command: {type: string}
+        record:
+          $ref: '#/components/schemas/RecordOffset'
+          description: If a group stands still at one position, the first record that it has not committed.
+    QueuePartition:
+      type: object
+      required: [topic, partition, position, endOffset, lag, waiting, withheld, locked, delayed, moving, dead, behindMs, nextDueMs, obstacles]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        error: {type: string, description: Why it does not answer. Its figures and the totals are null then.}
+        position: {$ref: '#/components/schemas/LongOrNull', description: The first unfinished offset.}
+        endOffset: {$ref: '#/components/schemas/LongOrNull'}
+        lag: {$ref: '#/components/schemas/LongOrNull'}
+        waiting: {$ref: '#/components/schemas/LongOrNull'}
+        withheld: {$ref: '#/components/schemas/LongOrNull'}
+        locked: {$ref: '#/components/schemas/LongOrNull'}
+        delayed: {$ref: '#/components/schemas/LongOrNull'}
+        moving: {$ref: '#/components/schemas/LongOrNull'}
+        dead: {$ref: '#/components/schemas/LongOrNull'}
+        behindMs:
+          $ref: '#/components/schemas/LongOrNull'
+          description: The age of the first waiting record, by its batch's timestamp.
+        nextDueMs: {$ref: '#/components/schemas/LongOrNull'}
+        obstacles: {type: array, items: {type: string}, description: Sentences about what holds the partition up.}
+    QueueResult:
+      type: object
+      required: [topic, partition]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        purged: {$ref: '#/components/schemas/LongOrNull'}
+        error: {type: string}
+    Record:
+      type: object
+      required: [offset, timestampMs]
+      properties:
+        topic: {type: string}
+        topicId: {type: string}
+        partition: {type: integer, description: Left out by a read of one partition.}
+        offset: {$ref: '#/components/schemas/Long'}
+        timestampMs: {$ref: '#/components/schemas/Long'}
+        key: {type: [string, 'null'], description: The key as text.}
+        keyBase64: {type: string, description: The key as bytes.}
+        keyJson: {description: The key as its schema decodes it.}
+        value: {type: [string, 'null'], description: The value as text.}
+        valueBase64: {type: string, description: The value as bytes.}
+        valueJson: {description: The value as its schema decodes it.}
+        headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
+        schemaId: {type: integer}
+        messageType: {type: string, description: 'The Protobuf message, unless it is the first of its schema.'}
+        unknownFields:
+          type: object
+          additionalProperties: {type: string}
+          description: Protobuf fields that the schema lacks, as Base64, by the JSON Pointer of their message.
+        schemaError: {type: string, description: Why the value could not be decoded. It is then shown as usual.}
+        keySchemaId: {type: integer}
+        keyMessageType: {type: string}
+        keyUnknownFields: {type: object, additionalProperties: {type: string}}
+        keySchemaError: {type: string}
+        keyBytes: {type: integer}
+        valueBytes: {type: integer, description: 'In a search, the length of a value that was cut at 1 KiB.'}
+        deliveryCount: {type: integer, description: 'Only from a queue, as are topic and topicId.'}
+    RecordOffset:
+      type: object
+      required: [topic, partition, offset]
+      properties: {topic: {type: string}, partition: {type: integer}, offset: {$ref: '#/components/schemas/Long'}}
+    RefusedRange:
+      type: object
+      required: [topic, partition, first, last, deliveryCount, type, code, name, message]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        first: {$ref: '#/components/schemas/Long'}
+        last: {$ref: '#/components/schemas/Long'}
+        deliveryCount: {type: integer}
+        type: {type: string}
+        code: {type: integer}
+        name: {type: string}
+        message: {type: string}
+    RestoredPartition:
+      type: object
+      required: [partition, nodeId, startOffset, endOffset]
+      properties:
+        partition: {type: integer}
+        nodeId: {type: integer}
+        startOffset: {$ref: '#/components/schemas/Long'}
+        endOffset: {$ref: '#/components/schemas/Long'}
+    Series:
+      type: object
+      required: [label, values]
+      properties: {label: {type: string}, values: {type: array, items: {type: [number, 'null']}}}
+    SetAsideFolder:
+      type: object
+      required: [node, topic, path]
+      properties: {node: {type: integer}, topic: {type: string}, path: {type: string}}
+    SettingChanges:
+      type: object
+      description: Values by the name of their setting. null removes a value, so that the default applies.
+      additionalProperties: {type: [string, number, boolean, 'null']}
+    SettingValue:
+      type: object
+      required: [nodes, value, source, origin]
+      properties:
+        nodes: {type: array, items: {type: integer}}
+        value: {type: string}
+        source: {type: string, enum: [node, cluster, other-node, start, default]}
+        origin: {type: string}
+    StoreFigures:
+      type: object
+      description: Only with tiered topics. The figures are those of the metrics of the object store.
+      required: [storedBytes, uploadLagBytes, uploadLagMs]
+      properties:
+        storedBytes: {$ref: '#/components/schemas/Long'}
+        uploadLagBytes: {$ref: '#/components/schemas/Long'}
+        uploadLagMs: {$ref: '#/components/schemas/Long'}
+        diskFullInMs: {$ref: '#/components/schemas/Long'}
+        backupMs: {$ref: '#/components/schemas/Long', description: The time of the last backup.}
+    Topic:
+      type: object
+      required: [name, topicId, partitionCount]
+      properties:
+        name: {type: string}
+        topicId: {type: string}
+        partitionCount: {type: integer}
+        internal: {type: boolean}
+        replicationFactor: {type: integer}
+        sizeBytes: {$ref: '#/components/schemas/Long', description: Of all replicas.}
+        recordsInPerSecond: {type: number, description: Over the last seconds.}
+        bytesInPerSecond: {type: number}
+        underReplicated: {type: integer}
+        retentionMs: {$ref: '#/components/schemas/Long'}
+        compact: {type: boolean}
+        partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}, description: Not in lists.}
+        settings:
+          type: object
+          additionalProperties: {$ref: '#/components/schemas/TopicSetting'}
+          description: Not in lists, and only for a client that may describe them.
+        mirror: {$ref: '#/components/schemas/MirrorOrigin'}
+    TopicChange:
+      type: object
+      properties:
+        partitions: {type: integer}
+        replicationFactor: {type: integer}
+        settings: {$ref: '#/components/schemas/SettingChanges'}
+        validateOnly: {type: boolean, default: false}
+    TopicPartition:
+      type: object
+      required: [topic, partition]
+      properties: {topic: {type: string}, partition: {type: integer}}
+    TopicPreview:
+      type: object
+      required: [topic, records, localBytes, storedBytes, compacts, uncountedPartitions]
+      properties:
+        topic: {type: string}
+        records: {$ref: '#/components/schemas/Long'}
+        localBytes: {$ref: '#/components/schemas/Long'}
+        storedBytes: {$ref: '#/components/schemas/Long'}
+        compacts: {type: boolean}
+        uncountedPartitions: {type: integer}
+    TopicRecords:
+      type: object
+      required: [topic, records]
+      properties: {topic: {type: string}, records: {type: array, items: {$ref: '#/components/schemas/NewRecord'}}}
+    TopicResults:
+      type: object
+      required: [topic, results]
+      properties:
+        topic: {type: string}
+        results: {type: array, items: {$ref: '#/components/schemas/WrittenRange'}}
+    TopicSetting:
+      type: object
+      required: [value, default]
+      properties: {value: {type: string}, default: {type: boolean}}
+    TopicSettingInfo:
+      type: object
+      required: [name, area, kind, default, accepts, text]
+      properties:
+        name: {type: string}
+        area: {type: string}
+        kind: {type: string, enum: [ms, bytes, choice, text]}
+        choices: {type: array, items: {type: string}}
+        default: {type: string, description: On this server.}
+        accepts: {type: string}
+        text: {type: string, description: What the setting is for.}
+    Trash:
+      type: object
+      required: [entries, omitted, setAside, missingNodes]
+      properties:
+        entries: {type: array, items: {$ref: '#/components/schemas/TrashEntry'}}
+        omitted: {type: integer, description: 'The number of further entries. A node names its 1,000 largest.'}
+        setAside:
+          type: array
+          items: {$ref: '#/components/schemas/SetAsideFolder'}
+          description: Folders outside the trash, which no purge deletes.
+        missingNodes: {type: array, items: {type: integer}}
+    TrashEntry:
+      type: object
+      required: [node, topic, topicId, partition, reason, restorable, fromOffset, endOffset, sizeBytes, removedMs, expiresMs, path]
+      properties:
+        node: {type: integer}
+        topic: {type: string}
+        topicId: {type: string}
+        partition: {type: integer}
+        reason: {type: string}
+        restorable: {type: boolean}
+        fromOffset: {$ref: '#/components/schemas/Long'}
+        endOffset: {$ref: '#/components/schemas/Long'}
+        sizeBytes: {$ref: '#/components/schemas/Long'}
+        removedMs: {$ref: '#/components/schemas/Long'}
+        expiresMs: {$ref: '#/components/schemas/Long'}
+        path: {type: string}
+    UnreadPartition:
+      type: object
+      required: [partition, message]
+      properties: {partition: {type: integer}, message: {type: string}}
+    Written:
+      type: object
+      required: [results]
+      properties: {results: {type: array, items: {$ref: '#/components/schemas/WrittenRange'}}}
+    WrittenRange:
+      type: object
+      required: [partition, baseOffset, count, logAppendTimeMs, indexes]
+      properties:
+        partition: {type: integer}
+        baseOffset: {$ref: '#/components/schemas/Long'}
+        count: {type: integer}
+        logAppendTimeMs: {$ref: '#/components/schemas/Long', description: -1 unless the topic stamps its records.}
+        indexes:
+          type: array
+          items: {type: integer}
+          description: If there are several results, which of the request's records this one holds.
