@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyRequests {
   private static final long LOOKUP_OVERHEAD_BYTES = 64;
 
- private final EventLoop loop;
+  private final EventLoop loop;
   private final Connection connection;
   private final int timeoutMs;
   private final Set<Future<SendOutcome>> writes = new HashSet<>();
@@ -89,9 +89,16 @@ final class KeyRequests {
 
     @Override
     public @Nullable StreamException beforeSend(Welcome broker) {
-      long sizeBytes = LOOKUP_OVERHEAD_BYTES + query.key().remaining() + 3L * (query.topic() + query.select()).length();
- return sizeBytes <= broker.getMaxFrameBytes() ? unsupported(broker)
- : new StreamException(ErrorCode.MESSAGE_TOO_LARGE, "the lookup has up to %d bytes, the broker accepts %d".formatted(sizeBytes, broker.getMaxFrameBytes()));
+      long sizeBytes =
+          LOOKUP_OVERHEAD_BYTES
+              + query.key().remaining()
+              + 3L * (query.topic() + query.select()).length();
+      return sizeBytes <= broker.getMaxFrameBytes()
+          ? unsupported(broker)
+          : new StreamException(
+              ErrorCode.MESSAGE_TOO_LARGE,
+              "the lookup has up to %d bytes, the broker accepts %d"
+                  .formatted(sizeBytes, broker.getMaxFrameBytes()));
     }
 
     @Override

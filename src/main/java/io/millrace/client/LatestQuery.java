@@ -2,7 +2,6 @@ package io.millrace.client;
 
 import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param select as in a {@link Subscription}
  */
 public record LatestQuery(String topic, ByteBuffer key, int partition, @Nullable String select) {
-  public LatestQuery { Objects.requireNonNull(topic, "topic"); Objects.requireNonNull(key, "key"); }
+  public LatestQuery {
+    Objects.requireNonNull(topic, "topic");
+    Objects.requireNonNull(key, "key");
+  }
 
- public static LatestQuery of(String topic, ByteBuffer key) {
+  public static LatestQuery of(String topic, ByteBuffer key) {
     return new LatestQuery(topic, key, ProducerRecord.ANY_PARTITION, null);
   }
 

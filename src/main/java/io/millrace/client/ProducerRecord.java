@@ -5,7 +5,6 @@ import io.millrace.model.StreamException;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordText;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,11 @@ public record ProducerRecord(
 
   public ProducerRecord {
     headers = headers.isEmpty() ? List.of() : List.copyOf(headers);
- for (int at = 0; at < headers.size(); at++) { if (headers.get(at).key() == null) { throw new StreamException(ErrorCode.INVALID_RECORD, "header " + at + " has no name"); } }
+    for (int at = 0; at < headers.size(); at++) {
+      if (headers.get(at).key() == null) {
+        throw new StreamException(ErrorCode.INVALID_RECORD, "header " + at + " has no name");
+      }
+    }
   }
 
   public ProducerRecord(String topic, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
@@ -44,10 +47,10 @@ public record ProducerRecord(
   }
 
   /**
- * Key and value as UTF-8.
- *
- * @throws StreamException INVALID_RECORD if one has a lone surrogate
- */
+   * Key and value as UTF-8.
+   *
+   * @throws StreamException INVALID_RECORD if one has a lone surrogate
+   */
   public static ProducerRecord ofText(String topic, @Nullable String key, @Nullable String value) {
     return new ProducerRecord(topic, utf8("the key", key), utf8("the value", value));
   }

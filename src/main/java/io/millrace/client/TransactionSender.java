@@ -39,8 +39,8 @@ final class TransactionSender {
   private final int requestTimeoutMs;
   private final int deliveryTimeoutMs;
 
- /** The wait for a missing topic, which leaves time for the transactions behind. */
- private final int topicTimeoutMs;
+  /** The wait for a missing topic, which leaves time for the transactions behind. */
+  private final int topicTimeoutMs;
 
   private String transactionalId;
   private final ArrayDeque<Sending> queue = new ArrayDeque<>();
@@ -87,7 +87,8 @@ final class TransactionSender {
     this.backoff = backoff;
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
     this.deliveryTimeoutMs = settings.get(ProducerSettings.DELIVERY_TIMEOUT_MS);
- this.topicTimeoutMs = Math.min(settings.get(ProducerSettings.MAX_BLOCK_MS), deliveryTimeoutMs / 2);
+    this.topicTimeoutMs =
+        Math.min(settings.get(ProducerSettings.MAX_BLOCK_MS), deliveryTimeoutMs / 2);
     this.transactionalId = settings.get(ProducerSettings.TRANSACTIONAL_ID);
   }
 
@@ -221,12 +222,14 @@ final class TransactionSender {
   }
 
   private boolean isFinal(Sending sending, ErrorCode code) {
- if (code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !sending.mayBeCommitted) {
- long leftMs = TimeUnit.NANOSECONDS.toMillis(sending.deadlineNanos - loop.nanoTime());
- return deliveryTimeoutMs - leftMs >= topicTimeoutMs; }
- return !code.retriable() && code != ErrorCode.UNKNOWN_OUTCOME; }
+    if (code == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !sending.mayBeCommitted) {
+      long leftMs = TimeUnit.NANOSECONDS.toMillis(sending.deadlineNanos - loop.nanoTime());
+      return deliveryTimeoutMs - leftMs >= topicTimeoutMs;
+    }
+    return !code.retriable() && code != ErrorCode.UNKNOWN_OUTCOME;
+  }
 
- /** Fails what is older than {@code delivery.timeout.ms}. */
+  /** Fails what is older than {@code delivery.timeout.ms}. */
   void expire() {
     Sending oldest = queue.peek();
     while (oldest != null && !busy && loop.nanoTime() - oldest.deadlineNanos >= 0) {

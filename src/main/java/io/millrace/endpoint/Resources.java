@@ -27,19 +27,19 @@ import java.util.function.BiConsumer;
 public final class Resources {
   private static final int TOO_MANY_REQUESTS = 429;
 
- /** The paths of Millrace's own API. Probes, files and the registry get the queries of others. */
- private static final String API = "/v1/";
+  /** The paths of Millrace's own API. Probes, files and the registry get the queries of others. */
+  private static final String API = "/v1/";
 
   private final Router router;
   private final AccessControl access;
- private final RouteInputs.Check check;
+  private final RouteInputs.Check check;
   private final List<Request> requests = new ArrayList<>();
   private final Map<HttpConnection, ClientAccess> clients = new WeakHashMap<>();
 
   public Resources(Router router, AccessControl access, RouteInputs.Check check) {
     this.router = router;
     this.access = access;
- this.check = check;
+    this.check = check;
   }
 
   /** A method of a path, such as {@code GET} of {@code /v1/topics/:topic}. */
@@ -96,7 +96,7 @@ public final class Resources {
   public final class Resource {
     private final String path;
     private final List<String> methods = new ArrayList<>();
- private int last = -1;
+    private int last = -1;
 
     private Resource(String path) {
       this.path = path;
@@ -109,11 +109,21 @@ public final class Resources {
      */
     public Resource on(
         HttpMethod method, Needs needs, BiConsumer<RoutingContext, ClientAccess> handler) {
-      return register(method, needs, false, handler); }
+      return register(method, needs, false, handler);
+    }
 
- private Resource register(HttpMethod method, Needs needs, boolean hasBody, BiConsumer<RoutingContext, ClientAccess> handler) {
- last = requests.size();
- requests.add(new Request(method, path, needs, new RouteInputs(List.of(), false, hasBody, !path.startsWith(API))));
+    private Resource register(
+        HttpMethod method,
+        Needs needs,
+        boolean hasBody,
+        BiConsumer<RoutingContext, ClientAccess> handler) {
+      last = requests.size();
+      requests.add(
+          new Request(
+              method,
+              path,
+              needs,
+              new RouteInputs(List.of(), false, hasBody, !path.startsWith(API))));
       add(method, needs, handler);
       if (method.equals(HttpMethod.GET)) {
         add(HttpMethod.HEAD, needs, handler);
@@ -132,30 +142,43 @@ public final class Resources {
         Handler<RoutingContext> body,
         BiConsumer<RoutingContext, ClientAccess> handler) {
       router.route(method, path).handler(body);
-      return register(method, needs, true, handler); }
+      return register(method, needs, true, handler);
+    }
 
- /** Names the query parameters of the method that was added last; without this it has none. */
- public Resource taking(String... parameters) { return declare(List.of(parameters), false, false); }
+    /** Names the query parameters of the method that was added last; without this it has none. */
+    public Resource taking(String... parameters) {
+      return declare(List.of(parameters), false, false);
+    }
 
- /** As {@link #taking}, for a parameter that may be repeated. */
- public Resource takingSeveral(String parameter) { return declare(List.of(parameter), true, false); }
+    /** As {@link #taking}, for a parameter that may be repeated. */
+    public Resource takingSeveral(String parameter) {
+      return declare(List.of(parameter), true, false);
+    }
 
- /** As {@link #taking}, for a handler that refuses all others, or passes the request on. */
- public Resource checkingItself(Collection<String> parameters) { return declare(List.copyOf(parameters), false, true); }
+    /** As {@link #taking}, for a handler that refuses all others, or passes the request on. */
+    public Resource checkingItself(Collection<String> parameters) {
+      return declare(List.copyOf(parameters), false, true);
+    }
 
- private Resource declare(List<String> parameters, boolean areRepeatable, boolean isOpen) {
- Request added = requests.get(last);
- RouteInputs inputs = new RouteInputs(parameters, areRepeatable, added.inputs().hasBody(), isOpen);
- requests.set(last, new Request(added.method(), path, added.needs(), inputs));
- return this; }
+    private Resource declare(List<String> parameters, boolean areRepeatable, boolean isOpen) {
+      Request added = requests.get(last);
+      RouteInputs inputs =
+          new RouteInputs(parameters, areRepeatable, added.inputs().hasBody(), isOpen);
+      requests.set(last, new Request(added.method(), path, added.needs(), inputs));
+      return this;
+    }
 
     private void add(
         HttpMethod method, Needs needs, BiConsumer<RoutingContext, ClientAccess> handler) {
       int index = last;
- router.route(method, path)
- .handler(context -> check.readUnusedBody(context, requests.get(index).inputs()))
- .handler(context -> { check.refuseIgnored(context, requests.get(index).inputs());
- handle(context, accessOf(context, needs, method + " " + path), handler); });
+      router
+          .route(method, path)
+          .handler(context -> check.readUnusedBody(context, requests.get(index).inputs()))
+          .handler(
+              context -> {
+                check.refuseIgnored(context, requests.get(index).inputs());
+                handle(context, accessOf(context, needs, method + " " + path), handler);
+              });
       methods.add(method.name());
     }
 

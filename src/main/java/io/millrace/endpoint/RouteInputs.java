@@ -11,7 +11,8 @@ import java.util.List;
  * @param hasBody whether it reads a body, and then refuses the members that it does not know
  * @param isOpen whether the query follows other rules than those of Millrace's requests
  */
-public record RouteInputs(List<String> parameters, boolean areRepeatable, boolean hasBody, boolean isOpen) {
+public record RouteInputs(
+    List<String> parameters, boolean areRepeatable, boolean hasBody, boolean isOpen) {
 
   /** The check of a request against the inputs of its route. */
   public interface Check {

@@ -20,7 +20,10 @@ public final class RecordText {
     while (at < text.length()) {
       int point = text.codePointAt(at);
       if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-        throw new StreamException(ErrorCode.INVALID_RECORD, "%s has a lone surrogate at index %s, which UTF-8 cannot hold; cut texts between code points".formatted(what, at));
+        throw new StreamException(
+            ErrorCode.INVALID_RECORD,
+            "%s has a lone surrogate at index %s, which UTF-8 cannot hold; cut texts between code points"
+                .formatted(what, at));
       }
       at += Character.charCount(point);
     }

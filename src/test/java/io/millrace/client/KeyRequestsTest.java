@@ -32,16 +32,17 @@ class KeyRequestsTest {
   }
 
   @Test
- void shouldNotSendALookupOverWhichTheBrokerWouldCloseTheConnection() {
- // when
- Future<?> lookup = producer.latest("orders", "k".repeat(1 << 20));
- loop.runFor(10);
+  void shouldNotSendALookupOverWhichTheBrokerWouldCloseTheConnection() {
+    // when
+    Future<?> lookup = producer.latest("orders", "k".repeat(1 << 20));
+    loop.runFor(10);
 
- // then
- assertThat(broker.received(GetLatest.class).size()).isZero();
- assertThat(code(lookup)).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE); }
+    // then
+    assertThat(broker.received(GetLatest.class).size()).isZero();
+    assertThat(code(lookup)).isEqualTo(ErrorCode.MESSAGE_TOO_LARGE);
+  }
 
- @Test
+  @Test
   void shouldRepeatALookupButNeverAWrite() {
     // given
     Future<SendOutcome> write = pay("paid");

@@ -46,8 +46,10 @@ class TransactionSenderTest {
     if (!(message instanceof ProduceTransaction request)) {
       return List.of();
     }
-    if (request.getTopics().stream().anyMatch(one -> one.getTopic().equals("missing"))) { return List.of(refusal(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)); }
- if (!late.isEmpty() && random.nextBoolean()) {
+    if (request.getTopics().stream().anyMatch(one -> one.getTopic().equals("missing"))) {
+      return List.of(refusal(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+    }
+    if (!late.isEmpty() && random.nextBoolean()) {
       carryOut(late.poll());
     }
     switch (faults == 0 ? 0 : random.nextInt(5)) {
@@ -99,21 +101,25 @@ class TransactionSenderTest {
   }
 
   @Test
- void shouldFailOnlyTheTransactionWhoseTopicIsMissing() {
- // given
- Producer producer = producer();
+  void shouldFailOnlyTheTransactionWhoseTopicIsMissing() {
+    // given
+    Producer producer = producer();
 
- // when
- Future<?> bad = producer.sendTransaction(Transaction.of(List.of(ProducerRecord.ofText("missing", null, "0"))));
- Future<?> good = producer.sendTransaction(transaction(1));
- loop.runFor(65_000);
+    // when
+    Future<?> bad =
+        producer.sendTransaction(
+            Transaction.of(List.of(ProducerRecord.ofText("missing", null, "0"))));
+    Future<?> good = producer.sendTransaction(transaction(1));
+    loop.runFor(65_000);
 
- // then
- assertThat(((StreamException) bad.cause()).code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
- assertThat(good.cause()).isNull();
- assertThat(committed).containsExactly("1"); }
+    // then
+    assertThat(((StreamException) bad.cause()).code())
+        .isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    assertThat(good.cause()).isNull();
+    assertThat(committed).containsExactly("1");
+  }
 
- @ParameterizedTest
+  @ParameterizedTest
   @ValueSource(strings = {"", "cashier"})
   void shouldCommitEachTransactionOnceInOrder(String transactionalId) {
     // given

@@ -19,15 +19,20 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /** An OpenAPI description whose objects are closed, so that a member which it lacks is an error. */
 final class ApiDescription {
   static final ObjectMapper JSON = new ObjectMapper();
-  private static final JsonSchemaFactory SCHEMAS = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
+  private static final JsonSchemaFactory SCHEMAS =
+      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
 
   private final JsonNode root;
 
   /** A method of a path, with its Operation Object. */
   record Route(String method, String path, JsonNode json) {
-    String id() { return json.get("operationId").asText(); }
+    String id() {
+      return json.get("operationId").asText();
+    }
 
-    JsonNode body() { return json.at("/requestBody/content/application~1json"); }
+    JsonNode body() {
+      return json.at("/requestBody/content/application~1json");
+    }
   }
 
   ApiDescription(String yaml) {
@@ -52,7 +57,9 @@ final class ApiDescription {
     for (var path : root.get("paths").properties()) {
       for (var method : path.getValue().properties()) {
         if (!method.getKey().equals("parameters")) {
-          routes.add(new Route(method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
+          routes.add(
+              new Route(
+                  method.getKey().toUpperCase(Locale.ROOT), path.getKey(), method.getValue()));
         }
       }
     }
@@ -64,14 +71,23 @@ final class ApiDescription {
   }
 
   List<String> queryNames(Route route) {
-    return route.json().path("parameters").valueStream().map(this::resolve).filter(parameter -> parameter.get("in").asText().equals("query")).map(parameter -> parameter.get("name").asText()).toList();
+    return route
+        .json()
+        .path("parameters")
+        .valueStream()
+        .map(this::resolve)
+        .filter(parameter -> parameter.get("in").asText().equals("query"))
+        .map(parameter -> parameter.get("name").asText())
+        .toList();
   }
 
   /** The ways in which a value differs from one of the description's schemas. */
   List<String> violations(JsonNode schema, JsonNode value) {
     ObjectNode whole = schema.deepCopy();
     whole.set("components", root.get("components"));
-    return SCHEMAS.getSchema(whole).validate(value).stream().map(ValidationMessage::getMessage).toList();
+    return SCHEMAS.getSchema(whole).validate(value).stream()
+        .map(ValidationMessage::getMessage)
+        .toList();
   }
 
   /** The ways in which an answer differs from those of its route. */
@@ -83,6 +99,8 @@ final class ApiDescription {
     if (!content.has(type)) {
       return content.has("*/*") ? List.of() : List.of(status + " is not described as " + type);
     }
-    return type.equals("application/json") ? violations(content.get(type).get("schema"), JSON.readTree(answer.body())) : List.of();
+    return type.equals("application/json")
+        ? violations(content.get(type).get("schema"), JSON.readTree(answer.body()))
+        : List.of();
   }
 }

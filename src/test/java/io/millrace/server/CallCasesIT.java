@@ -70,13 +70,22 @@ class CallCasesIT {
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
-    server = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data, "transaction.state.log.num.partitions", "1")));
+    server =
+        Server.open(
+            BrokerSettings.of(
+                SettingPairs.ofBroker(data, "transaction.state.log.num.partitions", "1")));
     for (String topic : List.of("written", "given")) {
-      request("POST", "topics/" + topic, "{\"partitions\":1,\"settings\":{\"key.index.enable\":\"true\"}}");
+      request(
+          "POST",
+          "topics/" + topic,
+          "{\"partitions\":1,\"settings\":{\"key.index.enable\":\"true\"}}");
     }
     int number = 0;
     for (String key : List.of("a", "b", "c")) {
-      request("POST", "topics/given/records", JsonObject.of("key", key, "valueJson", JsonObject.of("n", ++number, "m", 0)).encode());
+      request(
+          "POST",
+          "topics/given/records",
+          JsonObject.of("key", key, "valueJson", JsonObject.of("n", ++number, "m", 0)).encode());
     }
     String address = "127.0.0.1:" + server.port(Listener.TCP);
     producer = BlockingProducer.open(Map.of("bootstrap.servers", address, "max.block.ms", "1000"));
@@ -119,10 +128,13 @@ class CallCasesIT {
   @Test
   void shouldHoldInJavaScript() throws Exception {
     Tools.requireNode();
-    Process node = JavaScriptClientIT.node("src/test/resources/javascript/cases.mjs", url(), CASES.toString());
+    Process node =
+        JavaScriptClientIT.node("src/test/resources/javascript/cases.mjs", url(), CASES.toString());
     try {
       int status = node.waitFor();
-      assertThat(status).as(new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).isZero();
+      assertThat(status)
+          .as(new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+          .isZero();
     } finally {
       node.destroyForcibly();
     }
@@ -131,7 +143,9 @@ class CallCasesIT {
   private static void check(JsonObject one, Caller caller) throws Exception {
     // given
     String name = one.getString("call") + ", " + one.getString("name");
-    caller.call(JsonObject.of("call", "send", "records", JsonArray.of(JsonObject.of("key", "k", "value", "old"))));
+    caller.call(
+        JsonObject.of(
+            "call", "send", "records", JsonArray.of(JsonObject.of("key", "k", "value", "old"))));
 
     // then
     if (one.containsKey("refused") || one.containsKey("conflict")) {
@@ -144,7 +158,9 @@ class CallCasesIT {
     } else {
       assertThat(caller.call(one)).as(name).isEqualTo(one.getString("first"));
     }
-    assertThat(caller.call(JsonObject.of("call", "latest", "topic", "written", "key", "k"))).as(name).isEqualTo(one.getString("then", "old"));
+    assertThat(caller.call(JsonObject.of("call", "latest", "topic", "written", "key", "k")))
+        .as(name)
+        .isEqualTo(one.getString("then", "old"));
   }
 
   private static String topic(JsonObject one) {
@@ -158,15 +174,32 @@ class CallCasesIT {
   private static String overHttp(JsonObject one) throws Exception {
     StringBuilder query = new StringBuilder("?nocache=1");
     one.getJsonObject("options", JsonObject.of())
-        .forEach(option -> query.append("&" + option.getKey() + "=" + URLEncoder.encode(option.getValue().toString(), StandardCharsets.UTF_8)));
+        .forEach(
+            option ->
+                query.append(
+                    "&"
+                        + option.getKey()
+                        + "="
+                        + URLEncoder.encode(option.getValue().toString(), StandardCharsets.UTF_8)));
     String path = "topics/" + topic(one);
     JsonArray records = one.getJsonArray("records");
     // Only toBuffer writes a lone surrogate as an escape.
     JsonObject answer =
         switch (one.getString("call")) {
           case "send" -> request("POST", path + "/records" + query, records.toBuffer().toString());
-          case "transaction" -> request("POST", "transactions" + query, JsonObject.of("topics", JsonArray.of(JsonObject.of("topic", topic(one), "records", records))).toBuffer().toString());
-          case "read" -> request("GET", path + "/records" + query, "").getJsonArray("records").getJsonObject(0);
+          case "transaction" ->
+              request(
+                  "POST",
+                  "transactions" + query,
+                  JsonObject.of(
+                          "topics",
+                          JsonArray.of(JsonObject.of("topic", topic(one), "records", records)))
+                      .toBuffer()
+                      .toString());
+          case "read" ->
+              request("GET", path + "/records" + query, "")
+                  .getJsonArray("records")
+                  .getJsonObject(0);
           case "latest" -> request("GET", path + "/keys/" + one.getString("key") + query, "");
           default -> throw new AssertionError(one);
         };
@@ -174,8 +207,13 @@ class CallCasesIT {
   }
 
   private static JsonObject request(String method, String path, String json) throws Exception {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(url() + "/v1/" + path)).header("Content-Type", "application/json").method(method, HttpRequest.BodyPublishers.ofString(json)).build();
-    JsonObject answer = new JsonObject(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body());
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(url() + "/v1/" + path))
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(json))
+            .build();
+    JsonObject answer =
+        new JsonObject(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body());
     JsonObject error = answer.getJsonObject("error");
     if (error != null && !error.getString("message").startsWith("the key is not in")) {
       throw new StreamException(ErrorCode.of(error.getInteger("code")), error.getString("message"));
@@ -185,19 +223,31 @@ class CallCasesIT {
 
   private static String inJava(JsonObject one) throws Exception {
     JsonObject options = one.getJsonObject("options", JsonObject.of());
-    List<ProducerRecord> records = objects(one.getJsonArray("records")).map(json -> record(topic(one), json)).toList();
+    List<ProducerRecord> records =
+        objects(one.getJsonArray("records")).map(json -> record(topic(one), json)).toList();
     Optional<ConsumerRecord> read = Optional.empty();
     switch (one.getString("call")) {
       case "send" -> send(records, options);
       case "transaction" -> producer.sendTransaction(Transaction.of(records));
       case "read" -> {
-        consumer.subscribe(Subscription.topics(topic(one)).from(StartPosition.earliest()).where(options.getString("where")).select(options.getString("select")));
+        consumer.subscribe(
+            Subscription.topics(topic(one))
+                .from(StartPosition.earliest())
+                .where(options.getString("where"))
+                .select(options.getString("select")));
         read = consumer.poll(Duration.ofSeconds(30)).stream().findFirst();
       }
-      case "latest" -> read = producer.latest(LatestQuery.of(topic(one), one.getString("key")).select(options.getString("select")).withPartition(options.getInteger("partition", ProducerRecord.ANY_PARTITION)));
+      case "latest" ->
+          read =
+              producer.latest(
+                  LatestQuery.of(topic(one), one.getString("key"))
+                      .select(options.getString("select"))
+                      .withPartition(
+                          options.getInteger("partition", ProducerRecord.ANY_PARTITION)));
       default -> throw new AssertionError(one);
     }
-    return read.map(record -> StandardCharsets.UTF_8.decode(record.value()).toString()).orElse(null);
+    return read.map(record -> StandardCharsets.UTF_8.decode(record.value()).toString())
+        .orElse(null);
   }
 
   private static void send(List<ProducerRecord> records, JsonObject options) throws Exception {
@@ -205,20 +255,28 @@ class CallCasesIT {
       records.forEach(record -> producer.reactive().send(record).await());
       return;
     }
-    SendCondition condition = options.containsKey("ifKeyOffset") ? SendCondition.keyOffset(options.getLong("ifKeyOffset")) : SendCondition.endOffset(options.getLong("ifEndOffset"));
+    SendCondition condition =
+        options.containsKey("ifKeyOffset")
+            ? SendCondition.keyOffset(options.getLong("ifKeyOffset"))
+            : SendCondition.endOffset(options.getLong("ifEndOffset"));
     if (producer.sendIf(condition, records) instanceof SendOutcome.Conflict) {
       throw new StreamException(ErrorCode.APPEND_CONDITION_FAILED);
     }
   }
 
   private static ProducerRecord record(String topic, JsonObject json) {
-    ProducerRecord text = ProducerRecord.ofText(topic, json.getString("key"), json.getString("value"));
+    ProducerRecord text =
+        ProducerRecord.ofText(topic, json.getString("key"), json.getString("value"));
     return new ProducerRecord(
         topic,
         json.getInteger("partition", ProducerRecord.ANY_PARTITION),
         json.getLong("timestampMs", ProducerRecord.NOW),
         text.key(),
-        json.containsKey("valueBase64") ? ByteBuffer.wrap(json.getBinary("valueBase64")) : text.value(),
-        objects(json.getJsonArray("headers")).map(header -> RecordHeader.ofText(header.getString("name"), header.getString("value"))).toList());
+        json.containsKey("valueBase64")
+            ? ByteBuffer.wrap(json.getBinary("valueBase64"))
+            : text.value(),
+        objects(json.getJsonArray("headers"))
+            .map(header -> RecordHeader.ofText(header.getString("name"), header.getString("value")))
+            .toList());
   }
 }

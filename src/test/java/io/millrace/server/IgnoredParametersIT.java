@@ -62,7 +62,12 @@ class IgnoredParametersIT {
         "GET | topics/t/keys/seat | where |",
         "POST | topics/t/restore | before | {}",
         "DELETE | trash | partition |",
- "GET | groups | topic |", "GET | topics | serach |", "GET | topics/t/records | fromOffset |", "POST | topics/u | replication-factor | {}", "POST | links/old/failover | topics | {}", "DELETE | groups/g | topic |",
+        "GET | groups | topic |",
+        "GET | topics | serach |",
+        "GET | topics/t/records | fromOffset |",
+        "POST | topics/u | replication-factor | {}",
+        "POST | links/old/failover | topics | {}",
+        "DELETE | groups/g | topic |",
         "DELETE | topics/t/records | before |",
         "DELETE | topics/t | partition |"
       })
@@ -80,34 +85,57 @@ class IgnoredParametersIT {
   }
 
   @ParameterizedTest
- @CsvSource(delimiter = '|', value = {
- "GET | topics/t/records?offset=0&OFFSET=1 | | has several values",
- "GET | topics/t/records | {'where':'value.n = 1'} | no effect in the body",
- "POST | topics/t/records?_=1;ifKeyOffset=-1 | {'key':'seat','value':'bob'} | behind a ;",
- "POST | groups/g/positions | {'topic':'t','to':'latest','timestampMs':5} | timestampMs",
- "POST | links/old/failover | {'topics':[]} | topics is empty"})
- void shouldRefuseOtherInputThatWouldBeLost(String method, String path, String body, String reason) throws Exception {
- assertThat(send(method, path, body).body()).contains("INVALID_REQUEST", reason); }
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "GET | topics/t/records?offset=0&OFFSET=1 | | has several values",
+        "GET | topics/t/records | {'where':'value.n = 1'} | no effect in the body",
+        "POST | topics/t/records?_=1;ifKeyOffset=-1 | {'key':'seat','value':'bob'} | behind a ;",
+        "POST | groups/g/positions | {'topic':'t','to':'latest','timestampMs':5} | timestampMs",
+        "POST | links/old/failover | {'topics':[]} | topics is empty"
+      })
+  void shouldRefuseOtherInputThatWouldBeLost(String method, String path, String body, String reason)
+      throws Exception {
+    assertThat(send(method, path, body).body()).contains("INVALID_REQUEST", reason);
+  }
 
- @Test
- void shouldWriteAWholeKeyButNotPastAHeaderThatMatters() throws Exception {
- // given
- send("POST", "topics/raw", "{}");
- HttpRequest.Builder write = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/topics/raw/records?key=x;y")).header("Content-Type", "application/octet-stream").POST(HttpRequest.BodyPublishers.ofString("v"));
+  @Test
+  void shouldWriteAWholeKeyButNotPastAHeaderThatMatters() throws Exception {
+    // given
+    send("POST", "topics/raw", "{}");
+    HttpRequest.Builder write =
+        HttpRequest.newBuilder(
+                URI.create(
+                    "http://127.0.0.1:"
+                        + server.port(Listener.HTTP)
+                        + "/v1/topics/raw/records?key=x;y"))
+            .header("Content-Type", "application/octet-stream")
+            .POST(HttpRequest.BodyPublishers.ofString("v"));
 
- // when
- CLIENT.send(write.build(), HttpResponse.BodyHandlers.discarding());
+    // when
+    CLIENT.send(write.build(), HttpResponse.BodyHandlers.discarding());
 
- // then
- assertThat(send("GET", "topics/raw/records", null).body()).contains("\"key\":\"x;y\"");
- for (String name : List.of("If-None-Match", "Millrace-Key")) {
- assertThat(CLIENT.send(write.copy().header(name, "*").build(), HttpResponse.BodyHandlers.ofString()).body()).contains("'" + name + "' has no effect"); } }
+    // then
+    assertThat(send("GET", "topics/raw/records", null).body()).contains("\"key\":\"x;y\"");
+    for (String name : List.of("If-None-Match", "Millrace-Key")) {
+      assertThat(
+              CLIENT
+                  .send(
+                      write.copy().header(name, "*").build(), HttpResponse.BodyHandlers.ofString())
+                  .body())
+          .contains("'" + name + "' has no effect");
+    }
+  }
 
- @Test
- void shouldListAllMembersOfATicket() throws Exception {
- assertThat(send("POST", "tickets", "{'topics':['t'],'operations':['read'],'keyPrefix':'a'}").body()).contains("known are keyPrefixes"); }
+  @Test
+  void shouldListAllMembersOfATicket() throws Exception {
+    assertThat(
+            send("POST", "tickets", "{'topics':['t'],'operations':['read'],'keyPrefix':'a'}")
+                .body())
+        .contains("known are keyPrefixes");
+  }
 
- @Test
+  @Test
   void shouldObeyAParameterInAnyCase() throws Exception {
     assertThat(send("GET", "topics/t/records?OFFSET=1", null).body()).contains("\"records\":[]");
   }

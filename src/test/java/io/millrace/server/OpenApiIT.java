@@ -44,7 +44,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class OpenApiIT {
   /** Their success needs a second node, a lost coordinator, or a WebSocket. */
-  private static final Set<String> ONLY_REFUSED = Set.of("previewDrain", "cancelDrain", "rebalance", "drain", "previewForget", "forget", "abortHangingTransaction", "openSession");
+  private static final Set<String> ONLY_REFUSED =
+      Set.of(
+          "previewDrain",
+          "cancelDrain",
+          "rebalance",
+          "drain",
+          "previewForget",
+          "forget",
+          "abortHangingTransaction",
+          "openSession");
 
   /** The stream protocol's decoder reads these bodies, and its errors list no members. */
   private static final Set<String> DECODED = Set.of("writeRecords", "writeTransaction");
@@ -54,37 +63,62 @@ class OpenApiIT {
 
   private final Set<String> differences = new LinkedHashSet<>();
   private final Set<String> succeeded = new HashSet<>();
-  private final Map<String, String> names = new HashMap<>(Map.of("topic", "orders", "key", "ACME", "group", "shop", "link", "old", "node", "0"));
+  private final Map<String, String> names =
+      new HashMap<>(
+          Map.of("topic", "orders", "key", "ACME", "group", "shop", "link", "old", "node", "0"));
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
-    broker = new GuardedBroker(data, "transaction.state.log.num.partitions", "1", "offsets.topic.num.partitions", "1", "share.coordinator.state.topic.num.partitions", "1", "log.trash.min.free.percent", "0");
+    broker =
+        new GuardedBroker(
+            data,
+            "transaction.state.log.num.partitions",
+            "1",
+            "offsets.topic.num.partitions",
+            "1",
+            "share.coordinator.state.topic.num.partitions",
+            "1",
+            "log.trash.min.free.percent",
+            "0");
     try (InputStream withoutLogin = broker.uri("/openapi.yaml").toURL().openStream()) {
       api = new ApiDescription(new String(withoutLogin.readAllBytes(), StandardCharsets.UTF_8));
     }
   }
 
   @AfterEach
- void requireNoDifferences() { assertThat(differences).isEmpty(); }
+  void requireNoDifferences() {
+    assertThat(differences).isEmpty();
+  }
 
- @AfterAll
-  static void stop() { broker.close(); }
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
 
   @Test
   void shouldDescribeExactlyTheRoutesAndTheirInputs() {
     // given
     List<Resources> mounted = new ArrayList<>();
-    HttpFixture.ready((fixture, sessions) -> List.of(new StreamRoutes(fixture.vertx, fixture.listener, sessions), mounted::add)).close();
+    HttpFixture.ready(
+            (fixture, sessions) ->
+                List.of(new StreamRoutes(fixture.vertx, fixture.listener, sessions), mounted::add))
+        .close();
 
     // when
     Set<String> real = new TreeSet<>();
     for (Resources.Request request : mounted.get(0).requests()) {
-      real.addAll(lines(request.method() + " " + request.path(), request.inputs().parameters(), request.inputs().hasBody()));
+      real.addAll(
+          lines(
+              request.method() + " " + request.path(),
+              request.inputs().parameters(),
+              request.inputs().hasBody()));
     }
     Set<String> described = new TreeSet<>();
     for (Route route : api.routes()) {
       String path = route.path().replaceAll("\\{(key|file)}", "*").replaceAll("\\{(\\w+)}", ":$1");
-      described.addAll(lines(route.method() + " " + path, api.queryNames(route), route.json().has("requestBody")));
+      described.addAll(
+          lines(
+              route.method() + " " + path, api.queryNames(route), route.json().has("requestBody")));
     }
 
     // then
@@ -93,19 +127,36 @@ class OpenApiIT {
   }
 
   private static List<String> lines(String route, List<String> parameters, boolean hasBody) {
-    return Stream.concat(Stream.of(hasBody ? " with a body" : ""), parameters.stream().map(name -> "?" + name)).map(route::concat).toList();
+    return Stream.concat(
+            Stream.of(hasBody ? " with a body" : ""), parameters.stream().map(name -> "?" + name))
+        .map(route::concat)
+        .toList();
   }
 
   @Test
   void shouldDescribeExactlyTheMembersOfEachBody() throws Exception {
     for (Route route : api.routes()) {
-      if (route.body().isMissingNode() || DECODED.contains(route.id())) { continue; }
+      if (route.body().isMissingNode() || DECODED.contains(route.id())) {
+        continue;
+      }
       // when
-      String refusal = call(route.id(), route.id().equals("createLink") ? "{'settings':{},'surplus':1}" : "{'surplus':1}", 400).at("/error/message").asText();
+      String refusal =
+          call(
+                  route.id(),
+                  route.id().equals("createLink") ? "{'settings':{},'surplus':1}" : "{'surplus':1}",
+                  400)
+              .at("/error/message")
+              .asText();
 
       // then
-      assertThat(refusal.replaceFirst(".*known are ", "").split(", ")).as(route.id())
-          .containsExactlyInAnyOrderElementsOf(api.resolve(route.body().get("schema")).get("properties").propertyStream().map(Map.Entry::getKey).toList());
+      assertThat(refusal.replaceFirst(".*known are ", "").split(", "))
+          .as(route.id())
+          .containsExactlyInAnyOrderElementsOf(
+              api.resolve(route.body().get("schema"))
+                  .get("properties")
+                  .propertyStream()
+                  .map(Map.Entry::getKey)
+                  .toList());
     }
   }
 
@@ -122,7 +173,9 @@ class OpenApiIT {
     call("restoreTopic", "purgeTrash?all=true");
 
     // then
-    assertThat(api.routes().stream().map(Route::id).filter(id -> !succeeded.contains(id))).as("routes whose success was not seen, after %s", differences).containsExactlyInAnyOrderElementsOf(ONLY_REFUSED);
+    assertThat(api.routes().stream().map(Route::id).filter(id -> !succeeded.contains(id)))
+        .as("routes whose success was not seen, after %s", differences)
+        .containsExactlyInAnyOrderElementsOf(ONLY_REFUSED);
   }
 
   private void useRecords() throws Exception {
@@ -133,11 +186,24 @@ class OpenApiIT {
     call("writeRecords");
     call("writeRecords?acks=0", "{}", 202);
     call("writeRecords?ifKeyOffset=-1", "{}", 409);
-    broker.post("/registry/subjects/orders-value/versions", "{\"schemaType\":\"JSON\",\"schema\":\"{}\"}");
-    call("writeRecords?encode=schema", "readRecords", "readRecords?decode=schema", "readRecords?select=price", "getLatest", "findRecords");
+    broker.post(
+        "/registry/subjects/orders-value/versions", "{\"schemaType\":\"JSON\",\"schema\":\"{}\"}");
+    call(
+        "writeRecords?encode=schema",
+        "readRecords",
+        "readRecords?decode=schema",
+        "readRecords?select=price",
+        "getLatest",
+        "findRecords");
     call("readRecords?offset=99", "{}", 416);
     call("alterTopic", "{'validateOnly':true,'settings':{'cleanup.policy':'compact'}}", 200);
-    call("alterTopic", "getTopic", "listTopics", "listTopics?limit=5", "listTopicSettings", "acceptLoss");
+    call(
+        "alterTopic",
+        "getTopic",
+        "listTopics",
+        "listTopics?limit=5",
+        "listTopicSettings",
+        "acceptLoss");
     call("openSession", "{}", 426);
   }
 
@@ -145,7 +211,8 @@ class OpenApiIT {
     call("movePositions", "skipRecord");
     Properties client = broker.kafkaSettings();
     client.putAll(Map.of("group.id", "shop", "group.protocol", "consumer"));
-    try (var member = new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
+    try (var member =
+        new KafkaConsumer<>(client, new StringDeserializer(), new StringDeserializer())) {
       member.subscribe(List.of("orders"));
       assertThat(member.poll(Duration.ofSeconds(60))).isNotEmpty();
       call("getGroup", "listGroups", "why?about=group+shop");
@@ -153,7 +220,15 @@ class OpenApiIT {
     }
     call("deleteGroup");
     names.put("group", "workers");
-    call("alterQueue", "takeRecords", "peekQueue", "getQueue", "getGroup", "listQueues", "acknowledgeRecords", "purgeQueue");
+    call(
+        "alterQueue",
+        "takeRecords",
+        "peekQueue",
+        "getQueue",
+        "getGroup",
+        "listQueues",
+        "acknowledgeRecords",
+        "purgeQueue");
   }
 
   private void useTransactions() throws Exception {
@@ -170,8 +245,18 @@ class OpenApiIT {
   }
 
   private void useCluster() throws Exception {
-    call("getCluster", "alterClusterSettings", "alterNodeSettings", "getClusterSettings", "getNodeSettings", "canStop",  "listMoves");
-    for (String id : List.of("previewDrain", "cancelDrain", "rebalance", "drain", "previewForget", "forget")) { call(id, "{}", 403); }
+    call(
+        "getCluster",
+        "alterClusterSettings",
+        "alterNodeSettings",
+        "getClusterSettings",
+        "getNodeSettings",
+        "canStop",
+        "listMoves");
+    for (String id :
+        List.of("previewDrain", "cancelDrain", "rebalance", "drain", "previewForget", "forget")) {
+      call(id, "{}", 403);
+    }
     call("live", "ready", "caughtUp", "getMetrics", "listProblems", "listEvents", "getHistory");
     call("issueTicket", "{}", 201);
     names.put("file", "any/app.js");
@@ -180,23 +265,47 @@ class OpenApiIT {
 
   private void useLinks(Path data) throws Exception {
     try (Server source = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data)))) {
-      HttpRequest create = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + source.port(Listener.HTTP) + "/v1/topics/mirrored")).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.noBody()).build();
+      HttpRequest create =
+          HttpRequest.newBuilder(
+                  URI.create(
+                      "http://127.0.0.1:" + source.port(Listener.HTTP) + "/v1/topics/mirrored"))
+              .header("Content-Type", "application/json")
+              .POST(HttpRequest.BodyPublishers.noBody())
+              .build();
       HttpClient.newHttpClient().send(create, HttpResponse.BodyHandlers.discarding());
-      call("createLink", "{'settings':{'bootstrap.servers':'127.0.0.1:" + source.port(Listener.KAFKA) + "'}}", 200);
+      call(
+          "createLink",
+          "{'settings':{'bootstrap.servers':'127.0.0.1:" + source.port(Listener.KAFKA) + "'}}",
+          200);
       await("getLink", "/mirrors/0/partitions/0");
       names.put("topic", "mirrored");
-      call("getTopic", "listLinks", "alterLink", "pauseLink", "resumeLink", "promoteLink", "failoverLink");
-      Await.until(() -> { String state = call("getLink", "{}", 200).at("/mirrors/0/state").asText(); Await.require(state.matches("promoted|failed over"), state); return state; });
+      call(
+          "getTopic",
+          "listLinks",
+          "alterLink",
+          "pauseLink",
+          "resumeLink",
+          "promoteLink",
+          "failoverLink");
+      Await.until(
+          () -> {
+            String state = call("getLink", "{}", 200).at("/mirrors/0/state").asText();
+            Await.require(state.matches("promoted|failed over"), state);
+            return state;
+          });
       call("deleteLink");
       names.put("topic", "orders");
     }
   }
 
   private JsonNode await(String id, String pointer) throws Exception {
-    return Await.until(() -> call(id, "{}", 200).requiredAt(pointer)); }
+    return Await.until(() -> call(id, "{}", 200).requiredAt(pointer));
+  }
 
   private void call(String... requests) throws Exception {
-    for (String request : requests) { call(request, "{}", 200); }
+    for (String request : requests) {
+      call(request, "{}", 200);
+    }
   }
 
   /**
@@ -209,16 +318,25 @@ class OpenApiIT {
     Route route = api.route(request.split("\\?", 2)[0]);
     JsonNode body = route.body().path("example").deepCopy();
     if (!body.isMissingNode()) {
-      api.violations(route.body().get("schema"), body).forEach(text -> differences.add("the example of " + request + ": " + text));
+      api.violations(route.body().get("schema"), body)
+          .forEach(text -> differences.add("the example of " + request + ": " + text));
     }
     if (body instanceof ObjectNode members) {
       members.setAll((ObjectNode) ApiDescription.JSON.readTree(changes.replace('\'', '"')));
     }
-    String path = Pattern.compile("\\{(\\w+)}").matcher(route.path()).replaceAll(name -> names.get(name.group(1)));
-    HttpResponse<String> answer = broker.send(route.method(), path + request.substring(route.id().length()), body.toString());
-    if (answer.statusCode() != status) { differences.add(request + ": " + answer.statusCode() + " " + answer.body()); }
- api.violations(route, answer).forEach(text -> differences.add(request + ": " + text));
-    if (answer.statusCode() < 300) { succeeded.add(route.id()); }
+    String path =
+        Pattern.compile("\\{(\\w+)}")
+            .matcher(route.path())
+            .replaceAll(name -> names.get(name.group(1)));
+    HttpResponse<String> answer =
+        broker.send(route.method(), path + request.substring(route.id().length()), body.toString());
+    if (answer.statusCode() != status) {
+      differences.add(request + ": " + answer.statusCode() + " " + answer.body());
+    }
+    api.violations(route, answer).forEach(text -> differences.add(request + ": " + text));
+    if (answer.statusCode() < 300) {
+      succeeded.add(route.id());
+    }
     return ApiDescription.JSON.readTree(answer.body().startsWith("{") ? answer.body() : "");
   }
 }

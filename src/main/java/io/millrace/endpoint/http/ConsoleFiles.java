@@ -24,7 +24,7 @@ final class ConsoleFiles {
   private static final String FOLDER = "/io/millrace/console/";
   private static final String PAGE = "index.html";
   private static final String DESCRIPTION = "../http/openapi.yaml";
- private static final String CLIENT_FOLDER = "../javascript/";
+  private static final String CLIENT_FOLDER = "../javascript/";
   private static final String CLIENT = "millrace.js";
 
   /** In the place of the version in the page's addresses. */
@@ -85,7 +85,7 @@ final class ConsoleFiles {
             case "html" -> "text/html; charset=utf-8";
             case "css" -> "text/css; charset=utf-8";
             case "yaml" -> "application/yaml";
- case "svg" -> "image/svg+xml";
+            case "svg" -> "image/svg+xml";
             default -> "text/javascript; charset=utf-8";
           };
       return new File(type, Buffer.buffer(content), Buffer.buffer(compress(content)));
@@ -114,7 +114,7 @@ final class ConsoleFiles {
   private final String version;
   private final File page;
   private final File client;
- private final File description = File.of(DESCRIPTION, content(DESCRIPTION));
+  private final File description = File.of(DESCRIPTION, content(DESCRIPTION));
 
   private ConsoleFiles(String traceUrl) {
     CRC32C sum = new CRC32C();
@@ -167,9 +167,11 @@ final class ConsoleFiles {
   }
 
   /** The OpenAPI description of the listener. */
- File description() { return description; }
+  File description() {
+    return description;
+  }
 
- /** A file by its name; null if there is none. */
+  /** A file by its name; null if there is none. */
   @Nullable File find(String name) {
     return files.get(name);
   }

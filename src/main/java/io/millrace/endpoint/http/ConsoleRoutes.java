@@ -56,8 +56,15 @@ final class ConsoleRoutes implements HttpRoutes {
             (context, access) ->
                 answer(context, files -> send(context, files.client(), "no-cache")))
         .end();
-    resources.at("/openapi.yaml").on(HttpMethod.GET, Needs.NOTHING, (context, access) -> answer(context, files -> send(context, files.description(), "no-cache"))).end();
- resources
+    resources
+        .at("/openapi.yaml")
+        .on(
+            HttpMethod.GET,
+            Needs.NOTHING,
+            (context, access) ->
+                answer(context, files -> send(context, files.description(), "no-cache")))
+        .end();
+    resources
         .at(FILES + "*")
         .on(
             HttpMethod.GET,

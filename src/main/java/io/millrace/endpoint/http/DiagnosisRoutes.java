@@ -37,7 +37,11 @@ final class DiagnosisRoutes implements HttpRoutes {
     resources.at("/v1/problems").on(HttpMethod.GET, needs, this::problems).end();
     resources.at("/v1/why").on(HttpMethod.GET, needs, this::why).taking("about").end();
     resources.at("/v1/events").on(HttpMethod.GET, needs, this::events).taking("limit").end();
-    resources.at("/v1/history").on(HttpMethod.GET, needs, this::history).taking("of", "minutes").end();
+    resources
+        .at("/v1/history")
+        .on(HttpMethod.GET, needs, this::history)
+        .taking("of", "minutes")
+        .end();
   }
 
   /** The audit log names the question as the stream protocol does. */

@@ -25,13 +25,44 @@ import org.jspecify.annotations.Nullable;
  * none. Other extras pass, such as those that defeat caches.
  */
 final class IgnoredInputs implements RouteInputs.Check {
-  private static final BodyLimit LIMIT = new BodyLimit(256 * 1024, "of a request that takes no body");
+  private static final BodyLimit LIMIT =
+      new BodyLimit(256 * 1024, "of a request that takes no body");
 
   /** Names that matter on any route, {@link #folded}. */
   private static final Set<String> MEANINGFUL =
-      Set.of("key", "keys", "keyjson", "keybase64", "keyprefix", "value", "valuejson", "valuebase64", "headers", "encode", "schemaid",
-          "where", "filter", "condition", "match", "select", "fields", "topic", "topics", "group", "isolation",
-          "from", "start", "since", "after", "before", "until", "timestampms", "lastrecords", "resumetoken", "transactionalid", "commitid");
+      Set.of(
+          "key",
+          "keys",
+          "keyjson",
+          "keybase64",
+          "keyprefix",
+          "value",
+          "valuejson",
+          "valuebase64",
+          "headers",
+          "encode",
+          "schemaid",
+          "where",
+          "filter",
+          "condition",
+          "match",
+          "select",
+          "fields",
+          "topic",
+          "topics",
+          "group",
+          "isolation",
+          "from",
+          "start",
+          "since",
+          "after",
+          "before",
+          "until",
+          "timestampms",
+          "lastrecords",
+          "resumetoken",
+          "transactionalid",
+          "commitid");
 
   private static final List<String> PARTS_OF_POSITIONS = List.of("offset", "partition");
 
@@ -84,7 +115,10 @@ final class IgnoredInputs implements RouteInputs.Check {
       if (inputs.parameters().stream().noneMatch(name::equalsIgnoreCase)) {
         checkUnused(method, inputs, name, given.getValue(), "in the query");
       } else if (!inputs.areRepeatable() && !given.getValue().equals(query.get(name))) {
-        throw new StreamException(ErrorCode.INVALID_REQUEST, "the parameter '%s' has several values, so nothing was done; give it once".formatted(name));
+        throw new StreamException(
+            ErrorCode.INVALID_REQUEST,
+            "the parameter '%s' has several values, so nothing was done; give it once"
+                .formatted(name));
       }
     }
   }
@@ -95,7 +129,12 @@ final class IgnoredInputs implements RouteInputs.Check {
     for (int at = 1; at < pieces.length; at++) {
       String[] pair = pieces[at].split("&", 2)[0].split("=", 2);
       if (pair.length == 2) {
-        checkUnused(method, inputs, pair[0], pair[1], "behind a ; (write & between parameters, and %3B in a value)");
+        checkUnused(
+            method,
+            inputs,
+            pair[0],
+            pair[1],
+            "behind a ; (write & between parameters, and %3B in a value)");
       }
     }
   }
@@ -104,9 +143,15 @@ final class IgnoredInputs implements RouteInputs.Check {
   static void checkBody(HttpMethod method, RouteInputs inputs, String body) {
     Object members;
     try {
-      members = body.startsWith("{") || body.startsWith("[") ? Json.decodeValue(body) : new QueryStringDecoder(body, false).parameters();
+      members =
+          body.startsWith("{") || body.startsWith("[")
+              ? Json.decodeValue(body)
+              : new QueryStringDecoder(body, false).parameters();
     } catch (DecodeException | IllegalArgumentException e) {
-      throw new StreamException(ErrorCode.INVALID_REQUEST, "this request takes no body, and its body cannot be read, so nothing was done", e);
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "this request takes no body, and its body cannot be read, so nothing was done",
+          e);
     }
     checkMembers(method, inputs, members);
   }
@@ -126,10 +171,14 @@ final class IgnoredInputs implements RouteInputs.Check {
     }
   }
 
-  private static void checkUnused(HttpMethod method, RouteInputs inputs, String name, @Nullable Object value, String place) {
+  private static void checkUnused(
+      HttpMethod method, RouteInputs inputs, String name, @Nullable Object value, String place) {
     String word = folded(name);
     if (changes(method) && isDryRun(name) && !NO.contains(String.valueOf(value))) {
-      throw refusal(name, place, "for a dry run see GET /v1/topics/{topic}/deletion-preview, a GET of a drain or forget, or \"validateOnly\" in the body of a PATCH");
+      throw refusal(
+          name,
+          place,
+          "for a dry run see GET /v1/topics/{topic}/deletion-preview, a GET of a drain or forget, or \"validateOnly\" in the body of a PATCH");
     }
     boolean matters =
         MEANINGFUL.contains(word)
@@ -137,13 +186,21 @@ final class IgnoredInputs implements RouteInputs.Check {
             || (method.equals(HttpMethod.DELETE) && hasPart(word, PARTS_OF_BOUNDS))
             || inputs.parameters().stream().anyMatch(known -> resembles(name, known));
     if (matters && !inputs.isOpen()) {
-      throw refusal(name, place, "the query of this request takes " + (inputs.parameters().isEmpty() ? "no parameters" : String.join(", ", inputs.parameters())));
+      throw refusal(
+          name,
+          place,
+          "the query of this request takes "
+              + (inputs.parameters().isEmpty()
+                  ? "no parameters"
+                  : String.join(", ", inputs.parameters())));
     }
   }
 
-  static boolean isDryRun(String name) { return hasPart(folded(name), PARTS_OF_DRY_RUNS); }
+  static boolean isDryRun(String name) {
+    return hasPart(folded(name), PARTS_OF_DRY_RUNS);
+  }
 
- private static boolean hasPart(String word, List<String> parts) {
+  private static boolean hasPart(String word, List<String> parts) {
     return parts.stream().anyMatch(word::contains);
   }
 
@@ -154,18 +211,25 @@ final class IgnoredInputs implements RouteInputs.Check {
     if (meant.length() < 4 || Math.abs(typed.length() - meant.length()) > 1) {
       return typed.equals(meant);
     }
-    boolean hasSameLetters = Arrays.equals(typed.chars().sorted().toArray(), meant.chars().sorted().toArray());
+    boolean hasSameLetters =
+        Arrays.equals(typed.chars().sorted().toArray(), meant.chars().sorted().toArray());
     return SimilarNames.edits(typed, meant) <= (hasSameLetters ? 2 : 1);
   }
 
   /** The letters of a name in lower case, without an index such as that of {@code where[owner]}. */
   private static String folded(String name) {
     StringBuilder letters = new StringBuilder();
-    name.chars().takeWhile(sign -> sign != '[').filter(Character::isLetterOrDigit).map(Character::toLowerCase).forEach(letters::appendCodePoint);
+    name.chars()
+        .takeWhile(sign -> sign != '[')
+        .filter(Character::isLetterOrDigit)
+        .map(Character::toLowerCase)
+        .forEach(letters::appendCodePoint);
     return letters.toString();
   }
 
   static StreamException refusal(String name, String place, String advice) {
-    return new StreamException(ErrorCode.INVALID_REQUEST, "'%s' has no effect %s, so nothing was done; %s".formatted(name, place, advice));
+    return new StreamException(
+        ErrorCode.INVALID_REQUEST,
+        "'%s' has no effect %s, so nothing was done; %s".formatted(name, place, advice));
   }
 }

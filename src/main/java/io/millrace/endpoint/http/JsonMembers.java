@@ -20,8 +20,8 @@ final class JsonMembers {
   private final Set<String> known = new TreeSet<>();
   private final Set<String> parameters;
 
- private JsonMembers(Map<String, Object> members, RoutingContext context) {
- this.parameters = context.queryParams().names();
+  private JsonMembers(Map<String, Object> members, RoutingContext context) {
+    this.parameters = context.queryParams().names();
     this.left = members;
   }
 
@@ -152,11 +152,14 @@ final class JsonMembers {
   }
 
   /** Refuses members that nothing has asked for, and known ones that are in the query. */
- void refuseOthers() {
- for (String name : parameters) {
- // A dry run that has come this far is switched off.
- if (!IgnoredInputs.isDryRun(name) && known.stream().anyMatch(member -> IgnoredInputs.resembles(name, member))) {
- throw IgnoredInputs.refusal(name, "in the query", "it belongs in the body"); } }
+  void refuseOthers() {
+    for (String name : parameters) {
+      // A dry run that has come this far is switched off.
+      if (!IgnoredInputs.isDryRun(name)
+          && known.stream().anyMatch(member -> IgnoredInputs.resembles(name, member))) {
+        throw IgnoredInputs.refusal(name, "in the query", "it belongs in the body");
+      }
+    }
     if (!left.isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,

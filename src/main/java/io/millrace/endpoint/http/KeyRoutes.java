@@ -3,7 +3,6 @@ package io.millrace.endpoint.http;
 import static io.millrace.model.access.Operation.READ;
 import static io.millrace.model.access.ResourceType.TOPIC;
 
-import io.millrace.bus.client.LatestRecord.Found;
 import io.millrace.endpoint.HttpRoutes;
 import io.millrace.endpoint.OutgoingMemory;
 import io.millrace.endpoint.Resources;
@@ -12,22 +11,12 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.KeyLookup;
 import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.ContentDecoder;
-import io.millrace.protocol.stream.JsonRecordWriter;
-import io.millrace.record.RecordReader;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.ext.web.RoutingContext;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
@@ -35,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The route to the latest record of a key, {@code GET /v1/topics/{topic}/keys/{key}}.
@@ -57,7 +45,8 @@ final class KeyRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/topics/:topic/keys/*")
-        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest).taking("partition", "timeoutMs", "decode", "select", "encoding")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::latest)
+        .taking("partition", "timeoutMs", "decode", "select", "encoding")
         .end();
   }
 
@@ -75,10 +64,11 @@ final class KeyRoutes implements HttpRoutes {
     Integer named = partition < 0 ? null : partition;
     (decodes ? encoder.find(lookup, key, named) : lookup.find(key, named))
         .map(found -> found.orElseThrow(() -> absent(topic, !decodes && encoder.encodesKeys())))
-        .compose(found -> {
-memory.requireRoom();
-return lookup.toJson(found, decodes);
-})
+        .compose(
+            found -> {
+              memory.requireRoom();
+              return lookup.toJson(found, decodes);
+            })
         .onSuccess(json -> JsonReply.send(context, 200, json))
         .onFailure(context::fail);
   }

@@ -108,8 +108,11 @@ final class LinkRoutes implements HttpRoutes {
     access.require(Operation.ALTER);
     JsonMembers body = JsonMembers.of(context);
     boolean isLimited = body.has("topics");
- List<String> topics = body.optionalList("topics");
- if (isLimited && topics.isEmpty()) { throw new StreamException(ErrorCode.INVALID_REQUEST, "topics is empty; leave it out to switch the whole link"); }
+    List<String> topics = body.optionalList("topics");
+    if (isLimited && topics.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "topics is empty; leave it out to switch the whole link");
+    }
     body.refuseOthers();
     done(context, new LinkAdmin(admin, access).switchTo(name(context), state, topics));
   }

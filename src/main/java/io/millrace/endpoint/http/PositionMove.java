@@ -16,8 +16,10 @@ record PositionMove(String group, String topic, long timestampMs) {
    */
   static PositionMove of(String group, String topic, String to, String timestampMs) {
     if (!timestampMs.isEmpty() && (to.equals("earliest") || to.equals("latest"))) {
- throw IgnoredInputs.refusal("timestampMs", "with \"to\":\"" + to + "\"", "it needs \"to\":\"timestamp\""); }
- return new PositionMove(
+      throw IgnoredInputs.refusal(
+          "timestampMs", "with \"to\":\"" + to + "\"", "it needs \"to\":\"timestamp\"");
+    }
+    return new PositionMove(
         group,
         topic,
         switch (to) {

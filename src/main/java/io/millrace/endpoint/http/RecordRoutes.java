@@ -42,17 +42,28 @@ final class RecordRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/topics/:topic/records")
-        .on(HttpMethod.GET, Needs.to(READ, TOPIC), reads::handle).taking("partition", "offset", "max", "waitMs", "isolation", "decode", "where", "select")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), reads::handle)
+        .taking("partition", "offset", "max", "waitMs", "isolation", "decode", "where", "select")
         .on(
             HttpMethod.POST,
             Needs.to(WRITE, TOPIC).and(READ, TOPIC),
             bodies.reader(List.of(MediaTypes.JSON, MediaTypes.BYTES), limit),
-            writes::handle).taking("acks", "timeoutMs", "ifKeyOffset", "ifEndOffset", "encode", "schemaId", "key", "partition")
+            writes::handle)
+        .taking(
+            "acks",
+            "timeoutMs",
+            "ifKeyOffset",
+            "ifEndOffset",
+            "encode",
+            "schemaId",
+            "key",
+            "partition")
         .on(HttpMethod.DELETE, Needs.to(DELETE, TOPIC), deletions::handle)
         .end();
     resources
         .at("/v1/topics/:topic/find")
-        .on(HttpMethod.GET, Needs.to(READ, TOPIC), searches::handle).taking("partition", "from", "match", "limit", "next", "decode", "where", "select")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), searches::handle)
+        .taking("partition", "from", "match", "limit", "next", "decode", "where", "select")
         .end();
     resources
         .at("/v1/transactions")

@@ -43,9 +43,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 final class RecordWrites {
-  private static final List<String> CONDITION_HEADERS = List.of("If-Match", "If-None-Match", "ifKeyOffset", "If-Key-Offset", "ifEndOffset", "If-End-Offset");
+  private static final List<String> CONDITION_HEADERS =
+      List.of(
+          "If-Match",
+          "If-None-Match",
+          "ifKeyOffset",
+          "If-Key-Offset",
+          "ifEndOffset",
+          "If-End-Offset");
 
- static final int MAX_TIMEOUT_MS = 600_000;
+  static final int MAX_TIMEOUT_MS = 600_000;
 
   /** The character that a decoder inserts for invalid bytes. */
   private static final char REPLACEMENT = '\uFFFD';
@@ -124,17 +131,28 @@ final class RecordWrites {
   }
 
   /** Refuses a key, partition or condition in a place where this write does not look for it. */
- private static void refuseMisplaced(HttpServerRequest request, boolean isBytes) {
- for (String name : List.of("key", "partition")) {
-  if (!isBytes && request.getParam(name) != null) { throw IgnoredInputs.refusal(name, "in the query", "with JSON, it belongs in each record"); } }
- String header = request.getHeader(RequestFilter.KEY_HEADER);
- if (header != null && (!isBytes || !Arrays.equals(key(request), header.getBytes(StandardCharsets.ISO_8859_1)))) {
-  throw IgnoredInputs.refusal(RequestFilter.KEY_HEADER, "beside JSON or another ?key=", "give the key in one place"); }
- for (String name : CONDITION_HEADERS) {
-  if (request.headers().contains(name)) { throw IgnoredInputs.refusal(name, "as a header", "a condition is ?ifKeyOffset= or ?ifEndOffset="); } }
- }
+  private static void refuseMisplaced(HttpServerRequest request, boolean isBytes) {
+    for (String name : List.of("key", "partition")) {
+      if (!isBytes && request.getParam(name) != null) {
+        throw IgnoredInputs.refusal(name, "in the query", "with JSON, it belongs in each record");
+      }
+    }
+    String header = request.getHeader(RequestFilter.KEY_HEADER);
+    if (header != null
+        && (!isBytes
+            || !Arrays.equals(key(request), header.getBytes(StandardCharsets.ISO_8859_1)))) {
+      throw IgnoredInputs.refusal(
+          RequestFilter.KEY_HEADER, "beside JSON or another ?key=", "give the key in one place");
+    }
+    for (String name : CONDITION_HEADERS) {
+      if (request.headers().contains(name)) {
+        throw IgnoredInputs.refusal(
+            name, "as a header", "a condition is ?ifKeyOffset= or ?ifEndOffset=");
+      }
+    }
+  }
 
- /** The same records under the condition that the query has, if any. */
+  /** The same records under the condition that the query has, if any. */
   private static SpecificRecord underCondition(HttpServerRequest request, ProduceRecords message) {
     Long keyOffset = offset(request, "ifKeyOffset");
     Long endOffset = offset(request, "ifEndOffset");

@@ -44,7 +44,8 @@ final class SettingsRoutes implements HttpRoutes {
     for (String path : List.of("/v1/cluster/settings", "/v1/cluster/brokers/:node/settings")) {
       resources
           .at(path)
-          .on(HttpMethod.GET, Needs.to(DESCRIBE_CONFIGS, CLUSTER), this::describe).takingSeveral("name")
+          .on(HttpMethod.GET, Needs.to(DESCRIBE_CONFIGS, CLUSTER), this::describe)
+          .takingSeveral("name")
           .on(
               HttpMethod.PATCH,
               Needs.to(ALTER_CONFIGS, CLUSTER).and(Operation.DESCRIBE, ResourceType.TOPIC),

@@ -75,7 +75,8 @@ final class TopicRoutes implements HttpRoutes {
         .end();
     resources
         .at("/v1/topics")
-        .on(HttpMethod.GET, Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC), this::list).taking("search", "sort", "limit", "internal")
+        .on(HttpMethod.GET, Needs.to(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, TOPIC), this::list)
+        .taking("search", "sort", "limit", "internal")
         .end();
     resources
         .at("/v1/topics/:topic")

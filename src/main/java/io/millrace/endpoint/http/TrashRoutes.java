@@ -24,8 +24,10 @@ final class TrashRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     resources
         .at("/v1/trash")
-        .on(HttpMethod.GET, TrashAdmin.TO_LIST, this::list).taking("topic")
-        .on(HttpMethod.DELETE, TrashAdmin.TO_PURGE, this::purge).taking("topic", "all")
+        .on(HttpMethod.GET, TrashAdmin.TO_LIST, this::list)
+        .taking("topic")
+        .on(HttpMethod.DELETE, TrashAdmin.TO_PURGE, this::purge)
+        .taking("topic", "all")
         .end();
   }
 

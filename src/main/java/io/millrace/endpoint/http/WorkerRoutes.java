@@ -59,7 +59,11 @@ final class WorkerRoutes implements HttpRoutes {
   @Override
   public void mount(Resources resources) {
     Handler<RoutingContext> body = bodies.reader(List.of(MediaTypes.JSON), LIMIT);
-    resources.at("/v1/queues/:group/take").on(HttpMethod.POST, TO_WORK, body, this::take).taking("decode").end();
+    resources
+        .at("/v1/queues/:group/take")
+        .on(HttpMethod.POST, TO_WORK, body, this::take)
+        .taking("decode")
+        .end();
     resources
         .at("/v1/queues/:group/acknowledge")
         .on(HttpMethod.POST, TO_WORK, body, this::acknowledge)

@@ -105,7 +105,10 @@ public final class StreamRoutes implements HttpRoutes {
   public void mount(Resources resources) {
     timer = Ticks.every(vertx, SessionLoop.TICK_MS, incomingRequests::tick);
     resources.at("/v1/stream").on(HttpMethod.GET, Needs.PRINCIPAL, this::onStream).end();
-    resources.at("/v1/topics/:topic").on(HttpMethod.GET, Needs.to(READ, TOPIC), this::onTopic).checkingItself(StreamUrl.PARAMETERS);
+    resources
+        .at("/v1/topics/:topic")
+        .on(HttpMethod.GET, Needs.to(READ, TOPIC), this::onTopic)
+        .checkingItself(StreamUrl.PARAMETERS);
   }
 
   private void onStream(RoutingContext context, ClientAccess access) {

@@ -189,7 +189,11 @@ final class JsonInput {
     }
     byte[] text = JsonText.strictUtf8(parser.getText());
     if (text.length == 0 && !parser.getText().isEmpty()) {
-      throw wrong(path, "valid Unicode, without a lone surrogate; for other bytes use " + lastName(path) + "Base64");
+      throw wrong(
+          path,
+          "valid Unicode, without a lone surrogate; for other bytes use "
+              + lastName(path)
+              + "Base64");
     }
     return ByteBuffer.wrap(text);
   }

@@ -12,17 +12,34 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The bodies with which a deletion would take more than was meant. */
 class IgnoredInputsTest {
   private static void delete(String body) {
-    IgnoredInputs.checkBody(HttpMethod.DELETE, new RouteInputs(List.of(), false, false, false), body);
+    IgnoredInputs.checkBody(
+        HttpMethod.DELETE, new RouteInputs(List.of(), false, false, false), body);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"{\"partition\" : 0}", "{\"a\":[{\"before_ms\":5}]}", "a=1&key=ann", "{dryRun:true}", "'{dryRun:true}'", "[{\"k\\u0065y\":1}]", "dry%5Frun"})
+  @ValueSource(
+      strings = {
+        "{\"partition\" : 0}",
+        "{\"a\":[{\"before_ms\":5}]}",
+        "a=1&key=ann",
+        "{dryRun:true}",
+        "'{dryRun:true}'",
+        "[{\"k\\u0065y\":1}]",
+        "dry%5Frun"
+      })
   void shouldRefuseADeletionWhoseBodyNamesABoundOrADryRun(String body) {
     assertThatThrownBy(() -> delete(body)).hasMessageContaining("nothing was done");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "{}", "null", "dryRun=false", "{\"dryRun\":false,\"reason\":\"wrong partition: 2\"}"})
+  @ValueSource(
+      strings = {
+        "",
+        "{}",
+        "null",
+        "dryRun=false",
+        "{\"dryRun\":false,\"reason\":\"wrong partition: 2\"}"
+      })
   void shouldLetOtherBodiesPass(String body) {
     assertThatCode(() -> delete(body)).doesNotThrowAnyException();
   }
