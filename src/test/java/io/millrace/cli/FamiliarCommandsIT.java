@@ -82,6 +82,6 @@ class FamiliarCommandsIT {
 
   @Test
   void shouldShowTheStatusAsInfo() {
-    assertThat(done("cluster info --check")).contains("all is well");
+    assertThat(done("cluster info")).contains("nodes: 1, all alive");
   }
 }
