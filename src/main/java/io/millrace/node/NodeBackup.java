@@ -5,6 +5,7 @@ import io.millrace.log.DiskFile;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.ManifestFile;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.directory.PreviousStop;
@@ -32,6 +33,9 @@ public final class NodeBackup {
   /** Reading the lock file would release the lock. Removed records must not outlive the trash. */
   private static final Set<String> LEFT_OUT =
       Set.of(".lock", "trash", "remote-cache", "native", "lost+found");
+
+  /** A mark that differs from the inode numbers of any directory. */
+  private static final String NO_INODES = "backup";
 
   private final Disk disk;
   private final Path source;
@@ -64,7 +68,11 @@ public final class NodeBackup {
     }
     Files.createDirectory(unfinished);
     try {
-      new NodeBackup(node.place(), unfinished).copyContent(node.place().path(), unfinished);
+      NodeBackup backup = new NodeBackup(node.place(), unfinished);
+      backup.copyContent(node.place().path(), unfinished);
+      if (node.manifest().isPresent()) {
+        backup.markAsCopy(node.manifest().get());
+      }
       Files.move(unfinished, copy.path());
     } finally {
       copy.disk().delete(unfinished);
@@ -110,6 +118,21 @@ public final class NodeBackup {
     }
     if (Files.mismatch(from, to) >= 0) {
       throw new IOException("the copy of " + from + " differs from it");
+    }
+  }
+
+  /**
+   * Makes the copy's first start need its object store. Inode numbers alone would not: earlier
+   * releases note none, and a restore may get those of the deleted original.
+   */
+  private void markAsCopy(Manifest original) throws IOException {
+    Manifest marked = original.withComparedInodes(NO_INODES);
+    if (!Files.isWritable(unfinished.resolve(Manifest.FILE))) {
+      ManifestFile.create(disk, unfinished, marked);
+      return;
+    }
+    try (ManifestFile file = ManifestFile.open(disk, unfinished)) {
+      file.store(marked);
     }
   }
 

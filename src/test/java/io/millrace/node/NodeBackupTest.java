@@ -1,0 +1,46 @@
+package io.millrace.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.log.directory.DataDirectory;
+import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.directory.LocalMachine;
+import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.ManifestFile;
+import io.millrace.model.NodeId;
+import io.millrace.model.TopicId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeBackupTest {
+  @TempDir Path folder;
+
+  @Test
+  void shouldMakeACopyKnownThoughItsOriginalHasNotedNoInodes() throws IOException {
+    // given: a manifest of an earlier release
+    NodeDisk original = NodeDisk.local(Files.createDirectory(folder.resolve("data")));
+    String id = new TopicId(1, 2).toString();
+    DirectoryIdentity identity = new DirectoryIdentity(id, new NodeId(1), id);
+    ManifestFile.create(original.disk(), original.path(), Manifest.ofSingleNode(identity, Manifest.SyncedEnd.NONE));
+    identity.write(original.disk(), original.path());
+
+    // when
+    try (StoppedNode node = StoppedNode.open(original, new LocalMachine())) {
+      NodeBackup.write(node, folder.resolve("copy"));
+    }
+
+    // then
+    assertThat(isUncomparedCopy(original)).isFalse();
+    assertThat(isUncomparedCopy(NodeDisk.local(folder.resolve("copy")))).isTrue();
+  }
+
+  private static boolean isUncomparedCopy(NodeDisk place) throws IOException {
+    try (DataDirectory directory = DataDirectory.open(place.disk(), place.path(), new LocalMachine());
+        NodeFiles files = NodeFiles.open(place, directory)) {
+      return files.isUncomparedCopy();
+    }
+  }
+}
