@@ -24,7 +24,8 @@ class NodeBackupTest {
     NodeDisk original = NodeDisk.local(Files.createDirectory(folder.resolve("data")));
     String id = new TopicId(1, 2).toString();
     DirectoryIdentity identity = new DirectoryIdentity(id, new NodeId(1), id);
-    ManifestFile.create(original.disk(), original.path(), Manifest.ofSingleNode(identity, Manifest.SyncedEnd.NONE));
+    ManifestFile.create(
+        original.disk(), original.path(), Manifest.ofSingleNode(identity, Manifest.SyncedEnd.NONE));
     identity.write(original.disk(), original.path());
 
     // when
@@ -38,7 +39,8 @@ class NodeBackupTest {
   }
 
   private static boolean isUncomparedCopy(NodeDisk place) throws IOException {
-    try (DataDirectory directory = DataDirectory.open(place.disk(), place.path(), new LocalMachine());
+    try (DataDirectory directory =
+            DataDirectory.open(place.disk(), place.path(), new LocalMachine());
         NodeFiles files = NodeFiles.open(place, directory)) {
       return files.isUncomparedCopy();
     }

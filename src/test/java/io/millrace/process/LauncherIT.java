@@ -59,6 +59,8 @@ class LauncherIT {
     "-XX:MaxRAMPercentage=25, -XX:MaxRAM=2g, Serial",
     "-XX:MaxRAMPercentage=25 # -XX:+UseSerialGC, -XX:MaxRAM=4g, G1",
     "-XX:+UseParallelGC, -Xmx8g, Parallel",
+    "-Xmx8g, @own.options, Parallel",
+    "-XX:VMOptionsFile=own.options, -Xmx8g, Parallel",
     "-Xmx256m, -XX:+UseG1GC, G1"
   })
   void shouldChooseTheCollectorByTheHeap(String inFile, String inVariable, String collector)
@@ -69,9 +71,11 @@ class LauncherIT {
     Files.writeString(
         Files.createDirectory(home.resolve("conf")).resolve("server.jvm.options"),
         inFile + System.lineSeparator());
-    ProcessBuilder launcher = new ProcessBuilder("bash", script.toString(), "serve");
+    Files.writeString(home.resolve("own.options"), "-XX:-UseSerialGC\r\n-XX:+UseParallelGC\r\n");
+    ProcessBuilder launcher =
+        new ProcessBuilder("bash", script.toString(), "serve").directory(home.toFile());
     launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    launcher.environment().put("MILLRACE_JAR", BrokerProcess.JAR.toString());
+    launcher.environment().put("MILLRACE_JAR", BrokerProcess.JAR.toAbsolutePath().toString());
     launcher.environment().put("MILLRACE_JAVA_OPTS", inVariable + " -Xlog:gc -version");
 
     // when
