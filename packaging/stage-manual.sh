@@ -27,8 +27,8 @@ stage() {
   local to=$folder/$1
   rm -rf "$to"
   mkdir "$to"
-  tar -cf - "${FILES[@]}" | tar -xf - -C "$to"
-  readme "packaging/readme/$1.md" | sed "s|scripts/millrace|$2|g" >"$to/README.md"
+  tar -cf - --exclude=target --exclude=node_modules "${FILES[@]}" | tar -xf - -C "$to"
+  readme "packaging/readme/$1.md" | sed "s|scripts/millrace|$2|g; s|target/millrace.jar|$3/millrace.jar|g" >"$to/README.md"
   sed "s|^COPY target/|COPY |; /podman build/s| \.\$| $3|" packaging/Containerfile >"$to/packaging/Containerfile"
 }
 

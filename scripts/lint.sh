@@ -24,7 +24,9 @@ is_shell() {
 }
 
 install_tools() {
-  mkdir -p "$TOOLS"
+  mkdir -p "$TOOLS/packages"
+  # The examples import the client by the name of its package.
+  ln -sfn "$PWD/src/main/resources/io/millrace/javascript" "$TOOLS/packages/millrace"
   # Beside node_modules, from which it imports.
   cp scripts/check/{package.json,package-lock.json,eslint.config.mjs} "$TOOLS"
   if cmp -s "$TOOLS/package-lock.json" "$TOOLS/installed.json"; then return; fi
@@ -38,7 +40,8 @@ eslint() { "$TOOLS/node_modules/.bin/eslint" --config "$TOOLS/eslint.config.mjs"
 check_types() {
   local output code=0
   output=$("$TOOLS/node_modules/.bin/tsc" --noEmit --allowJs --checkJs --strict --skipLibCheck --pretty false --target es2023 \
-    --module preserve --moduleDetection force --typeRoots "$TOOLS/node_modules/@types" --types node "$@" 2>&1) || code=$?
+    --module preserve --moduleDetection force --baseUrl "$TOOLS/packages" --typeRoots "$TOOLS/node_modules/@types" \
+    --types node "$@" 2>&1) || code=$?
   [[ $code -ne 0 ]] || return 0
   # A report begins with "FILE(LINE,COLUMN)", and goes on in indented lines.
   awk -F'(' 'NR == FNR { older[$0]; next } !/^ / { counts = !($1 in older) } counts { print; failed = 1 } END { exit failed }' "$OLDER" - <<<"$output"

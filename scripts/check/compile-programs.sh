@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Compiles every Java program in scripts/ against target/millrace.jar. Most of them run only in benchmarks and long runs, so a change that
-# breaks one would show late. pom.xml beside this file names the other libraries that they import.
+# Compiles every Java program in scripts/ and docs/examples against target/millrace.jar. Most of them run only in benchmarks and long
+# runs, so a change that breaks one would show late. pom.xml beside this file names the other libraries that they import.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/prerequisites.sh
@@ -13,7 +13,7 @@ read -ra flags <<<"${MAVEN_FLAGS:-}"
 mvn --batch-mode --quiet ${flags[@]+"${flags[@]}"} -f scripts/check/pom.xml dependency:build-classpath -Dmdep.outputFile="$work/libraries"
 
 programs=()
-while IFS= read -r program; do programs+=("$program"); done < <(find scripts -name '*.java')
+while IFS= read -r program; do programs+=("$program"); done < <(find scripts docs/examples -name '*.java' ! -path 'docs/*/src/test/*')
 # ConsoleLoad drives the browser with a class of the tests.
 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -encoding UTF-8 -d "$work" \
   -cp "target/millrace.jar:$(<"$work/libraries")" "${programs[@]}" src/test/java/io/millrace/testing/BrowserPage.java

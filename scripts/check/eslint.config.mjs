@@ -2,10 +2,10 @@
 import js from '@eslint/js';
 import globals from 'globals';
 
-const CONSOLE = 'src/main/resources/io/millrace/console/**';
+const IN_BROWSERS = ['src/main/resources/io/millrace/console/**', 'docs/examples/*/page.js'];
 
 export default [
   js.configs.recommended,
-  {files: [CONSOLE], languageOptions: {globals: globals.browser}},
-  {ignores: [CONSOLE], languageOptions: {globals: globals.node}},
+  {files: IN_BROWSERS, languageOptions: {globals: globals.browser}},
+  {ignores: IN_BROWSERS, languageOptions: {globals: globals.node}},
 ];

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of the manual: its links in the clone and the packages, its version. */
+/** The rules of the manual: its links in the clone and the packages, its excerpts, its version. */
 class ManualTest {
   private static final Path CLONE = Path.of("").toAbsolutePath();
   private static final Path CHANGELOG = CLONE.resolve("CHANGELOG.md");
@@ -26,6 +27,9 @@ class ManualTest {
       Pattern.compile("\\]\\((?!https?:)(?<file>[^)\\s#]*)(?:#(?<anchor>[^)\\s]+))?\\)");
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+  private static final Pattern EXCERPT = Pattern.compile("(?ms)^```\\w+ from=(\\S+)\n(.*?)^```$");
+  private static final Pattern DEPENDENCY =
+      Pattern.compile("<artifactId>millrace[\\w-]*</artifactId>\\s*<version>(.+?)<");
 
   @TempDir private Path folder;
 
@@ -69,6 +73,39 @@ class ManualTest {
 
     // then
     assertThat(pages).isSubsetOf(reached);
+  }
+
+  @Test
+  void shouldListEveryPageOfTheReferenceInItsIndex() throws IOException {
+    // given
+    Path index = CLONE.resolve("docs/reference/README.md");
+
+    // when
+    List<Path> listed = links(index).stream().map(link -> target(index, link)).toList();
+
+    // then
+    assertThat(pages(CLONE))
+        .filteredOn(page -> page.startsWith(index.getParent()) && !listed.contains(page))
+        .containsExactly(index);
+  }
+
+  @Test
+  void shouldShowExamplesAsTheirFilesHaveThem() throws IOException {
+    assertThat(CLONE.resolve("README.md")).content().containsPattern(EXCERPT);
+    assertThat(outdatedExcerpts(CLONE)).isEmpty();
+  }
+
+  @Test
+  void shouldFindOutdatedExcerpts() throws IOException {
+    // given
+    Files.createDirectory(folder.resolve("docs"));
+    Files.writeString(folder.resolve("a.js"), "{\n  await send();\n  close();\n}\n");
+    Files.writeString(
+        folder.resolve("docs/a.md"),
+        "```js from=../a.js\nawait send();\nclose();\n```\n```js from=../a.js\nsend();\n```\n");
+
+    // when // then
+    assertThat(outdatedExcerpts(folder)).containsExactly("docs/a.md: send();\n");
   }
 
   @ParameterizedTest
@@ -117,9 +154,11 @@ class ManualTest {
 
     // when // then
     assertThat(CHANGELOG).content().contains("\n## " + version + "\n");
-    for (String page : List.of("docs/clients.md", "docs/reference/test-broker.md")) {
-      assertThat(CLONE.resolve(page)).content().contains(">" + version + "<");
+    List<String> named = new ArrayList<>();
+    for (Path page : pages(CLONE)) {
+      DEPENDENCY.matcher(Files.readString(page)).results().forEach(it -> named.add(it.group(1)));
     }
+    assertThat(named).containsOnly(version);
     assertThat(CLONE.resolve("src/main/resources/io/millrace/javascript/package.json"))
         .content()
         .contains("\"version\": \"" + version + "\"");
@@ -129,7 +168,8 @@ class ManualTest {
   private static List<Path> pages(Path root) throws IOException {
     try (Stream<Path> top = Files.list(root);
         Stream<Path> docs = Files.walk(root.resolve("docs"))) {
-      return Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md")).toList();
+      return Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md"))
+.filter(file -> !file.toString().contains("node_modules")).toList();
     }
   }
 
@@ -145,6 +185,24 @@ class ManualTest {
       }
     }
     return broken;
+  }
+
+  /** The blocks marked {@code from=FILE} whose lines are not in that file, indentation apart. */
+  private static List<String> outdatedExcerpts(Path root) throws IOException {
+    List<String> outdated = new ArrayList<>();
+    for (Path page : pages(root)) {
+      for (MatchResult block : EXCERPT.matcher(Files.readString(page)).results().toList()) {
+        String file = Files.readString(page.resolveSibling(block.group(1)));
+        if (Collections.indexOfSubList(unindented(file), unindented(block.group(2))) < 0) {
+          outdated.add(root.relativize(page) + ": " + block.group(2));
+        }
+      }
+    }
+    return outdated;
+  }
+
+  private static List<String> unindented(String text) {
+    return text.lines().map(String::strip).toList();
   }
 
   private static List<MatchResult> links(Path page) throws IOException {

@@ -1,0 +1,57 @@
+// Runs in the browser: shows the customer's open orders, and writes new ones.
+import { Millrace } from 'millrace';
+
+const form = document.forms[0];
+const [list] = document.getElementsByTagName('ul');
+const [status] = document.getElementsByTagName('output');
+
+/** @param {unknown} message */
+function say(message) {
+  status.textContent = String(message);
+}
+
+/** @param {string} path */
+async function askShop(path) {
+  const answer = await fetch(path);
+  if (answer.status === 401) location.reload(); // The session has ended: back to the log-in.
+  if (!answer.ok) throw new Error(await answer.text());
+  return answer.text();
+}
+
+const customer = await askShop('/name');
+const millrace = new Millrace('http://127.0.0.1:8080', {
+  ticket: () => askShop('/ticket'),
+  onDisconnected: (error) => say(`Reconnecting: ${error.message}`),
+});
+
+form.addEventListener('submit', (event) => {
+  event.preventDefault();
+  const key = `${customer}/${crypto.randomUUID()}`;
+  const order = { item: new FormData(form).get('product'), status: 'open' };
+  millrace.send('orders', [{ key, valueJson: order }]).then(() => form.reset(), say);
+});
+
+const rows = new Map();
+const openOrders = millrace.subscribe({
+  topics: ['orders'],
+  start: 'table',
+  where: "value.status = 'open'",
+  onCaughtUp: () => say(`Live, as ${customer}`),
+  onReset: () => {
+    rows.clear();
+    list.replaceChildren();
+  },
+});
+try {
+  for await (const { key, value } of openOrders) {
+    if (value === null) {
+      rows.get(key)?.remove();
+      rows.delete(key);
+    } else {
+      if (!rows.has(key)) rows.set(key, list.appendChild(document.createElement('li')));
+      rows.get(key).textContent = JSON.parse(String(value)).item;
+    }
+  }
+} catch (error) {
+  say(error);
+}
