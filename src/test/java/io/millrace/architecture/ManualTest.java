@@ -168,8 +168,10 @@ class ManualTest {
   private static List<Path> pages(Path root) throws IOException {
     try (Stream<Path> top = Files.list(root);
         Stream<Path> docs = Files.walk(root.resolve("docs"))) {
-      return Stream.concat(top, docs).filter(file -> file.toString().endsWith(".md"))
-.filter(file -> !file.toString().contains("node_modules")).toList();
+      return Stream.concat(top, docs)
+          .filter(file -> file.toString().endsWith(".md"))
+          .filter(file -> !file.toString().contains("node_modules"))
+          .toList();
     }
   }
 
