@@ -126,6 +126,22 @@ class OpenApiIT {
     assertThat(api.routes()).extracting(Route::id).doesNotHaveDuplicates();
   }
 
+  @Test
+  void shouldDescribeTheMovesThatASingleNodeRefuses() throws Exception {
+    try (HttpFixture server = HttpFixture.ready()) {
+      for (String id : List.of("drain", "cancelDrain", "rebalance")) {
+        // when
+        Route route = api.route(id);
+        HttpResponse<String> answer =
+            server.send(route.method(), route.path().replace("{node}", "0"), "");
+
+        // then
+        assertThat(answer.statusCode()).as(id).isEqualTo(200);
+        assertThat(api.violations(route, answer)).as(id).isEmpty();
+      }
+    }
+  }
+
   private static List<String> lines(String route, List<String> parameters, boolean hasBody) {
     return Stream.concat(
             Stream.of(hasBody ? " with a body" : ""), parameters.stream().map(name -> "?" + name))
