@@ -45,7 +45,7 @@ async function should(name, body, options = {}) {
   const welcome = (features = ['filters', 'keys', 'queues', 'recordSchemas']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
   const answer = ({ requestId }, reply) => tell({ requestId, ...reply });
   try {
-    await body({ client, sent, welcome, answer, cut: () => socket.onclose({ code: 1006 }) });
+    await body({ client, sent, welcome, answer, cut: (code = 1006) => socket.onclose({ code }) });
     client.close();
     assert.equal(timers.size, 0, 'a timer would keep Node alive');
   } catch (error) {
@@ -84,6 +84,15 @@ await should('end calls whose connection stays lost, and never send them later',
   assert.equal(sent.length, 1);
   assert.notEqual(sent[0].transactionalId, inDoubt.transactionalId);
 });
+
+await should('leave the outcome of writes open when its only ticket expires', async ({ client, welcome, cut }) => {
+  welcome();
+  const calls = everyCall(client);
+  await turn();
+  cut(4014);
+  await turn();
+  assert.deepEqual(calls, ['UNKNOWN_OUTCOME', 'CONNECTION_LOST', 'UNKNOWN_OUTCOME', 'CONNECTION_LOST']);
+}, { ticket: 'only' });
 
 await should('end calls while the ticket does not come', async ({ client }) => {
   const calls = everyCall(client);

@@ -183,7 +183,10 @@ export class Requests {
   /** @param {Error} reason */
   close(reason) {
     this.#closed = reason;
-    for (const request of this.#pending.values()) this.#remove(request).reject(reason);
+    for (const request of this.#pending.values()) {
+      if (reason.name === 'CLOSED') this.#remove(request).reject(reason);
+      else this.#fail(request, reason);
+    }
   }
 
   /**
