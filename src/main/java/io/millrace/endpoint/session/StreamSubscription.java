@@ -50,6 +50,7 @@ public final class StreamSubscription implements OpenStream {
     this.access = access;
     this.accessVersion = access.version();
     this.topics = SubscribedTopics.of(message, access, limits.maxPatternSize());
+    topics.refuseMisspelt(start);
     int id = message.getStreamId();
     this.cursors = new StreamCursors(id, topics, limits.maxPartitions());
     this.stream = new RecordStream(session, id, StreamOptions.of(message, selfGranting), cursors);
@@ -167,6 +168,11 @@ public final class StreamSubscription implements OpenStream {
           new StreamException(
               ErrorCode.INVALID_REQUEST,
               "a table that is filtered by value cannot seek; subscribe again"));
+    }
+    try {
+      topics.refuseMisspelt(to);
+    } catch (StreamException e) {
+      return Future.failedFuture(e);
     }
     return changes.add(
         () -> new StartResolver(stream.session()).resolve(to, cursors.movedBy(to)),

@@ -77,6 +77,31 @@ final class SubscribedTopics {
     }
   }
 
+  /**
+   * Refuses offsets for an unknown topic while a named topic has none, since that would skip or
+   * repeat its records. Other surplus offsets pass: an application may save all of its in one list.
+   *
+   * @throws StreamException INVALID_START_OFFSET
+   */
+  void refuseMisspelt(StartSpec start) {
+    if (!(start instanceof StartSpec.Offsets offsets)) {
+      return;
+    }
+    Set<String> surplus = new LinkedHashSet<>(offsets.byTopic().keySet());
+    if (surplus.containsAll(names())) {
+      return;
+    }
+    names().forEach(surplus::remove);
+    for (String name : surplus) {
+      if (access.topic(Operation.READ, name) == null) {
+        throw new StreamException(
+            ErrorCode.INVALID_START_OFFSET,
+            "offsets names '%.249s', which is no topic that this client can read, and lacks a topic of the subscription; correct the name, or leave those offsets out"
+                .formatted(name));
+      }
+    }
+  }
+
   /** The named topics; empty if there is a pattern. */
   List<String> names() {
     return names.stream().map(TopicName::value).toList();

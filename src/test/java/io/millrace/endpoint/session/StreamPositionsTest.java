@@ -92,6 +92,35 @@ final class StreamPositionsTest {
   }
 
   @Test
+  void shouldRefuseOffsetsForAMisspeltTopic() {
+    // given
+    Subscribe subscribe = SessionFixture.subscribe(1, "t", "offsets");
+    subscribe.put("offsets", List.of(new StartOffset("tt", 0, 0L)));
+
+    // when
+    fixture.send(subscribe);
+
+    // then
+    StreamSessionTest.assertError(take().get(0), ErrorCode.INVALID_START_OFFSET, "'tt'");
+  }
+
+  @Test
+  void shouldPassSurplusOffsetsButRefuseASeekInAMisspeltTopic() {
+    // given
+    StartOffset unknown = new StartOffset("tt", 0, 0L);
+    Subscribe subscribe = SessionFixture.subscribe(1, "t", "offsets");
+    subscribe.put("offsets", List.of(new StartOffset("t", 0, 0L), unknown));
+    fixture.send(subscribe);
+    assertThat(take().get(0)).isInstanceOf(Subscribed.class);
+
+    // when
+    fixture.send(new Seek(2L, 1, "offsets", List.of(unknown), null, null, null));
+
+    // then
+    StreamSessionTest.assertError(take().get(0), ErrorCode.INVALID_START_OFFSET, "'tt'");
+  }
+
+  @Test
   void shouldRefuseToSeekToWhereItGoesOn() {
     // given
     fixture.send(SessionFixture.subscribe(1, "t", "latest"));
