@@ -48,7 +48,7 @@ const row = await table();
 assert.deepEqual(row, { ...stored, ...order(1, '64'), key: '{"id":1}', value: '{"sum":"64"}', schemaId, keySchemaId });
 
 // Lookups and conditions find the key, also when its schema has a newer version.
-await register('orders-key', ID, { name: 'shop', type: 'int', default: 0 });
+const newerKeyId = await register('orders-key', ID, { name: 'shop', type: 'int', default: 0 });
 assert.deepEqual(await millrace.latest('orders', { id: 1 }, { decode }), row);
 assert.deepEqual((await millrace.latest('orders', row.key, { decode, select: 'sum' })).valueJson, { sum: '64' });
 assert.equal(await millrace.latest('orders', { id: 2 }, { decode }), null);
@@ -80,4 +80,29 @@ assert.deepEqual([undecoded.key, undecoded.value, typeof undecoded.schemaError],
 const job = await loopOf(millrace.work({ group: 'packers', topics, fromEarliest: true, decode }))();
 assert.deepEqual([job.keyJson, job.valueJson], [row.keyJson, row.valueJson]);
 await job.accept();
+
+// Deleting one of a key's two stored forms would bring back the other's value. The refusal names both.
+const forms = [Buffer.of(0, 0, 0, 0, newerKeyId, 14, 0), Buffer.of(0, 0, 0, 0, keySchemaId, 14)].map((form) => form.toString('base64'));
+await millrace.send('orders', forms.map((keyBase64) => ({ keyBase64, value: 'v' })));
+await assert.rejects(millrace.send('orders', [{ keyJson: { id: 7 }, value: null }], { encode }), ({ message }) => message.includes(forms.join(', ')));
+await millrace.send('orders', forms.map((keyBase64) => ({ keyBase64, value: null })));
+assert.equal(await millrace.latest('orders', { id: 7 }, { decode }), null);
+
+// A live view removes a row by the key that it has shown, also if a header names the key's schema.
+const headers = [{ name: '__key_schema_id', value: Uint8Array.of(0, 0, 0, 0, keySchemaId) }, { name: 'note', value: 'hidden' }];
+await millrace.send('orders', [{ key: Uint8Array.of(16), valueJson: { open: true }, headers }]);
+const view = loopOf(millrace.subscribe({ topics, start: 'table', where: 'value.open = TRUE', decode }));
+assert.equal((await view()).key, '{"id":8}');
+await millrace.send('orders', [{ key: Uint8Array.of(16), valueJson: { open: false }, headers }]);
+const removal = await view();
+assert.deepEqual([removal.key, removal.value, removal.headers.map(({ name }) => name)], ['{"id":8}', null, ['__key_schema_id']]);
+
+// The texts of a decoded record keep the digits that JavaScript rounds, so it is not taken for another key when it is sent on.
+await post('/v1/topics/posts', { partitions: 1, settings: { 'key.index.enable': 'true' } });
+for (const part of ['key', 'value']) await post(`/registry/subjects/posts-${part}/versions`, { schemaType: 'JSON', schema: '{"type":"object"}' });
+const large = { key: '{"id":9007199254740993}', value: String.raw`{"text":"\"9007199254740993\\","sums":[-0.12345678901234567891,2]}` };
+await millrace.send('posts', [large], { encode });
+await millrace.send('posts', [await loopOf(millrace.subscribe({ topics: ['posts'], start: 'earliest', decode }))()], { encode });
+const copy = await millrace.latest('posts', large.key, { decode });
+assert.deepEqual([copy.offset, copy.key, copy.value], [1n, large.key, large.value]);
 millrace.close();

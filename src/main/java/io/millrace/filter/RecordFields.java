@@ -141,9 +141,17 @@ public final class RecordFields {
     var unused = value.bySchema();
   }
 
-  /** Adds a tombstone in place of the record, without its headers, which a ticket may hide. */
+  /**
+   * Adds a tombstone in place of the record. A ticket may hide the headers, so only that one stays
+   * without which the key cannot be decoded.
+   */
   void appendRemovalTo(RecordBatchBuilder batch) {
-    batch.appendAt(offset, timestampMs, key.stored, null, List.of());
+    batch.appendAt(
+        offset,
+        timestampMs,
+        key.stored,
+        null,
+        headers.stream().filter(one -> one.key().equals(SchemaPrefix.KEY_HEADER)).toList());
   }
 
   /** Adds the record to a batch, with the selected parts of its value. */

@@ -6,7 +6,7 @@
  */
 import { clientOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
 import { MillraceError, unsupported } from './errors.js';
-import { toLookup, toRecord } from './records.js';
+import { parseExactly, toLookup, toRecord } from './records.js';
 import { Requests, sizeOf, tooLarge } from './requests.js';
 import { Writes, randomId } from './writes.js';
 
@@ -95,7 +95,7 @@ export class Millrace {
     const { decode, ...rest } = lookupOptions(options);
     const isDecoded = decode === 'schema';
     const reply = await this.#requests.add({ type: isDecoded ? 'getLatestDecoded' : 'getLatest', ...toLookup(topic, key, isDecoded), ...rest });
-    const found = isDecoded ? JSON.parse(reply.record ?? null) : { ...reply, key };
+    const found = isDecoded ? parseExactly(reply.record ?? 'null') : { ...reply, key };
     return !found || found.offset < 0 ? null : toRecord({ topic, partition: found.partition, offset: BigInt(found.offset) }, found, isDecoded);
   }
 
@@ -163,7 +163,7 @@ export class Millrace {
     };
     socket.onmessage = ({ data }) => {
       silentPings = 0;
-      this.#receive(JSON.parse(data));
+      this.#receive(parseExactly(data));
     };
     socket.onerror = () => {}; // close follows
     socket.onclose = end;

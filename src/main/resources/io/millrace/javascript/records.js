@@ -11,6 +11,36 @@ const RECORDS = listOf('records', OBJECT.fits);
 const HEADERS = listOf('headers', (header) => TEXT.fits(header?.name));
 const DECODED_MEMBERS = 'keyJson keySchemaId keySchemaError keyMessageType keyUnknownFields valueJson schemaId schemaError messageType unknownFields'.split(' ');
 
+/** The escapes and quotes of a JSON text, and its numbers that may have more digits than JavaScript keeps. */
+const LONG_NUMBERS = /\\.|"|-?\d[\d.eE+-]{15,}/g;
+
+/**
+ * A message or a record from its JSON. If it has long numbers, its decoded keys and values get their texts here, with all digits: two keys could
+ * become one by rounding.
+ * @type {(json: string) => any}
+ */
+export function parseExactly(json) {
+  const message = JSON.parse(json);
+  /** @type {(of: Fields | null) => Fields[]} */
+  const decodedOf = (of) => [of?.records ?? of].flat().filter((fields) => fields?.keyJson !== undefined || fields?.valueJson !== undefined);
+  const records = decodedOf(message);
+  if (!records.length) return message;
+  const mark = crypto.getRandomValues(new Uint32Array(4)).join('x');
+  let isInText = false;
+  const marked = json.replace(LONG_NUMBERS, (token) => {
+    if (token === '"') isInText = !isInText;
+    return isInText || token === '"' ? token : `"${mark}${token}"`;
+  });
+  if (marked === json) return message;
+  const numbers = new RegExp(`"${mark}([^"]*)"`, 'g');
+  decodedOf(JSON.parse(marked)).forEach((exact, at) => {
+    for (const name of ['key', 'value']) {
+      if (exact[`${name}Json`] !== undefined) records[at][name] = JSON.stringify(exact[`${name}Json`]).replace(numbers, '$1');
+    }
+  });
+  return message;
+}
+
 /**
  * A field of bytes: a text if it is UTF-8 or decoded by its schema.
  * @type {(fields: Fields, name: string) => string | Uint8Array | null}

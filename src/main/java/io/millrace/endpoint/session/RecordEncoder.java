@@ -15,12 +15,14 @@ import io.vertx.core.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,15 +83,36 @@ public final class RecordEncoder {
    *
    * @param schemaId of the values; 0 for the latest of the topic
    * @param timeoutMs for the key index; 0 for the default
-   * @return fails with INVALID_RECORD if a schema does not allow a key or value
+   * @return fails with INVALID_RECORD if a schema does not allow a key or value, or a key that is
+   *     to be deleted is stored in several forms
    */
   public Future<List<PlainRecord>> encode(List<PlainRecord> records, int schemaId, int timeoutMs) {
     long deadlineNanos = Request.deadline(loop, timeoutMs);
     return onceParsed(() -> encodeNow(records, schemaId))
-        .compose(
-            all ->
-                storedForms(all, deadlineNanos)
-                    .map(stored -> all.stream().map(one -> one.withKeyAmong(stored)).toList()));
+        .compose(all -> storedForms(all, deadlineNanos).map(stored -> withStoredKeys(all, stored)));
+  }
+
+  private List<PlainRecord> withStoredKeys(List<Encoded> all, Set<ByteBuffer> stored) {
+    List<PlainRecord> records = all.stream().map(one -> one.withKeyAmong(stored)).toList();
+    for (int index = 0; index < all.size(); index++) {
+      Encoded one = all.get(index);
+      List<ByteBuffer> forms = one.keyForms().stream().filter(stored::contains).distinct().toList();
+      if (one.value() == null && forms.size() > 1) {
+        // The forms of a key are only for those who may write it.
+        WrittenKeys.requireTopic(access, name, records);
+        throw new StreamException(
+            ErrorCode.INVALID_RECORD,
+            "record %s: the key is stored in several forms, and one deletion would leave the others; delete each without encode, by keyBase64: %s"
+                .formatted(
+                    index,
+                    forms.stream().map(RecordEncoder::base64).collect(Collectors.joining(", "))));
+      }
+    }
+    return records;
+  }
+
+  private static CharSequence base64(ByteBuffer bytes) {
+    return StandardCharsets.US_ASCII.decode(Base64.getEncoder().encode(bytes.duplicate()));
   }
 
   private List<Encoded> encodeNow(List<PlainRecord> records, int schemaId) {

@@ -18,7 +18,8 @@ public record SchemaPrefix(int id, @Nullable UUID guid, ByteBuffer indexes, Byte
   /** The header that names the schema of the value. */
   public static final String VALUE_HEADER = "__value_schema_id";
 
-  private static final String KEY_HEADER = "__key_schema_id";
+  /** The header that names the schema of the key. */
+  public static final String KEY_HEADER = "__key_schema_id";
 
   private static final byte WITH_ID = 0;
   private static final byte WITH_GUID = 1;
