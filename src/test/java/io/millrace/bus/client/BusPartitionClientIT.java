@@ -219,10 +219,10 @@ class BusPartitionClientIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void shouldReadAllShardsAgainOnNewsFromOne(int loops) {
+  void shouldReadAllShardsAgainOnNewsFromOneIfTheOthersMayHaveTooLittleToWake(int loops) {
     // given
     start(loops);
-    CompletableFuture<FetchReply> reply = fetch(1, FAR_MS, List.of(on(1), on(0)));
+    CompletableFuture<FetchReply> reply = fetch(4, FAR_MS, List.of(on(1), on(0)));
     ShardRequest.Read first = shards.get(0).next(ShardRequest.Read.class);
     ShardRequest.Read second = shards.get(1).next(ShardRequest.Read.class);
     assertThat(first.waitFor().sole()).isFalse();
