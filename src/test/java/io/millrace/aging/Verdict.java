@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** The judgement of the files that an {@link AgingRun} has written. */
 final class Verdict {
@@ -97,8 +98,9 @@ final class Verdict {
   }
 
   /**
-   * Compares the medians of the first and the last twelve minutes of the last hour. In that time
-   * each of the two younger nodes starts once.
+   * Compares the means of the first and the last twelve minutes of the last hour. In that time each
+   * of the two younger nodes starts once. Their direct memory has two levels, each for half of that
+   * time, so a median would be either.
    */
   private void judgeGrowth(Course.Period load) throws IOException {
     Map<String, List<Journal.Entry>> samples = bySubject(Journal.samples(run));
@@ -108,8 +110,8 @@ final class Verdict {
       if (Math.min(early.length, late.length) < MIN_SAMPLES) {
         judge(false, "%s: too few samples", subject);
       } else {
-        long from = early[early.length / 2];
-        long to = late[late.length / 2];
+        long from = LongStream.of(early).sum() / early.length;
+        long to = LongStream.of(late).sum() / late.length;
         double growth = (double) (to - from) / from;
         judge(growth <= MAX_GROWTH, "%s: %,d to %,d, %+.1f %%", subject, from, to, 100 * growth);
       }

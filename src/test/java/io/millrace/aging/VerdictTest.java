@@ -58,7 +58,7 @@ final class VerdictTest {
   @Test
   void shouldAcceptWarmingUpAPeakAndWhatADisturbanceCauses() throws IOException {
     // given
-    write(at -> at == 90 ? 60 : Math.min(at, 30), at -> at);
+    write(at -> at == 90 ? 40 : Math.min(at, 30), at -> at);
     warn(3, OUTAGE);
     Journal.failures(run).add(minute(9), "visitors", "timed out");
 
