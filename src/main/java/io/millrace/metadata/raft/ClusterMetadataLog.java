@@ -360,7 +360,9 @@ public final class ClusterMetadataLog implements MetadataLog {
 
     @Override
     public void onState(MetadataState newState) {
-      if (from == null && needsMatch(newState)) {
+      RaftMetadataLog own = member;
+if (from == null && own != null && !own.admitsTerm(newState.controllerTerm())) { return; }
+if (from == null && needsMatch(newState)) {
         holdBack(newState);
         return;
       }
