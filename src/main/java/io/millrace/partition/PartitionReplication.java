@@ -182,7 +182,7 @@ public final class PartitionReplication {
     PartitionLog log = partition.log();
     long highWatermark = partition.highWatermark();
     boolean isCut = offset <= log.endOffset();
-    Cut cut = isCut ? Cut.UNCLEAN : Cut.LEFT_BEHIND;
+    Cut cut = Cut.UNCLEAN; // An older copy may have taken writes at the offsets of later uploads.
     LogTask<?> task = isCut ? log.truncateTo(offset, cut) : log.startOverAt(offset, producers, cut);
     truncating = true;
     partition.role().onTruncated();

@@ -21,7 +21,7 @@ final class ReplicaExit implements SegmentExit {
   private final PartitionDirectory place;
   private PartitionCheckpoint known;
   private boolean opensUnderUncleanLeader;
-  private long unconfirmedEnd;
+  private volatile long unconfirmedEnd;
 
   ReplicaExit(
       Disposal disposal,
@@ -39,7 +39,10 @@ final class ReplicaExit implements SegmentExit {
     unconfirmedEnd = lastStop == LastStop.CLEAN ? 0 : endOffset;
   }
 
-  /** Notes the checkpoint that the next cut overwrites. */
+  /** The end of the records that the log had at a crash; 0 without one. Thread-safe. */
+long unconfirmedEnd() { return unconfirmedEnd; }
+
+/** Notes the checkpoint that the next cut overwrites. */
   void beforeCut(PartitionCheckpoint last, long highWatermark) {
     known =
         new PartitionCheckpoint(

@@ -1,5 +1,6 @@
 package io.millrace.partition.storage;
 
+import java.util.function.LongSupplier;
 import io.millrace.log.Disk;
 import io.millrace.log.LostRecordsException;
 import io.millrace.log.directory.CheckpointFile;
@@ -66,7 +67,8 @@ public final class StoredPartitions {
   private final Map<PartitionId, Long> assigned = new HashMap<>();
 
   private final Set<PartitionId> unexamined = ConcurrentHashMap.newKeySet();
-  private boolean hasLostRecords;
+  private final Map<PartitionId, LongSupplier> unconfirmedEnds = new ConcurrentHashMap<>();
+private boolean hasLostRecords;
   private volatile boolean isRecovered;
 
   private StoredPartitions(DataDirectory directory, Disk disk, long reserveBytes) {
@@ -187,14 +189,20 @@ public final class StoredPartitions {
   public void close(boolean allClosed) throws IOException {
     boolean needsRecovery = hasLostRecords || directory.previousStop().needsRecovery();
     // After a clean stop, the checkpoint of a lost log would pass for its exact end.
-    if (allClosed && (isRecovered || !needsRecovery) && !losses.hasUnknownEnd()) {
+    if (allClosed && (isRecovered || !needsRecovery) && !losses.hasUnknownEnd() && unconfirmedEnds.keySet().stream().noneMatch(this::isUnconfirmed)) {
       directory.closeCleanly(Map.of());
     } else {
       directory.close();
     }
   }
 
-  /** Removes partitions whose logs are closed, and which this image does not assign here. */
+  /** Whether the log has records from before a crash that no leader has confirmed or cut since. */
+private boolean isUnconfirmed(PartitionId id) {
+LongSupplier end = unconfirmedEnds.get(id);
+return end == null ? lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN : end.getAsLong() > directory.checkpointOf(id).highWatermark();
+}
+
+/** Removes partitions whose logs are closed, and which this image does not assign here. */
   void remove(Collection<PartitionId> ids, ClusterImage image, NodeId self) throws IOException {
     IOException failure = null;
     for (PartitionId id : ids) {
@@ -213,7 +221,7 @@ public final class StoredPartitions {
   private synchronized void remove(PartitionId id, ClusterImage image, NodeId self)
       throws IOException {
     PartitionDirectory partition = directory.partition(id).orElse(null);
-    boolean hasCrashed = lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN;
+    boolean hasCrashed = isUnconfirmed(id);
     RemovalRule.Decision decision =
         RemovalRule.decide(
             image, self, id, assigned.remove(id) != null, hasCrashed, () -> lastEpoch(id));
@@ -252,7 +260,8 @@ public final class StoredPartitions {
 
   private void settle(PartitionId id) throws IOException {
     losses.forget(id);
-    lastStops.remove(id);
+    unconfirmedEnds.remove(id);
+lastStops.remove(id);
     unexamined.remove(id);
     directory.lacksCommitted(id, false);
   }
@@ -388,7 +397,8 @@ public final class StoredPartitions {
   }
 
   /** Called when a log is open, and so recovered. */
-  void onOpened(PartitionId id) throws IOException {
+  void onOpened(PartitionId id, LongSupplier unconfirmedEnd) throws IOException {
+unconfirmedEnds.put(id, unconfirmedEnd);
     losses.forget(id);
     if (lastStops.remove(id) == LastStop.MACHINE_DIED) {
       directory.lacksCommitted(id, false);

@@ -28,4 +28,21 @@ final class RemovalRuleTest {
         .extracting(StrayDirectory::reason)
         .containsExactly(StrayDirectory.Reason.UNCONFIRMED);
   }
+
+@Test
+void shouldRememberACrashUntilItsRecordsAreConfirmed() throws IOException {
+// given
+StorageNode node = StorageNode.withRecords();
+node.checkpoint();
+StorageNode.append(node.log(ID), 2, EPOCH);
+node.kill();
+node.start(StorageNode.ALONE);
+
+// when
+node.stored.close(true);
+node.check();
+
+// then
+assertThat(node.directory.previousStop().needsRecovery()).isTrue();
+}
 }
