@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -140,6 +141,7 @@ final class Accidents {
     OperatedNode absent = nodes.get(1);
     NodeProcess copied = restored.serving().orElseThrow();
     SimulatedDisk snapshot = copy(restored.disk());
+    Set<MemberId> voters = world.history().voters();
     operator.stop(absent);
     world.partitions().forEach(id -> world.clients().burst(id, 10));
     world.pass(1_500 + random.nextInt(3_000));
@@ -153,7 +155,7 @@ final class Accidents {
       world.ledger().harm(restored, Ledger.Cause.SILENT, () -> restored.mount(snapshot));
       boolean isInTime = world.outages().areOver() && random.nextInt(3) > 0;
       if (!isInTime) {
-        world.history().onForgotten(nodes.get(2));
+        world.history().onForgotten(nodes.get(2), voters);
       }
       restored.enable();
       absent.enable();

@@ -128,6 +128,9 @@ final class Ledger {
   private int acknowledged;
   private int newest = -1;
 
+  /** The newest record when the metadata was forgotten. */
+  private int forkedAfter = -1;
+
   Ledger(OperatorWorld world) {
     this.world = world;
   }
@@ -185,6 +188,12 @@ final class Ledger {
     owed(id).stream()
         .filter(entry -> entry.offset() < beforeOffset)
         .forEach(entry -> accounts.get(id).owed.clear(entry.number()));
+    Account account = accounts.get(id);
+    if (account != null) {
+      entries(account, account.orphaned).stream()
+          .filter(entry -> entry.offset() < beforeOffset)
+          .forEach(entry -> account.orphaned.clear(entry.number()));
+    }
   }
 
   /** Notes that a retention which the operator has set may delete these records. */
@@ -370,6 +379,7 @@ final class Ledger {
    * without the records that they lack, and the replicas of today must keep and report those.
    */
   void onForgotten(List<ClusterImage> kept) {
+    forkedAfter = newest;
     accounts.forEach(
         (id, account) -> {
           Stream.concat(kept.stream(), Stream.of(world.image()))
@@ -380,6 +390,22 @@ final class Ledger {
                       account.unknowable.or(
                           without(account.owed, localCopies(world.node(node), account))));
           world.image().partition(id).ifPresent(partition -> noteWitnesses(account, partition));
+        });
+  }
+
+  /**
+   * Notes that forgotten uploads return. Records that took their offsets while the store was silent
+   * cannot be served too, so their replicas must keep and report them.
+   */
+  void onUploadsReturning() {
+    accounts.forEach(
+        (id, account) -> {
+          if (world.image().tier(id).isPresent()) {
+            account.owed.stream()
+                .filter(number -> number > forkedAfter)
+                .forEach(account.unknowable::set);
+            noteWitnesses(account, world.image().partition(id).orElseThrow());
+          }
         });
   }
 
@@ -558,6 +584,7 @@ final class Ledger {
     Account account = accounts.get(id);
     if (account != null && account.harmed.isEmpty() && account.accepted.isEmpty()) {
       BitSet missing = account.missingFrom(world.node(follower).stored().present(account.name));
+      missing.andNot(account.unknowable); // It cannot have more than its leader; see onServed.
       world.check(
           missing.isEmpty(),
           "InSyncHasAll: node %s is in sync without %s",

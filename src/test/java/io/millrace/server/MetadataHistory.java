@@ -269,8 +269,12 @@ final class MetadataHistory {
   }
 
   /** Notes that a restored disk has left this voter as the only one with the newest entries. */
-  void onForgotten(OperatedNode witness) {
-    List<ClusterImage> kept = journalsOfOthers(witness).toList();
+  void onForgotten(OperatedNode witness, Set<MemberId> votersOfCopy) {
+    List<ClusterImage> kept =
+        votersOfCopy.stream()
+            .filter(voter -> !voter.nodeId().equals(witness.id()))
+            .map(this::journal)
+            .toList();
     world.ledger().onForgotten(kept);
     onLost(witness);
     keptIndex = kept.stream().mapToLong(ClusterImage::version).max().orElseThrow();
@@ -302,6 +306,10 @@ final class MetadataHistory {
     voters = Set.of();
     voterChanges++;
     newestTerm = 0;
+  }
+
+  boolean hasForgotten() {
+    return !forgotten.isEmpty();
   }
 
   boolean wasRecovered() {

@@ -22,6 +22,9 @@ class OperatorSimulationTest {
 
   private static final int MAX_FAILURES = 30;
 
+  /** The distance between seeds. With the number of actions, all of them favour the same one. */
+  private static final int STEP = Integer.getInteger("millrace.operator.step", 1);
+
   /** Courses with a link leave out the first seeds, which favour no accident. */
   private static final int FIRST_LINKED = OperatorAction.REPLACE_DISK.ordinal();
 
@@ -36,13 +39,14 @@ class OperatorSimulationTest {
     // when
     for (; seeds < SEEDS && hasTime(beganNanos) && failures.size() < MAX_FAILURES; seeds++) {
       try {
-        acknowledged += run(FIRST + seeds).ledger().acknowledged();
+        acknowledged += run(FIRST + (long) STEP * seeds).ledger().acknowledged();
       } catch (AssertionError e) {
         System.out.println(e.getMessage());
         failures.add(e);
       }
     }
-    System.out.printf("seeds %s to %s: %s failed%n", FIRST, FIRST + seeds - 1, failures.size());
+    System.out.printf(
+        "seeds %s to %s: %s failed%n", FIRST, FIRST + STEP * (seeds - 1L), failures.size());
 
     // then
     assertThat(failures).isEmpty();

@@ -13,6 +13,8 @@ import io.millrace.node.StoppedNode;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +61,27 @@ final class Remedies {
         giveUp(world.node(broker.id()));
       }
     }
+    takeOverNewerStore();
     world.partitions().forEach(this::acceptLoss);
     world.link().ifPresent(OperatedLink::repair);
+  }
+
+  /** Recovers a cluster that has forgotten uploads, and refuses writes with that advice. */
+  private void takeOverNewerStore() {
+    if (!world.history().hasForgotten()
+        || !world.image().tiers().owner().isBehind()
+        || world.image().awaitsStoreTakeover()
+        || operator.serving().size() < world.nodes().size()) {
+      return;
+    }
+    OperatedNode survivor =
+        world.node(Collections.min(world.image().voters(), Comparator.comparingInt(NodeId::value)));
+    world.others(survivor).forEach(operator::stop);
+    operator.stop(survivor);
+    world.ledger().onUploadsReturning();
+    world.others(survivor).forEach(this::rejoin);
+    world.check(recover(survivor), "Heals: voter %s cannot be recovered", survivor.id());
+    operator.startAll();
   }
 
   private void repair(OperatedNode node) {

@@ -361,8 +361,10 @@ public final class ClusterMetadataLog implements MetadataLog {
     @Override
     public void onState(MetadataState newState) {
       RaftMetadataLog own = member;
-if (from == null && own != null && !own.admitsTerm(newState.controllerTerm())) { return; }
-if (from == null && needsMatch(newState)) {
+      if (from == null && own != null && !own.admitsTerm(newState.controllerTerm())) {
+        return;
+      }
+      if (from == null && needsMatch(newState)) {
         holdBack(newState);
         return;
       }

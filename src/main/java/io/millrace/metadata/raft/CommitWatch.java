@@ -34,19 +34,21 @@ final class CommitWatch {
 
   /** The error that ends this member, if the message shows that committed entries are lost. */
   Optional<StreamException> lossShownBy(RaftMessage message) {
-    return replacesCommitted(message) ? Optional.of(loss(config, "node " + RaftMember.idOf(message.getSender()).nodeId())) : Optional.empty();
-}
+    return replacesCommitted(message)
+        ? Optional.of(loss(config, "node " + RaftMember.idOf(message.getSender()).nodeId()))
+        : Optional.empty();
+  }
 
-/** The error of a member without which this leader was elected. */
-static StreamException loss(RaftConfig config, String leader) {
-return new StreamException(
-            ErrorCode.DATA_DIRECTORY_INVALID,
-            String.format(
-                "the cluster has lost metadata that this node has in %s: a voter was put back from an"
-                    + " older copy of its disk, and helped to elect %s without this one. Later"
-                    + " topics, settings, users, ACLs and records may be missing there. To go on"
-                    + " without them, run 'millrace node rejoin' here, which keeps these files",
-                config.directory(), leader));
+  /** The error of a member without which this leader was elected. */
+  static StreamException loss(RaftConfig config, String leader) {
+    return new StreamException(
+        ErrorCode.DATA_DIRECTORY_INVALID,
+        String.format(
+            "the cluster has lost metadata that this node has in %s: a voter was put back from an"
+                + " older copy of its disk, and helped to elect %s without this one. Later"
+                + " topics, settings, users, ACLs and records may be missing there. To go on"
+                + " without them, run 'millrace node rejoin' here, which keeps these files",
+            config.directory(), leader));
   }
 
   private boolean replacesCommitted(RaftMessage message) {

@@ -129,20 +129,24 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   /**
- * Ends a sole voter that sees a later term elsewhere. No such leader has its entries, and none would
- * write to it before it elects itself. Thread-safe.
- *
- * @return whether the term is possible
- */
-boolean admitsTerm(long observedTerm) {
-boolean isForked = observedTerm > replica.node().getTerm().getTerm()
- && replica.node().getStatus() != RaftNodeStatus.INITIAL
- && RaftMember.idsOf(replica.node().getEffectiveMembers().getVotingMembers()).equals(Set.of(config.self()));
-if (isForked) { fuse.blow(CommitWatch.loss(config, "a controller")); }
-return !isForked;
-}
+   * Ends a sole voter that sees a later term elsewhere. No such leader has its entries, and none
+   * would write to it before it elects itself. Thread-safe.
+   *
+   * @return whether the term is possible
+   */
+  boolean admitsTerm(long observedTerm) {
+    boolean isForked =
+        observedTerm > replica.node().getTerm().getTerm()
+            && replica.node().getStatus() != RaftNodeStatus.INITIAL
+            && RaftMember.idsOf(replica.node().getEffectiveMembers().getVotingMembers())
+                .equals(Set.of(config.self()));
+    if (isForked) {
+      fuse.blow(CommitWatch.loss(config, "a controller"));
+    }
+    return !isForked;
+  }
 
-/** Whether it is the leader, or has heard from one within the election timeout. Thread-safe. */
+  /** Whether it is the leader, or has heard from one within the election timeout. Thread-safe. */
   boolean hasLeader() {
     return replica.node().getTerm().getLeaderEndpoint() != null;
   }

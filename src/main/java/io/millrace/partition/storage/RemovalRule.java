@@ -34,7 +34,8 @@ final class RemovalRule {
 
   /**
    * @param wasAssigned whether an earlier image of this process had assigned the partition here
-   * @param hasCrashed whether no leader has confirmed the log since the node was killed or lost power
+   * @param hasCrashed whether no leader has confirmed the log since the node was killed or lost
+   *     power
    */
   static Decision decide(
       ClusterImage image,

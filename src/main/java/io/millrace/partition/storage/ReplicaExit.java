@@ -40,9 +40,11 @@ final class ReplicaExit implements SegmentExit {
   }
 
   /** The end of the records that the log had at a crash; 0 without one. Thread-safe. */
-long unconfirmedEnd() { return unconfirmedEnd; }
+  long unconfirmedEnd() {
+    return unconfirmedEnd;
+  }
 
-/** Notes the checkpoint that the next cut overwrites. */
+  /** Notes the checkpoint that the next cut overwrites. */
   void beforeCut(PartitionCheckpoint last, long highWatermark) {
     known =
         new PartitionCheckpoint(

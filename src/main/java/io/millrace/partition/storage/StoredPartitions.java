@@ -1,6 +1,5 @@
 package io.millrace.partition.storage;
 
-import java.util.function.LongSupplier;
 import io.millrace.log.Disk;
 import io.millrace.log.LostRecordsException;
 import io.millrace.log.directory.CheckpointFile;
@@ -38,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +68,7 @@ public final class StoredPartitions {
 
   private final Set<PartitionId> unexamined = ConcurrentHashMap.newKeySet();
   private final Map<PartitionId, LongSupplier> unconfirmedEnds = new ConcurrentHashMap<>();
-private boolean hasLostRecords;
+  private boolean hasLostRecords;
   private volatile boolean isRecovered;
 
   private StoredPartitions(DataDirectory directory, Disk disk, long reserveBytes) {
@@ -189,7 +189,10 @@ private boolean hasLostRecords;
   public void close(boolean allClosed) throws IOException {
     boolean needsRecovery = hasLostRecords || directory.previousStop().needsRecovery();
     // After a clean stop, the checkpoint of a lost log would pass for its exact end.
-    if (allClosed && (isRecovered || !needsRecovery) && !losses.hasUnknownEnd() && unconfirmedEnds.keySet().stream().noneMatch(this::isUnconfirmed)) {
+    if (allClosed
+        && (isRecovered || !needsRecovery)
+        && !losses.hasUnknownEnd()
+        && unconfirmedEnds.keySet().stream().noneMatch(this::isUnconfirmed)) {
       directory.closeCleanly(Map.of());
     } else {
       directory.close();
@@ -197,12 +200,14 @@ private boolean hasLostRecords;
   }
 
   /** Whether the log has records from before a crash that no leader has confirmed or cut since. */
-private boolean isUnconfirmed(PartitionId id) {
-LongSupplier end = unconfirmedEnds.get(id);
-return end == null ? lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN : end.getAsLong() > directory.checkpointOf(id).highWatermark();
-}
+  private boolean isUnconfirmed(PartitionId id) {
+    LongSupplier end = unconfirmedEnds.get(id);
+    return end == null
+        ? lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEAN
+        : end.getAsLong() > directory.checkpointOf(id).highWatermark();
+  }
 
-/** Removes partitions whose logs are closed, and which this image does not assign here. */
+  /** Removes partitions whose logs are closed, and which this image does not assign here. */
   void remove(Collection<PartitionId> ids, ClusterImage image, NodeId self) throws IOException {
     IOException failure = null;
     for (PartitionId id : ids) {
@@ -261,7 +266,7 @@ return end == null ? lastStops.getOrDefault(id, LastStop.CLEAN) != LastStop.CLEA
   private void settle(PartitionId id) throws IOException {
     losses.forget(id);
     unconfirmedEnds.remove(id);
-lastStops.remove(id);
+    lastStops.remove(id);
     unexamined.remove(id);
     directory.lacksCommitted(id, false);
   }
@@ -398,7 +403,7 @@ lastStops.remove(id);
 
   /** Called when a log is open, and so recovered. */
   void onOpened(PartitionId id, LongSupplier unconfirmedEnd) throws IOException {
-unconfirmedEnds.put(id, unconfirmedEnd);
+    unconfirmedEnds.put(id, unconfirmedEnd);
     losses.forget(id);
     if (lastStops.remove(id) == LastStop.MACHINE_DIED) {
       directory.lacksCommitted(id, false);

@@ -143,23 +143,31 @@ class OlderCopyTest {
   }
 
   @Test
-void shouldEndASoleVoterThatSeesALaterTerm() throws IOException {
-// given
-MemberId id = new MemberId(new NodeId(0), "dir");
-SimulatedMember sole = new SimulatedMember(id, time, network, new SplittableRandom(0), BrokerSettings.of(Map.of()), new LogMembers(Set.of(id), Set.of()), history);
-sole.start();
-time.run(3_000);
+  void shouldEndASoleVoterThatSeesALaterTerm() throws IOException {
+    // given
+    MemberId id = new MemberId(new NodeId(0), "dir");
+    SimulatedMember sole =
+        new SimulatedMember(
+            id,
+            time,
+            network,
+            new SplittableRandom(0),
+            BrokerSettings.of(Map.of()),
+            new LogMembers(Set.of(id), Set.of()),
+            history);
+    sole.start();
+    time.run(3_000);
 
-// when
-List<Boolean> admitted = List.of(sole.log().admitsTerm(1), sole.log().admitsTerm(1_002));
-time.run(100);
+    // when
+    List<Boolean> admitted = List.of(sole.log().admitsTerm(1), sole.log().admitsTerm(1_002));
+    time.run(100);
 
-// then
-assertThat(admitted).containsExactly(true, false);
-assertThat(history.violations()).anyMatch(line -> line.contains("has lost metadata"));
-}
+    // then
+    assertThat(admitted).containsExactly(true, false);
+    assertThat(history.violations()).anyMatch(line -> line.contains("has lost metadata"));
+  }
 
-private void restoreAfterOutage(long waitMs) throws IOException {
+  private void restoreAfterOutage(long waitMs) throws IOException {
     List<MemberId> ids =
         IntStream.range(0, 3).mapToObj(n -> new MemberId(new NodeId(n), "dir" + n)).toList();
     for (MemberId id : ids) {

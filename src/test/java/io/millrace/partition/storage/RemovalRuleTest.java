@@ -29,20 +29,20 @@ final class RemovalRuleTest {
         .containsExactly(StrayDirectory.Reason.UNCONFIRMED);
   }
 
-@Test
-void shouldRememberACrashUntilItsRecordsAreConfirmed() throws IOException {
-// given
-StorageNode node = StorageNode.withRecords();
-node.checkpoint();
-StorageNode.append(node.log(ID), 2, EPOCH);
-node.kill();
-node.start(StorageNode.ALONE);
+  @Test
+  void shouldRememberACrashUntilItsRecordsAreConfirmed() throws IOException {
+    // given
+    StorageNode node = StorageNode.withRecords();
+    node.checkpoint();
+    StorageNode.append(node.log(ID), 2, EPOCH);
+    node.kill();
+    node.start(StorageNode.ALONE);
 
-// when
-node.stored.close(true);
-node.check();
+    // when
+    node.stored.close(true);
+    node.check();
 
-// then
-assertThat(node.directory.previousStop().needsRecovery()).isTrue();
-}
+    // then
+    assertThat(node.directory.previousStop().needsRecovery()).isTrue();
+  }
 }
