@@ -30,6 +30,8 @@ final class KeyLocator implements Reply {
   private static final int RECORD_OVERHEAD_BYTES = 16;
   private static final int MESSAGE_OVERHEAD_BYTES = 512;
   private static final int IN_SEVERAL_PARTITIONS = -2;
+  private static final int INDEX_FULL = -3;
+  private static final int INDEX_INCOMPLETE = -4;
 
   private final TopicQueues queues;
   private final Connection connection;
@@ -136,7 +138,7 @@ final class KeyLocator implements Reply {
   private void passOn(List<Integer> partitions) {
     failures = 0;
     lastFailure = null;
-    // A deleted key returns to the partition of its hash, so the next answer must see the deletion.
+    // A deleted key may change its partition, so the next answer must see the deletion.
     boolean deletes =
         IntStream.range(0, round.size())
             .anyMatch(at -> partitions.get(at) >= 0 && round.get(at).record().value() == null);
@@ -149,6 +151,13 @@ final class KeyLocator implements Reply {
             new StreamException(
                 ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
                 "the key is in several partitions of '%s', which a lookup lists; name each in a record to delete it there"
+                    .formatted(queues.topic())));
+      } else if (partition == INDEX_FULL || partition == INDEX_INCOMPLETE) {
+        queues.fail(
+            waiting,
+            new StreamException(
+                partition == INDEX_FULL ? ErrorCode.KEY_INDEX_FULL : ErrorCode.KEY_INDEX_INCOMPLETE,
+                "the key index of '%s' cannot tell where the key is; name its partition to delete it"
                     .formatted(queues.topic())));
       } else if (deletes && partition >= 0) {
         unsettled++;

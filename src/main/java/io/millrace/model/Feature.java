@@ -51,6 +51,9 @@ public enum Feature {
   /** Tickets may limit the keys that are written, and the fields that are read. */
   TICKET_WRITES_AND_FIELDS(8),
 
+  /** Key indexes tell deleted keys from absent ones, so that a key returns to its partition. */
+  DELETED_KEYS(8),
+
   /**
    * Restores from the trash, protected topics, and the guards of operations that remove records.
    */

@@ -9,7 +9,14 @@ import java.util.List;
  *     last stable offset when the request arrived
  * @param offsets one for each key that was asked for, in order; {@link #ABSENT} for a key that was
  *     never written or is deleted
+ * @param deleted the positions of the absent keys that are known to have been deleted here
  */
-public record KeyOffsets(int partition, long indexedEndOffset, List<Long> offsets) {
+public record KeyOffsets(
+    int partition, long indexedEndOffset, List<Long> offsets, List<Integer> deleted) {
   public static final long ABSENT = -1;
+
+  /** Offsets without known deletions. */
+  public KeyOffsets(int partition, long indexedEndOffset, List<Long> offsets) {
+    this(partition, indexedEndOffset, offsets, List.of());
+  }
 }

@@ -11,6 +11,9 @@ import java.util.List;
  */
 public record KeyResult(
     ErrorCode error, String reason, long indexedEndOffset, List<Long> offsets, ByteBuffer batch) {
+  /** The offset of a key whose latest record is a tombstone, with {@link Feature#DELETED_KEYS}. */
+  public static final long DELETED = -2;
+
   private static final ByteBuffer NO_BATCH = ByteBuffer.allocate(0);
 
   public static KeyResult found(long indexedEndOffset, List<Long> offsets) {
@@ -23,7 +26,7 @@ public record KeyResult(
 
   /** Whether the first key that was asked for is present. */
   public boolean hasFirstKey() {
-    return !offsets.isEmpty() && offsets.get(0) != KeyOffsets.ABSENT;
+    return !offsets.isEmpty() && offsets.get(0) >= 0;
   }
 
   public KeyResult withBatch(ByteBuffer record) {

@@ -4,6 +4,7 @@ import io.millrace.log.AppendOutcome;
 import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
+import io.millrace.log.keys.DeletedKeys;
 import io.millrace.log.keys.KeyBlock;
 import io.millrace.log.keys.KeyTable;
 import io.millrace.log.keys.NodeKeyIndexes;
@@ -52,6 +53,7 @@ public final class KeyIndex {
   private final NodeKeyIndexes node;
   private final TimeSource time;
   private final KeyTable table;
+  private final DeletedKeys deleted;
   private final PendingKeys pending;
   private final List<Lookup> waiting = new ArrayList<>();
   private State state = State.BUILDING;
@@ -79,6 +81,7 @@ public final class KeyIndex {
     this.node = node;
     this.time = time;
     this.table = new KeyTable(node);
+    this.deleted = new DeletedKeys(node);
     this.pending = new PendingKeys(new KeyTable(node));
   }
 
@@ -103,6 +106,7 @@ public final class KeyIndex {
   /** Releases all memory; waiting lookups are told to retry. */
   private void drop(String cause) {
     table.clear();
+    deleted.clear();
     lastUnread = Optional.empty();
     pending.restartAt(-1);
     isReadOutdated = isReading;
@@ -149,6 +153,7 @@ public final class KeyIndex {
       pending.restartAt(-1);
     }
     endOffset = indexedEnd();
+    deleted.trim();
     long keysBefore = table.keys();
     boolean isSwept = table.removeBelow(log.startOffset());
     boolean isUnreadDeleted = !lastUnread.equals(unreadBatch());
@@ -195,7 +200,9 @@ public final class KeyIndex {
       return;
     }
     for (int i = 0; i < block.size(); i++) {
+      deleted.remove(block.first(i), block.second(i));
       if (block.isTombstone(i)) {
+        deleted.add(block.first(i), block.second(i), block.offset(i));
         table.remove(block.first(i), block.second(i));
       } else if (block.offset(i) >= log.startOffset()
           && !table.put(block.first(i), block.second(i), block.offset(i))) {
@@ -297,6 +304,17 @@ public final class KeyIndex {
     } else {
       waiting.add(new Lookup(stable.offset(), deadlineNanos, () -> offsetsOf(digests), whenFound));
     }
+  }
+
+  /** The result that {@link #find} has just given, with {@link KeyResult#DELETED} where known. */
+  public KeyResult withDeletions(long[] digests, KeyResult found) {
+    List<Long> offsets = new ArrayList<>(found.offsets());
+    for (int at = 0; at < offsets.size(); at++) {
+      if (deleted.contains(digests[2 * at], digests[2 * at + 1])) {
+        offsets.set(at, KeyResult.DELETED);
+      }
+    }
+    return offsets.isEmpty() ? found : KeyResult.found(found.indexedEndOffset(), offsets);
   }
 
   /** Whether lookups wait for the next block. */

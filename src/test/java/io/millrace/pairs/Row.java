@@ -425,7 +425,7 @@ enum Row {
     }
   },
 
-  KEYS(Feature.KEY_INDEX, TopicSettings.KEY_INDEX_ENABLE) {
+  KEYS(Feature.KEY_INDEX, Feature.DELETED_KEYS, TopicSettings.KEY_INDEX_ENABLE) {
     @Override
     void prepare(Trial trial) {
       trial.set(TopicSettings.KEY_INDEX_ENABLE, true);

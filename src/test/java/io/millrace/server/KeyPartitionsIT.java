@@ -97,6 +97,23 @@ class KeyPartitionsIT {
 
   @ParameterizedTest
   @EnumSource
+  void shouldWriteADeletedKeyAgainBehindItsTombstone(Way way) throws Exception {
+    // given
+    String key = "back" + way;
+    misplace(key, 1);
+    int partition = new JsonObject(lookUp(key)).getInteger("partition");
+
+    // when
+    write(way, key, null);
+    write(way, key, null);
+    write(way, key, "new");
+
+    // then
+    assertThat(new JsonObject(lookUp(key)).getMap()).containsEntry("partition", partition);
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void shouldReplaceAndDeleteAKeyWhereItIs(Way way) throws Exception {
     // given
     misplace("changed" + way, 1);
@@ -171,6 +188,45 @@ class KeyPartitionsIT {
     assertThat(broker.send("GET", read, "").body()).contains("keys have a schema");
     broker.post(write, "{\"key\":\"42\",\"value\":null}");
     assertThat(broker.send("GET", read + "?decode=schema", "").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void shouldRefuseToDeleteAJsonKeyWhoseMembersHaveAnotherOrder() throws Exception {
+    // given
+    create("pairs");
+    broker.post(
+        "/registry/subjects/pairs-key/versions",
+        JsonObject.of("schemaType", "JSON", "schema", "{}").encode());
+    register("pairs-value", "\"int\"");
+    String write = "/v1/topics/pairs/records?encode=schema";
+    broker.post(write, "{\"keyJson\":{\"a\":1,\"b\":2},\"valueJson\":1}");
+
+    // then
+    assertThatThrownBy(() -> broker.post(write, "{\"keyJson\":{\"b\":2,\"a\":1},\"value\":null}"))
+        .hasMessageContaining("order of its members");
+    broker.post(write, "{\"keyJson\":{\"a\":1,\"b\":2},\"value\":null}");
+  }
+
+  @Test
+  void shouldFindAKeyWhoseSchemaIsInAHeaderAndRefuseToMissIt() throws Exception {
+    // given
+    create("tagged");
+    byte[] id = SchemaPrefix.write(register("tagged-key", "\"string\""), new byte[0]);
+    JsonObject header =
+        JsonObject.of(
+            "name", SchemaPrefix.KEY_HEADER, "valueBase64", Base64.getEncoder().encodeToString(id));
+    JsonObject stored =
+        JsonObject.of("keyBase64", "BDQy", "value", "v", "headers", JsonArray.of(header));
+    String write = "/v1/topics/tagged/records?encode=schema";
+    String read = "/v1/topics/tagged/keys/42?decode=schema";
+    broker.post("/v1/topics/tagged/records", stored.encode());
+
+    // then
+    assertThatThrownBy(() -> broker.post(write, "{\"key\":\"42\",\"value\":null}"))
+        .hasMessageContaining("BDQy");
+    assertThat(broker.get(read).getMap()).containsEntry("keyJson", "42");
+    broker.post(write, stored.putNull("value").encode());
+    assertThat(broker.send("GET", read, "").statusCode()).isEqualTo(404);
   }
 
   private static int register(String subject, String schema) throws Exception {

@@ -100,9 +100,15 @@ public final class BusKeyClient implements KeyClient {
     List<KeyOffsets> joined = new ArrayList<>();
     for (int i = 0; i < earlier.size(); i++) {
       List<Long> offsets = new ArrayList<>(earlier.get(i).offsets());
-      offsets.addAll(more.get(i).offsets());
+      List<Integer> deleted = new ArrayList<>(earlier.get(i).deleted());
+      for (long offset : more.get(i).offsets()) {
+        if (offset == KeyResult.DELETED) {
+          deleted.add(offsets.size());
+        }
+        offsets.add(Math.max(KeyOffsets.ABSENT, offset));
+      }
       long endOffset = Math.min(earlier.get(i).indexedEndOffset(), more.get(i).indexedEndOffset());
-      joined.add(new KeyOffsets(earlier.get(i).partition(), endOffset, offsets));
+      joined.add(new KeyOffsets(earlier.get(i).partition(), endOffset, offsets, deleted));
     }
     return joined;
   }

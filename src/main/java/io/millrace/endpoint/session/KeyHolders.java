@@ -26,6 +26,18 @@ final class KeyHolders {
    */
   static Future<Map<ByteBuffer, List<Integer>>> find(
       SessionLoop loop, TopicImage topic, List<ByteBuffer> keys, long deadlineNanos) {
+    return find(loop, topic, keys, deadlineNanos, new HashMap<>());
+  }
+
+  /**
+   * @param tombstones gets the partitions in which each key was deleted
+   */
+  static Future<Map<ByteBuffer, List<Integer>>> find(
+      SessionLoop loop,
+      TopicImage topic,
+      List<ByteBuffer> keys,
+      long deadlineNanos,
+      Map<ByteBuffer, List<Integer>> tombstones) {
     List<ByteBuffer> distinct = keys.stream().distinct().toList();
     int step = Math.max(1, MAX_OFFSETS / topic.partitions().size());
     List<List<ByteBuffer>> questions = new ArrayList<>();
@@ -40,8 +52,18 @@ final class KeyHolders {
                 loop.services()
                     .keys()
                     .find(topic, OptionalInt.empty(), some, deadlineNanos)
-                    .onSuccess(answers -> note(some, answers, holders)))
+                    .onSuccess(answers -> note(some, answers, holders))
+                    .onSuccess(answers -> noteDeleted(some, answers, tombstones)))
         .map(holders);
+  }
+
+  private static void noteDeleted(
+      List<ByteBuffer> keys, List<KeyOffsets> answers, Map<ByteBuffer, List<Integer>> tombstones) {
+    for (KeyOffsets answer : answers) {
+      for (int at : answer.deleted()) {
+        tombstones.computeIfAbsent(keys.get(at), key -> new ArrayList<>()).add(answer.partition());
+      }
+    }
   }
 
   /** Adds the partitions that have these keys to {@code holders}. */

@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 /**
  * The partitions that hold the keys of records which name no partition, in a topic with a key
  * index. Writers such as librdkafka hash keys differently, and a record in another partition would
- * neither replace nor delete the one that is there.
+ * neither replace nor delete the one that is there. A deleted key stays in the partition of its
+ * tombstone, or a reader could get that after the next value.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -31,6 +32,10 @@ public final class KeyPartitions {
 
   /** The record cannot have its effect, because several partitions hold its key. */
   public static final int SEVERAL = -2;
+
+  // The record is a deletion that might miss its key, because an index does not answer.
+  private static final int INDEX_FULL = -3;
+  private static final int INDEX_INCOMPLETE = -4;
 
   private static final int PARTITIONS_AT_ONCE = 16;
 
@@ -72,12 +77,13 @@ public final class KeyPartitions {
   /**
    * Looks the keys up. A value whose key is in the partition of its hash needs no other partition.
    *
-   * @return for each record a partition, {@link #AS_USUAL} or {@link #SEVERAL}
+   * @return for each record a partition, {@link #AS_USUAL} or a refusal such as {@link #SEVERAL}
    */
   public Future<List<Integer>> find(long deadlineNanos) {
     List<PlainRecord> open =
         areLookedUp(topic) ? records.stream().filter(KeyPartitions::goesByKey).toList() : List.of();
     Map<ByteBuffer, List<Integer>> holders = new HashMap<>();
+    Map<ByteBuffer, List<Integer>> tombstones = new HashMap<>();
     Map<Integer, List<ByteBuffer>> byHash =
         open.stream()
             .filter(record -> !needsOnlyHolder(record))
@@ -99,17 +105,18 @@ public final class KeyPartitions {
                         record -> needsOnlyHolder(record) || !holders.containsKey(record.getKey()))
                     .map(PlainRecord::getKey)
                     .toList())
-        .compose(rest -> KeyHolders.find(loop, topic, rest, deadlineNanos))
-        .recover(this::unanswered)
-        .map(found -> records.stream().map(record -> choose(record, found)).toList());
+        .compose(rest -> KeyHolders.find(loop, topic, rest, deadlineNanos, tombstones))
+        .map(found -> records.stream().map(record -> choose(record, found, tombstones)).toList())
+        .recover(this::unanswered);
   }
 
-  private Future<Map<ByteBuffer, List<Integer>>> unanswered(Throwable cause) {
+  private Future<List<Integer>> unanswered(Throwable cause) {
     if (isConditional || !(cause instanceof StreamException error)) {
       return Future.failedFuture(cause);
     }
     return isIndexMissing(error)
-        ? Future.succeededFuture(Map.of())
+        ? Future.succeededFuture(
+            records.stream().map(record -> withoutIndex(record, error.code())).toList())
         : Future.failedFuture(
             new StreamException(
                 error.code(),
@@ -118,19 +125,31 @@ public final class KeyPartitions {
                 error));
   }
 
-  /** Whether plain writes go on without the answer of an index that has failed like this. */
+  private static int withoutIndex(PlainRecord record, ErrorCode error) {
+    if (!goesByKey(record) || record.getValue() != null || error == ErrorCode.INVALID_REQUEST) {
+      return AS_USUAL;
+    }
+    return error == ErrorCode.KEY_INDEX_FULL ? INDEX_FULL : INDEX_INCOMPLETE;
+  }
+
+  /** Whether plain values go on without the answer of an index that has failed like this. */
   static boolean isIndexMissing(Throwable cause) {
     return NO_INDEX.contains(StreamException.of(cause).code());
   }
 
-  private int choose(PlainRecord record, Map<ByteBuffer, List<Integer>> holders) {
-    List<Integer> holding = goesByKey(record) ? holders.get(record.getKey()) : null;
+  private int choose(
+      PlainRecord record,
+      Map<ByteBuffer, List<Integer>> holders,
+      Map<ByteBuffer, List<Integer>> tombstones) {
+    ByteBuffer key = record.getKey();
+    List<Integer> holding =
+        goesByKey(record) ? (holders.containsKey(key) ? holders : tombstones).get(key) : null;
     if (holding == null) {
       return AS_USUAL;
-    } else if (holding.size() > 1 && needsOnlyHolder(record)) {
+    } else if (holding.size() > 1 && holders.containsKey(key) && needsOnlyHolder(record)) {
       return SEVERAL;
     }
-    return holding.contains(hashed(record.getKey())) ? AS_USUAL : holding.get(0);
+    return holding.contains(hashed(key)) ? AS_USUAL : holding.get(0);
   }
 
   private static boolean goesByKey(PlainRecord record) {
@@ -149,7 +168,7 @@ public final class KeyPartitions {
    * Names the partitions that {@link #find} has returned in the records.
    *
    * @return the records that have got one
-   * @throws StreamException KEY_IN_SEVERAL_PARTITIONS
+   * @throws StreamException KEY_IN_SEVERAL_PARTITIONS, KEY_INDEX_FULL or KEY_INDEX_INCOMPLETE
    */
   List<PlainRecord> assign(List<Integer> partitions) {
     List<PlainRecord> moved = new ArrayList<>();
@@ -160,6 +179,11 @@ public final class KeyPartitions {
             ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
             "the key of record %s is in several partitions of '%s', which a lookup lists; name one in each record. Nothing was written"
                 .formatted(index, topic.name()));
+      } else if (partition == INDEX_FULL || partition == INDEX_INCOMPLETE) {
+        throw new StreamException(
+            partition == INDEX_FULL ? ErrorCode.KEY_INDEX_FULL : ErrorCode.KEY_INDEX_INCOMPLETE,
+            "the key index of '%s' cannot tell where the key of record %s is; name its partition to delete it. Nothing was written"
+                .formatted(topic.name(), index));
       } else if (partition != AS_USUAL) {
         records.get(index).put("partition", partition);
         moved.add(records.get(index));

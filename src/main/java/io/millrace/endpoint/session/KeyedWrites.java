@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * side, and passed on in the order in which they came. Each is a request in flight, so the limits
  * of the connection bound them.
  *
- * <p>A key that is deleted outside the partition of its hash returns to that partition. The writes
- * behind such a deletion therefore wait for its result, and are looked up again.
+ * <p>A key that is deleted outside the partition of its hash returns to that partition if no index
+ * tells of the tombstone. The writes behind such a deletion therefore wait for its result, and are
+ * looked up again.
  *
  * <p>Threading: its session's.
  */

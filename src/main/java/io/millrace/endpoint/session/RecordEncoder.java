@@ -8,6 +8,8 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.RecordHeader;
+import io.millrace.record.RecordReader;
+import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,8 +60,15 @@ public final class RecordEncoder {
    * A record with its value encoded.
    *
    * @param keyForms the preferred one first; none if the record has no key
+   * @param bareForms the key's other bytes if a header names its schema
+   * @param isSpelled whether the key is a JSON object or array that is stored as it was written
    */
-  private record Encoded(PlainRecord given, List<ByteBuffer> keyForms, @Nullable ByteBuffer value) {
+  private record Encoded(
+      PlainRecord given,
+      List<ByteBuffer> keyForms,
+      List<ByteBuffer> bareForms,
+      boolean isSpelled,
+      @Nullable ByteBuffer value) {
     long growthBytes() {
       return keyForms.stream().mapToLong(form -> size(form) - size(given.getKey())).sum()
           + size(value)
@@ -83,32 +94,57 @@ public final class RecordEncoder {
    *
    * @param schemaId of the values; 0 for the latest of the topic
    * @param timeoutMs for the key index; 0 for the default
-   * @return fails with INVALID_RECORD if a schema does not allow a key or value, or a key that is
-   *     to be deleted is stored in several forms
+   * @return fails with INVALID_RECORD if a schema does not allow a key or value, or a record would
+   *     miss a stored form of its key
    */
   public Future<List<PlainRecord>> encode(List<PlainRecord> records, int schemaId, int timeoutMs) {
     long deadlineNanos = Request.deadline(loop, timeoutMs);
-    return onceParsed(() -> encodeNow(records, schemaId))
+    // This node may not have read the first schema of the keys, or that of a key to be deleted.
+    boolean hasSchema = encodesKeys();
+    boolean needsAllSchemas =
+        records.stream()
+            .anyMatch(one -> one.getKey() != null && (!hasSchema || one.getValue() == null));
+    return (needsAllSchemas ? loop.readSchemas() : Future.<Void>succeededFuture())
+        .compose(read -> onceParsed(() -> encodeNow(records, schemaId)))
         .compose(all -> storedForms(all, deadlineNanos).map(stored -> withStoredKeys(all, stored)));
   }
 
   private List<PlainRecord> withStoredKeys(List<Encoded> all, Set<ByteBuffer> stored) {
     List<PlainRecord> records = all.stream().map(one -> one.withKeyAmong(stored)).toList();
+    Set<ByteBuffer> earlier = new HashSet<>();
     for (int index = 0; index < all.size(); index++) {
-      Encoded one = all.get(index);
-      List<ByteBuffer> forms = one.keyForms().stream().filter(stored::contains).distinct().toList();
-      if (one.value() == null && forms.size() > 1) {
+      String miss = miss(all.get(index), stored, !earlier.add(records.get(index).getKey()));
+      if (miss != null) {
         // The forms of a key are only for those who may write it.
         WrittenKeys.requireTopic(access, name, records);
-        throw new StreamException(
-            ErrorCode.INVALID_RECORD,
-            "record %s: the key is stored in several forms, and one deletion would leave the others; delete each without encode, by keyBase64: %s"
-                .formatted(
-                    index,
-                    forms.stream().map(RecordEncoder::base64).collect(Collectors.joining(", "))));
+        throw new StreamException(ErrorCode.INVALID_RECORD, "record " + index + ": " + miss);
       }
     }
     return records;
+  }
+
+  /** Why a record may leave a stored form of its key in place; otherwise null. */
+  private @Nullable String miss(Encoded one, Set<ByteBuffer> stored, boolean isRepeated) {
+    List<ByteBuffer> forms =
+        Stream.concat(one.keyForms().stream(), one.bareForms().stream())
+            .filter(stored::contains)
+            .distinct()
+            .toList();
+    if (one.value() == null && forms.size() > 1) {
+      return "the key is stored in several forms, and one deletion would leave the others; delete each without encode, by keyBase64: "
+          + forms.stream().map(RecordEncoder::base64).collect(Collectors.joining(", "));
+    } else if (!forms.isEmpty() && one.bareForms().contains(forms.get(0))) {
+      return "the key is stored without the id of its schema; send the stored record's header %s, and keyBase64: %s"
+          .formatted(SchemaPrefix.KEY_HEADER, base64(forms.get(0)));
+    } else if (one.value() == null
+        && forms.isEmpty()
+        && one.isSpelled()
+        && !isRepeated
+        && topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
+      return "the key is absent, or stored with other spaces or another order of its members; give it as a read shows it, or write this deletion anyway by keyBase64: "
+          + base64(one.keyForms().get(0));
+    }
+    return null;
   }
 
   private static CharSequence base64(ByteBuffer bytes) {
@@ -124,10 +160,14 @@ public final class RecordEncoder {
       ByteBuffer key = record.getKey();
       ByteBuffer value = record.getValue();
       try {
+        List<ByteBuffer> forms =
+            key == null ? List.of() : forms(view, keyIds, key, PlainBatch.headers(record));
         Encoded one =
             new Encoded(
                 record,
-                key == null ? List.of() : forms(view, keyIds, key, PlainBatch.headers(record)),
+                forms,
+                bareForms(view, forms),
+                prefixes(forms).anyMatch(form -> isSpelled(view, form)),
                 value == null ? null : schemas.encode(view, name, schemaId, value));
         growthBytes += one.growthBytes();
         if (growthBytes > schemas.maxGrowthBytes()) {
@@ -148,7 +188,7 @@ public final class RecordEncoder {
     List<ByteBuffer> forms =
         records.stream()
             .filter(one -> one.keyForms().size() > 1)
-            .flatMap(one -> one.keyForms().stream())
+            .flatMap(one -> Stream.concat(one.keyForms().stream(), one.bareForms().stream()))
             .toList();
     if (forms.isEmpty() || !topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
       return Future.succeededFuture(Set.of());
@@ -158,8 +198,49 @@ public final class RecordEncoder {
         .recover(
             cause ->
                 KeyPartitions.isIndexMissing(cause)
-                    ? Future.succeededFuture(Set.of())
+                    ? withoutIndex(records, StreamException.of(cause))
                     : Future.failedFuture(cause));
+  }
+
+  private static Future<Set<ByteBuffer>> withoutIndex(
+      List<Encoded> records, StreamException cause) {
+    return records.stream().noneMatch(one -> one.value() == null && one.keyForms().size() > 1)
+        ? Future.succeededFuture(Set.of())
+        : Future.failedFuture(
+            new StreamException(
+                cause.code(),
+                "the stored form of a key is not known; delete it without encode, by keyBase64 and partition: "
+                    + cause.getMessage(),
+                cause));
+  }
+
+  /** The parts of the forms that were encoded here, which are all but the last. */
+  private static Stream<SchemaPrefix> prefixes(List<ByteBuffer> forms) {
+    return forms.stream()
+        .limit(Math.max(0, forms.size() - 1))
+        .flatMap(form -> SchemaPrefix.of(true, List.of(), form).stream());
+  }
+
+  private List<ByteBuffer> bareForms(RecordSchemas.View view, List<ByteBuffer> forms) {
+    return prefixes(forms)
+        .map(
+            form -> {
+              // The header also takes the index of Protobuf's first message, which is one byte.
+              int skipped =
+                  schemas.isKeyFormat(view, name, form.id(), SchemaFormat.PROTOBUF) ? 1 : 0;
+              return form.content().slice().position(skipped).slice();
+            })
+        .filter(bare -> !forms.contains(bare))
+        .distinct()
+        .toList();
+  }
+
+  private boolean isSpelled(RecordSchemas.View view, SchemaPrefix form) {
+    if (!schemas.isKeyFormat(view, name, form.id(), SchemaFormat.JSON)) {
+      return false;
+    }
+    String json = StandardCharsets.UTF_8.decode(form.content()).toString().strip();
+    return json.startsWith("{") || json.startsWith("[");
   }
 
   /**
@@ -176,7 +257,29 @@ public final class RecordEncoder {
                 StreamException.of(cause).code() == ErrorCode.INVALID_RECORD
                     ? Future.succeededFuture(List.of(key))
                     : Future.failedFuture(cause))
-        .compose(forms -> first(lookup, forms.iterator(), partition));
+        .compose(
+            forms ->
+                first(lookup, forms.iterator(), partition)
+                    .compose(
+                        found ->
+                            found.isPresent()
+                                ? Future.succeededFuture(found)
+                                : findByHeader(lookup, forms, partition)));
+  }
+
+  private Future<Optional<Found>> findByHeader(
+      KeyLookup lookup, List<ByteBuffer> forms, @Nullable Integer partition) {
+    List<ByteBuffer> bare = bareForms(schemas.view(access), forms);
+    return bare.isEmpty()
+        ? Future.succeededFuture(Optional.empty())
+        : first(lookup, bare.iterator(), partition)
+            .map(found -> found.filter(RecordEncoder::hasKeyHeader));
+  }
+
+  private static boolean hasKeyHeader(Found found) {
+    try (RecordReader record = KeyLookup.read(found)) {
+      return record.headers().stream().anyMatch(one -> one.key().equals(SchemaPrefix.KEY_HEADER));
+    }
   }
 
   private static Future<Optional<Found>> first(

@@ -325,6 +325,14 @@ public final class RecordSchemas {
     return encodeBy(view, topic + "-key", schemaId, json);
   }
 
+  /** Whether a schema of a topic's keys has this format. */
+  boolean isKeyFormat(View view, String topic, int schemaId, SchemaFormat format) {
+    SchemaImage image = latest.get();
+    return view.schema(image, view.meant(image, topic + "-key", schemaId))
+        .filter(schema -> schema.type().equals(format.name()))
+        .isPresent();
+  }
+
   private ByteBuffer encodeBy(View view, String subject, int schemaId, ByteBuffer json) {
     SchemaImage image = latest.get();
     List<SchemaVersion> versions = image.liveVersions(subject);

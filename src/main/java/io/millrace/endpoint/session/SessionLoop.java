@@ -295,7 +295,7 @@ public final class SessionLoop implements AutoCloseable {
                 Future.failedFuture(
                     new StreamException(
                         ErrorCode.COORDINATOR_NOT_AVAILABLE,
-                        "the filter waits for the schema registry, which cannot be read",
+                        "the request waits for the schema registry, which cannot be read",
                         cause)));
   }
 

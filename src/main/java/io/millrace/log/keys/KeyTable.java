@@ -1,6 +1,7 @@
 package io.millrace.log.keys;
 
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
 /**
  * A map from the digests of keys to offsets that grows and shrinks within the node's memory for key
@@ -22,7 +23,7 @@ public final class KeyTable {
 
   private static final DigestMap[] NO_PARTS = {};
 
-  private final NodeKeyIndexes node;
+  private final LongPredicate memory;
   private DigestMap[] parts = NO_PARTS;
   private long keys;
   private long sizeBytes;
@@ -31,7 +32,14 @@ public final class KeyTable {
   private int nextToSweep;
 
   public KeyTable(NodeKeyIndexes node) {
-    this.node = node;
+    this(node::reserve);
+  }
+
+  /**
+   * @param memory takes so many bytes, or releases them if negative; false if it has too few
+   */
+  KeyTable(LongPredicate memory) {
+    this.memory = memory;
   }
 
   /** Stores an offset, 0 or more; false if the digest is new and there is no memory for it. */
@@ -135,7 +143,7 @@ public final class KeyTable {
   }
 
   private boolean account(long newSizeBytes) {
-    boolean isGranted = node.reserve(newSizeBytes - sizeBytes);
+    boolean isGranted = memory.test(newSizeBytes - sizeBytes);
     if (isGranted) {
       sizeBytes = newSizeBytes;
     }

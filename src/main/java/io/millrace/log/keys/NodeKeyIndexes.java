@@ -102,6 +102,11 @@ public final class NodeKeyIndexes {
     return usedBytes + bytes <= limitBytes && memory.hasRoom(StateMemory.Kind.KEYS, bytes);
   }
 
+  /** The memory for the deleted keys of one index: an equal share of a quarter of the limit. */
+  long deletedKeysBytes() {
+    return limitBytes / 4 / Math.max(1, statuses.size());
+  }
+
   public long limitBytes() {
     return limitBytes;
   }

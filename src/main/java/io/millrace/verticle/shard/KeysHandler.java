@@ -6,6 +6,7 @@ import io.millrace.log.ReadOutcome;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.log.keys.StoredBatches;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.KeyResult;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -77,7 +78,11 @@ final class KeysHandler {
       whenDone.accept(KeyResult.failed(ErrorCode.INVALID_REQUEST, reason));
       return;
     }
-    index.find(digests, deadlineNanos, whenDone);
+    boolean tellsDeletions = partitions.latestImage().supports(Feature.DELETED_KEYS);
+    index.find(
+        digests,
+        deadlineNanos,
+        found -> whenDone.accept(tellsDeletions ? index.withDeletions(digests, found) : found));
     if (index.hasLookups()) {
       indexes.readForLookups(partition);
     }

@@ -6,18 +6,23 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.protocol.stream.message.RecordsEncoded;
 import io.millrace.record.KeyHash;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The order and the failures of writes whose keys are looked up. */
 final class KeyedWritesTest {
@@ -83,6 +88,38 @@ final class KeyedWritesTest {
 
     // then
     assertThat(answers()).containsExactly(produced(1, OTHER, 1), produced(2, HASHED, 0));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"KEY_INDEX_FULL", "KEY_INDEX_INCOMPLETE"})
+  void shouldRefuseADeletionThatTheIndexCannotPlace(ErrorCode error) {
+    // when
+    keys.delay = Future.failedFuture(new StreamException(error));
+    send(1, null, 0);
+
+    // then
+    StreamSessionTest.assertError(answers().get(0), error, "name its partition");
+  }
+
+  @Test
+  void shouldEncodeNoKeyBeforeTheRegistryIsRead() {
+    // given
+    fixture.schemas.askWith(() -> CompletableFuture.completedFuture(1L));
+    PlainRecord record =
+        new PlainRecord(StandardCharsets.UTF_8.encode("k"), null, List.of(), null, null);
+
+    // when
+    fixture.send(
+        EncodeRecords.newBuilder()
+            .setRequestId(1)
+            .setTopic("t")
+            .setRecords(List.of(record))
+            .build());
+
+    // then
+    assertThat(answers()).isEmpty();
+    fixture.schemas.set(fixture.schemas.get(), 1);
+    assertThat(answers()).singleElement().isInstanceOf(RecordsEncoded.class);
   }
 
   @Test

@@ -27,6 +27,7 @@ class FeatureTest {
     "KEY_INDEX, 7",
     "TIERED_STORAGE, 7",
     "TICKET_WRITES_AND_FIELDS, 8",
+    "DELETED_KEYS, 8",
     "SAFE_REMOVAL, 8"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
