@@ -1,5 +1,6 @@
 package io.millrace.log.segment;
 
+import java.util.Arrays;
 import java.nio.ByteBuffer;
 
 /**
@@ -41,20 +42,25 @@ final class TailRing {
     if (size > capacityBytes - HEADER_BYTES) {
       return NONE;
     }
-    if (bytes.capacity() == 0) {
-      bytes = ByteBuffer.allocate(capacityBytes);
-    }
     int at = (int) (nextAddress % capacityBytes);
     if (HEADER_BYTES + size > capacityBytes - at) {
       nextAddress += capacityBytes - at; // A copy is in one piece.
       at = 0;
     }
-    bytes.putLong(at, before).putInt(at + 8, position).putInt(at + 12, size);
+    growTo(at + HEADER_BYTES + size);
+bytes.putLong(at, before).putInt(at + 8, position).putInt(at + 12, size);
     bytes.put(at + HEADER_BYTES, batch, batch.position(), size);
     long address = nextAddress;
     nextAddress += HEADER_BYTES + size;
     return address;
   }
+
+/** A node with many processors has many rings, so each takes its memory only as it fills. */
+private void growTo(int end) {
+if (end > bytes.capacity()) {
+bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), Math.min(capacityBytes, end + end / 2)));
+}
+}
 
   /**
    * Fills the target with the bytes of a file from a position on, without moving the target's
