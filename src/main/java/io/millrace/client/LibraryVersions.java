@@ -23,8 +23,9 @@ final class LibraryVersions {
             "millrace-client needs "
                 + String.join(" and ", unmet)
                 + ", which the class path lacks; depend on io.millrace:millrace-client-shaded"
-                + " instead, which works beside any version",
-            failure);
+                + " instead, which works beside any version (not found: "
+                + failure.getMessage()
+                + ")");
   }
 
   /** A version of a library, with a class that its older versions lack. */

@@ -1,7 +1,7 @@
 package io.millrace.log.segment;
 
-import java.util.Arrays;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Copies of the newest small batches of several logs, in a ring in which each overwrites the
@@ -48,19 +48,19 @@ final class TailRing {
       at = 0;
     }
     growTo(at + HEADER_BYTES + size);
-bytes.putLong(at, before).putInt(at + 8, position).putInt(at + 12, size);
+    bytes.putLong(at, before).putInt(at + 8, position).putInt(at + 12, size);
     bytes.put(at + HEADER_BYTES, batch, batch.position(), size);
     long address = nextAddress;
     nextAddress += HEADER_BYTES + size;
     return address;
   }
 
-/** A node with many processors has many rings, so each takes its memory only as it fills. */
-private void growTo(int end) {
-if (end > bytes.capacity()) {
-bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), Math.min(capacityBytes, end + end / 2)));
-}
-}
+  /** A node with many processors has many rings, so each takes its memory only as it fills. */
+  private void growTo(int end) {
+    if (end > bytes.capacity()) {
+      bytes = ByteBuffer.wrap(Arrays.copyOf(bytes.array(), Math.min(capacityBytes, end + end / 2)));
+    }
+  }
 
   /**
    * Fills the target with the bytes of a file from a position on, without moving the target's
