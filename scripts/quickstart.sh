@@ -83,11 +83,11 @@ stream_flights() {
   scripts/millrace topic create "$TOPIC" --partitions 6 -b "$tcp" >/dev/null
   say "2. Topic '$TOPIC' with 6 partitions is there."
 
-  scripts/millrace consume "$TOPIC" --via websocket -b "$http" --from earliest --max "$count" --format raw >"$work/read.ndjson" 2>"$work/consumer.log" &
+  scripts/millrace consume "$TOPIC" --via websocket -b "$http" --from earliest --follow --property reconnect.timeout.ms=10000 --max "$count" --format raw >"$work/read.ndjson" 2>"$work/consumer.log" &
   consumer=$!
   started=$SECONDS
   scripts/millrace produce "$TOPIC" --key-field origin --acks all -b "$tcp" "$work/sent.ndjson" >"$work/producer.log" 2>&1 \
-    || fail "the producer failed: $(cat "$work/producer.log")"
+    || { kill "$consumer"; fail "the producer failed: $(cat "$work/producer.log")"; }
   say "3. Sent $count flights by TCP, keyed by airport, every one acknowledged. A WebSocket consumer was reading meanwhile."
 
   wait "$consumer" || fail "the consumer failed: $(cat "$work/consumer.log")"
