@@ -214,7 +214,9 @@ final class FollowerReplyHandler {
 
   /** Deletes the segments that a log has given up, as the log that it copies has. */
   void delete(HostedPartition hosted, LogTask<?> task) {
-    LogTask<Boolean> deletion = hosted.deleting(logs, task);
+    Partition partition = hosted.partition();
+// Also a start within a segment is stored now, since this replica may lead after a crash.
+LogTask<Boolean> deletion = HostedPartition.ignoringResult(logs.deletingBefore(partition.id(), partition.log().startOffset(), task));
     hosted.maintain(
         () -> deletion,
         done -> {

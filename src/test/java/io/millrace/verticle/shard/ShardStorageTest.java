@@ -184,7 +184,17 @@ final class ShardStorageTest {
     assertThat(LogSurvey.firstInEpochs(disk, FIRST_SEGMENT.getParent())).hasValue(2);
   }
 
-  private void deleteTwoSegments(boolean isByLeader) {
+  @Test
+void shouldStoreALeadersStartWithinASegmentAtOnce() {
+// when
+reply(3, 3, -1, Optional.empty());
+
+// then
+assertThat(log().firstOffset()).isLessThan(3);
+assertThat(DataDirectory.open(disk.afterKill(), ROOT, new LockFreeMachine()).checkpointOf(ID).logStartOffset()).isEqualTo(3);
+}
+
+private void deleteTwoSegments(boolean isByLeader) {
     if (isByLeader) {
       reply(3, 2, -1, Optional.empty());
     } else {
