@@ -1,10 +1,10 @@
 package io.millrace.client;
 
-import java.util.concurrent.TimeUnit;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +33,8 @@ final class BlockingCalls {
   private static VertxOptions options() {
     VertxOptions options = new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1);
     options.setInternalBlockingPoolSize(1);
-// The loop loads the classes, which takes seconds on a busy machine and deserves no warning.
-options.setMaxEventLoopExecuteTime(30).setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS);
+    // The loop loads the classes, which takes seconds on a busy machine and deserves no warning.
+    options.setMaxEventLoopExecuteTime(30).setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS);
     options.getFileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false);
     return options;
   }

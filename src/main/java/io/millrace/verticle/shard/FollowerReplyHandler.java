@@ -215,8 +215,10 @@ final class FollowerReplyHandler {
   /** Deletes the segments that a log has given up, as the log that it copies has. */
   void delete(HostedPartition hosted, LogTask<?> task) {
     Partition partition = hosted.partition();
-// Also a start within a segment is stored now, since this replica may lead after a crash.
-LogTask<Boolean> deletion = HostedPartition.ignoringResult(logs.deletingBefore(partition.id(), partition.log().startOffset(), task));
+    // Also a start within a segment is stored now, since this replica may lead after a crash.
+    LogTask<Boolean> deletion =
+        HostedPartition.ignoringResult(
+            logs.deletingBefore(partition.id(), partition.log().startOffset(), task));
     hosted.maintain(
         () -> deletion,
         done -> {

@@ -185,16 +185,20 @@ final class ShardStorageTest {
   }
 
   @Test
-void shouldStoreALeadersStartWithinASegmentAtOnce() {
-// when
-reply(3, 3, -1, Optional.empty());
+  void shouldStoreALeadersStartWithinASegmentAtOnce() {
+    // when
+    reply(3, 3, -1, Optional.empty());
 
-// then
-assertThat(log().firstOffset()).isLessThan(3);
-assertThat(DataDirectory.open(disk.afterKill(), ROOT, new LockFreeMachine()).checkpointOf(ID).logStartOffset()).isEqualTo(3);
-}
+    // then
+    assertThat(log().firstOffset()).isLessThan(3);
+    assertThat(
+            DataDirectory.open(disk.afterKill(), ROOT, new LockFreeMachine())
+                .checkpointOf(ID)
+                .logStartOffset())
+        .isEqualTo(3);
+  }
 
-private void deleteTwoSegments(boolean isByLeader) {
+  private void deleteTwoSegments(boolean isByLeader) {
     if (isByLeader) {
       reply(3, 2, -1, Optional.empty());
     } else {
