@@ -6,6 +6,7 @@ import {ago, count, plural} from './format.js';
 /** @typedef {{topic: string, reason: string, restorable: boolean, removedMs: string}} Entry */
 /** @typedef {{partition: number, nodeId: number, startOffset: string, endOffset: string}} Range */
 /** @typedef {{name: string, source: string, backupMs: string, groups: number, partitions: Range[], warnings: string[]}} Report */
+/** @typedef {ReturnType<typeof useAnswer>} Trash */
 
 const MAX_OFFERED = 8;
 
@@ -30,9 +31,8 @@ function offered(entries) {
     .slice(0, MAX_OFFERED);
 }
 
-/** @param {{choose: (entry: Entry) => void}} props */
-function InTrash({choose}) {
-  const {answer, error} = useAnswer('v1/trash');
+/** @param {{trash: Trash, choose: (entry: Entry) => void}} props */
+function InTrash({trash: {answer, error}, choose}) {
   if (!answer) return html`<${Failed} error=${error} />`;
   const rows = offered(answer.entries);
   /** @type {[string, string, (entry: Entry) => unknown][]} */
@@ -54,7 +54,21 @@ function Outcome({report, close}) {
 }
 
 /** @param {{topic?: string, close: () => void}} props with a `topic`, its deleted records are meant */
-export default function Restore({topic = '', close}) {
+export default function Restore({topic, close}) {
+  return topic ? html`<${RestoreForm} topic=${topic} close=${close} />` : html`<${FormWithTrash} close=${close} />`;
+}
+
+/**
+ * The form with a choice of topics. It waits for that list, which would push the fields down.
+ * @param {{close: () => void}} props
+ */
+function FormWithTrash({close}) {
+  const trash = useAnswer('v1/trash');
+  return (trash.answer || trash.error) && html`<${RestoreForm} trash=${trash} close=${close} />`;
+}
+
+/** @param {{topic?: string, trash?: Trash, close: () => void}} props */
+function RestoreForm({topic = '', trash, close}) {
   const [form, setForm] = useState({topic, newName: topic && `${topic}-restored`, before: '', source: 'auto'});
   const [isBusy, setBusy] = useState(false);
   const [report, setReport] = useState(null);
@@ -74,7 +88,7 @@ export default function Restore({topic = '', close}) {
   return html`<${Dialog} title=${topic ? 'Restore deleted records' : 'Restore a topic'} close=${close}>${report ? html`<${Outcome} report=${report} close=${close} />` : html`
     <form class="stack" onSubmit=${submit}>
       <p>The records return at their offsets, in a new topic. No existing topic changes.</p>
-      ${!topic && html`<${InTrash} choose=${choose} />
+      ${!topic && html`<${InTrash} trash=${trash} choose=${choose} />
         <label><span>Topic</span><input ...${field('topic')} required autofocus autocomplete="off" spellcheck="false" /></label>`}
       <label><span>New name</span><input ...${field('newName')} placeholder=${form.topic} autocomplete="off" spellcheck="false" /><small>Needed while a topic has the old name.</small></label>
       <label><span>Before</span><input type="datetime-local" step="1" ...${field('before')} /><small>Optional: a time before the mistake, in your time zone.</small></label>
