@@ -53,6 +53,8 @@ public enum Feature {
 
   /** Key indexes tell deleted keys from absent ones, so that a key returns to its partition. */
   DELETED_KEYS(8),
+  /** Workers return records without an attempt, get last attempts alone, and name failures. */
+  QUEUE_ATTEMPTS(8),
 
   /**
    * Restores from the trash, protected topics, and the guards of operations that remove records.

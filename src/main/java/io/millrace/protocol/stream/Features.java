@@ -58,6 +58,12 @@ public final class Features {
   /** Clients can be workers of queues: all nodes of the cluster know them. */
   public static final String QUEUES = "queues";
 
+  /** All nodes know acknowledgeFailure, leaveQueue and items of the type return. */
+  public static final String QUEUE_ATTEMPTS = "queueAttempts";
+
+  /** The workers of the connection keep their locks if it is lost. */
+  public static final String KEEP_LOCKS = "keepLocks";
+
   /** The server knows subscribeFiltered: conditions, selected fields and tables. */
   public static final String FILTERS = "filters";
 

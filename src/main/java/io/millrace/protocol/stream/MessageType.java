@@ -5,6 +5,7 @@ import io.millrace.protocol.stream.message.AccessChanged;
 import io.millrace.protocol.stream.message.AccessDescribed;
 import io.millrace.protocol.stream.message.AccessExplained;
 import io.millrace.protocol.stream.message.Acknowledge;
+import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
@@ -67,6 +68,7 @@ import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.KeysLocated;
 import io.millrace.protocol.stream.message.LatestDecoded;
 import io.millrace.protocol.stream.message.LatestReply;
+import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
 import io.millrace.protocol.stream.message.LinksDescribed;
@@ -226,6 +228,8 @@ public enum MessageType {
   SUBSCRIBE_QUEUE(SubscribeQueue::new),
   QUEUE_RECORDS(QueueRecords::new),
   ACKNOWLEDGE(Acknowledge::new),
+  ACKNOWLEDGE_FAILURE(AcknowledgeFailure::new),
+  LEAVE_QUEUE(LeaveQueue::new),
   ACKNOWLEDGED(Acknowledged::new),
   LIST_GROUPS(ListGroups::new),
   GROUPS_LISTED(GroupsListed::new),
