@@ -1,7 +1,8 @@
 // The nodes: who is away, full, or being drained.
-import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, OnDemand, Table, Text, Warn, say} from './ui.js';
+import {html, useState, useAnswer, useSubmit, Awaited, Dialog, Failed, Missing, Table, Text, Warn, say} from './ui.js';
 import {request} from './api.js';
 import {Events} from './events.js';
+import Store from './store.js';
 import {UNKNOWN, ago, bytes, count, duration, percent, plural, short} from './format.js';
 
 const PERCENT_FULL = 0.85;
@@ -97,8 +98,8 @@ export default function Nodes() {
     <div class="title"><h1 tabindex="-1">Nodes</h1>${answer && html`<p class="soft">${isOld ? 'As last known.' : away.length ? `${away.length} of ${nodes.length} away.` : nodes.length === 1 ? 'It is ready.' : `All ${nodes.length} are ready.`} ${answer.controller >= 0 ? `Node ${answer.controller} is the controller.` : 'There is no controller now.'} Cluster ${answer.clusterId}.</p>`}</div>
     <${Failed} error=${error} again=${again} /><${Missing} nodes=${answer?.missing} away=${nodes} />
     ${answer && html`<${Table} rows=${nodes} id=${(b) => b.nodeId} columns=${columns} />`}
+    ${nodes.some((b) => b.remote) && html`<${Store} nodes=${nodes} />`}
     <div class="pair"><${Moves} nodes=${nodes} /><${Events} title="What changed" kind="node" /></div>
-    ${nodes.some((b) => b.remote) && html`<${OnDemand} file="store" nodes=${nodes} close=${() => location.reload()} />`}
     ${forget && html`<${Forget} node=${forget} close=${() => { setForget(null); again(); }} />`}
     ${drain && html`<${Drain} node=${drain} all=${nodes} close=${() => { setDrain(null); again(); }} />`}`;
 }

@@ -1,5 +1,10 @@
 package io.millrace.server;
 
+import io.millrace.tier.ObjectStore.Content;
+import io.millrace.test.Millrace;
+import io.vertx.core.Promise;
+import java.lang.reflect.Type;
+import java.net.http.WebSocket;
 import static io.millrace.server.ConsolePage.PHONE;
 import static io.millrace.server.ConsolePage.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -157,9 +162,9 @@ class ConsoleIT {
         page.eval(
             """
             window.shifts = 0;
-            new PerformanceObserver((list) => list.getEntries().forEach((e) => {
+            (window.shiftObserver = new PerformanceObserver((list) => list.getEntries().forEach((e) => {
               if (!e.hadRecentInput) window.shifts += e.value;
-            })).observe({type: 'layout-shift', buffered: true});\
+            }))).observe({type: 'layout-shift', buffered: true});\
             """);
 
     // when
@@ -173,6 +178,8 @@ class ConsoleIT {
         found.addAll(console.faults(each.get(0) + (isPhone ? " on a dark phone" : "")));
       }
     }
+ // Later tests resize the window, which moves everything.
+ unused = page.eval("shiftObserver.disconnect(); window.shifts = 0");
 
     // then
     assertThat(found).isEmpty();

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka;
 
+import io.millrace.testing.Await;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.IP;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
@@ -197,12 +198,13 @@ final class ClientQuotasIT {
     }
 
     // then
-    Socket last = sockets.get(15);
-    last.setSoTimeout((int) KafkaBroker.TIMEOUT_MS);
-    assertThat(last.getInputStream().read()).isEqualTo(-1);
-    sockets.get(0).setSoTimeout(1);
-    assertThatThrownBy(() -> sockets.get(0).getInputStream().read())
-        .isInstanceOf(SocketTimeoutException.class);
+    // Several loops count the connections, so the first to arrive need not be among the admitted.
+    Await.until(
+        () -> {
+          Await.require(countClosed(sockets) > 0, "all connections are open");
+          return true;
+        });
+    assertThat(countClosed(sockets)).isLessThan(sockets.size());
     for (Socket socket : sockets) {
       socket.close();
     }
@@ -240,4 +242,13 @@ final class ClientQuotasIT {
     assertThat(describe(ClientQuotaFilter.all()))
         .containsOnly(Map.entry(bob, Map.of("producer_byte_rate", 1e6)));
   }
+
+private static int countClosed(List<Socket> sockets) throws IOException {
+ int closed = sockets.size();
+ for (Socket socket : sockets) {
+   socket.setSoTimeout(20);
+   try { assertThat(socket.getInputStream().read()).isEqualTo(-1); } catch (SocketTimeoutException isOpen) { closed--; }
+ }
+ return closed;
+}
 }

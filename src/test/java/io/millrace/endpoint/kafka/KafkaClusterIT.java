@@ -1,5 +1,7 @@
 package io.millrace.endpoint.kafka;
 
+import io.millrace.testing.Await;
+import org.apache.kafka.common.errors.InvalidMetadataException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -283,7 +285,16 @@ class KafkaClusterIT {
                 && now.isrNodes().size() == replicas.length);
   }
 
-  private static short write(int node, String topic, int bytes) throws IOException {
+  /** Writes as a client does, which asks again while a new leader still opens its log. */
+  private static short write(int node, String topic, int bytes) {
+    return Await.until(() -> {
+      short error = writeOnce(node, topic, bytes);
+      Await.require(!(Errors.forCode(error).exception() instanceof InvalidMetadataException), "error " + error);
+      return error;
+    });
+  }
+
+  private static short writeOnce(int node, String topic, int bytes) throws IOException {
     try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", cluster.port(node))) {
       SimpleRecord record = new SimpleRecord(System.currentTimeMillis(), new byte[bytes]);
       return client
@@ -329,8 +340,7 @@ class KafkaClusterIT {
     KafkaCluster.until("two in sync are too few", () -> described("replicated").isr().size() == 2);
     KafkaCluster.until(
         "writes are refused",
-        () ->
-            write(described("replicated").leader().id(), "replicated", 1)
+        () -> writeOnce(described("replicated").leader().id(), "replicated", 1)
                 == Errors.NOT_ENOUGH_REPLICAS.code());
     assertThat(described("replicated").elr()).extracting(Node::id).containsExactly(3);
     set("min.insync.replicas", "");
