@@ -56,6 +56,8 @@ public sealed interface Removal {
     DAMAGED,
     /** The log starts over above its end, where the leader or the object store continues. */
     LEFT_BEHIND,
+    /** The same, but the object store lacks records that the log has. */
+    LOST_BY_STORE,
     /** The records lie behind a write that a power loss has torn. */
     TORN,
     /** The records are lost or damaged, and the log goes on without them. */

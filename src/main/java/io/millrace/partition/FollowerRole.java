@@ -69,7 +69,8 @@ final class FollowerRole {
       return truncate(lost.offset(), Cut.LOST_BY_LEADER);
     }
     if (step instanceof FollowerStep.StartOverAt startOver) {
-      return new Result.Next(startOverAt(startOver.offset(), ByteBuffer.allocate(0)));
+      return new Result.Next(
+          startOverAt(startOver.offset(), ByteBuffer.allocate(0), Cut.LEFT_BEHIND));
     }
     if (step instanceof FollowerStep.Broken broken) {
       return new Result.Broken(broken.reason());
@@ -81,8 +82,8 @@ final class FollowerRole {
   }
 
   /** An unclean leader may never have had the records that its log starts after. */
-  FollowerAction startOverAt(long offset, ByteBuffer producers) {
-    Cut cut = divergence == Cut.UNCLEAN ? Cut.UNCLEAN : Cut.LEFT_BEHIND;
+  FollowerAction startOverAt(long offset, ByteBuffer producers, Cut reason) {
+    Cut cut = divergence == Cut.UNCLEAN ? Cut.UNCLEAN : reason;
     FollowerAction next =
         new FollowerAction.Truncate(
             log.startOverAt(offset, producers, cut), cut, replica.highWatermark());

@@ -8,7 +8,7 @@ import java.util.Map;
  * The log start offsets that a leader's followers have heard of. A follower joins the in-sync
  * replicas only once it knows of the last deletion by offset, or it could lead and serve those
  * records again. Fetches do not name a start, so the fetch after a reply confirms that of the
- * reply.
+ * reply, if its high watermark is not below it.
  *
  * <p>Threading: the partition's owner thread.
  */
@@ -33,11 +33,11 @@ final class FollowerStarts {
   }
 
   /** Called once for each fetch, when it arrives. */
-  void onFetch(NodeId follower, long brokerEpoch) {
+  void onFetch(NodeId follower, long brokerEpoch, long highWatermark) {
     Heard heard = followers.get(follower);
     if (heard == null || heard.brokerEpoch < brokerEpoch) {
       followers.put(follower, new Heard(brokerEpoch));
-    } else if (heard.brokerEpoch == brokerEpoch) {
+    } else if (heard.brokerEpoch == brokerEpoch && highWatermark >= heard.toldOffset) {
       heard.confirmedOffset = heard.toldOffset;
     }
   }

@@ -214,10 +214,10 @@ public final class PartitionReplication {
   }
 
   /** Called once for each fetch of a follower, however often it is then answered anew. */
-  public void onFetchArrived(NodeId follower, long brokerEpoch) {
+  public void onFetchArrived(NodeId follower, long brokerEpoch, long highWatermark) {
     LeaderRole leading = partition.leading();
     if (leading != null) {
-      leading.starts().onFetch(follower, brokerEpoch);
+      leading.starts().onFetch(follower, brokerEpoch, highWatermark);
     }
   }
 

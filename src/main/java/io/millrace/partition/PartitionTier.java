@@ -172,7 +172,7 @@ public final class PartitionTier {
   }
 
   /** Whether the pointer says where the log starts, and records are read from the store. */
-  boolean keepsHistory() {
+  public boolean keepsHistory() {
     return pointer != null && !partition.isCompacted();
   }
 

@@ -5,6 +5,7 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.Removal.Trim;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.TopicSettings;
@@ -45,7 +46,7 @@ final class StoreCopy {
   private int fillingEpoch = -1;
 
   /** An offset to start over at, and the snapshot of the producers there. */
-  private record Start(long offset, ByteBuffer producers) {}
+  private record Start(long offset, ByteBuffer producers, Cut reason) {}
 
   StoreCopy(Partition partition, TierHost host) {
     this.partition = partition;
@@ -72,7 +73,7 @@ final class StoreCopy {
     } else if (!startsOver(pointer)) {
       return null;
     } else if (known != null && known.offset() > end) {
-      return following.startOverAt(known.offset(), known.producers());
+      return following.startOverAt(known.offset(), known.producers(), known.reason());
     }
     partition.changed();
     // While the store fails, a leader that has all records is the faster way.
@@ -138,14 +139,16 @@ final class StoreCopy {
     if (!isElected()) {
       boolean isOnlyWay = isLeftBehind && end == log.startOffset();
       boolean hasChoice = !isLeftBehind;
+      long first = log.startOffset();
       download(
           () -> {
             if (hasChoice) {
               stored.requireIntact(); // This replica may replace the last one with the records.
             }
-            return stored.producers(isOnlyWay);
+            Cut reason = stored.hasAll(first, end) ? Cut.LEFT_BEHIND : Cut.LOST_BY_STORE;
+            return new Start(pointer.endOffset(), stored.producers(isOnlyWay), reason);
           },
-          producers -> start = new Start(pointer.endOffset(), producers));
+          found -> start = found);
     } else if (pointer.startOffset() > pointer.endOffset() || pointer.manifest().isEmpty()) {
       moveEndTo(pointer.startOffset(), ByteBuffer.allocate(0));
     } else if (partition.isCompacted() && pointer.hasRecords()) {

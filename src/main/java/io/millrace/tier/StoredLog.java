@@ -29,6 +29,14 @@ public record StoredLog(NodeTier node, TopicId topicId, TierPointer pointer) {
     return node.manifests().load(node.downloads(), name);
   }
 
+  /** Whether an audit finds no flaw in a range of offsets. */
+  public boolean hasAll(long fromOffset, long toOffsetExclusive) throws IOException {
+    long from = Math.max(fromOffset, pointer.startOffset());
+    return from >= toOffsetExclusive
+        || ObjectAudit.of(node.downloads(), pointer, from).stream()
+            .noneMatch(flaw -> flaw.baseOffset() < toOffsetExclusive && flaw.nextOffset() > from);
+  }
+
   /** Fails if an audit finds a flaw. */
   public void requireIntact() throws IOException {
     List<ObjectAudit.Flaw> flaws = ObjectAudit.of(node.downloads(), pointer, pointer.startOffset());

@@ -210,6 +210,28 @@ class HistoryAfterLossIT {
   }
 
   @Test
+  void shouldRefuseWritesToAnOlderCopyOfWhichOnlyUploadsTell() throws Exception {
+    // given
+    copyAndGoOn("cleanup.policy=delete", broker -> {});
+    for (Path file : files(bucket().resolve("catalogs"), "")) {
+      if (Files.isRegularFile(file)) {
+        Files.delete(file);
+      }
+    }
+
+    // when // then
+    try (CommandBroker older = start("older")) {
+      assertWriteRefused(older, "t", "the object store is newer");
+      awaitWhy(older, ".manifest, which is newer");
+    }
+    recover();
+    try (CommandBroker recovered = start("older")) {
+      write(recovered, 6, 7);
+      awaitValues(recovered, "t", numbers(0, 7));
+    }
+  }
+
+  @Test
   void shouldRestoreDeletedRecordsFromAnEarlierBackupWithObjectsOfTheirOwn() throws Exception {
     try (CommandBroker broker = start("data")) {
       // given

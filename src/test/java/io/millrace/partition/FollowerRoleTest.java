@@ -18,7 +18,7 @@ final class FollowerRoleTest {
         new FollowerRole(new NodeId(2), 1, isLeaderUnclean, new InMemoryLog(), 0);
 
     // when
-    FollowerAction next = follower.startOverAt(5, ByteBuffer.allocate(0));
+    FollowerAction next = follower.startOverAt(5, ByteBuffer.allocate(0), Cut.LEFT_BEHIND);
 
     // then
     assertThat(((FollowerAction.Truncate) next).cut()).isEqualTo(expected);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Cut;
 import io.millrace.model.StoreStall;
 import io.millrace.model.config.SettingValues;
 import io.millrace.tier.InMemoryStore;
@@ -60,6 +61,26 @@ class TieredFollowerTest {
         .containsExactly(0L);
     assertAllHave(values("r", 0, 101));
     assertThat(world.node(0).log.startOffset()).as("the local start of another replica").isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, LEFT_BEHIND", "true, LOST_BY_STORE"})
+  void shouldStartOverWithoutGivingUpTheLastCopyOfALostObject(boolean isLost, Cut reason) {
+    // given
+    world.write(5, "r");
+    world.pass(TieredReplicas.TICK_MS);
+    cutOff(2, 0, 1);
+    assertThat(world.node(2).log.endOffset()).isEqualTo(5);
+    world.write(100, "r");
+    world.upload();
+    world.store.objects().keySet().removeIf(name -> isLost && name.endsWith(".records"));
+
+    // when
+    world.node(2).reconnect();
+    world.pass(3 * TieredReplicas.TICK_MS);
+
+    // then
+    assertThat(world.node(2).cuts).containsExactly(reason);
   }
 
   @Test

@@ -1,10 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.tier.ObjectStore.Content;
-import io.millrace.test.Millrace;
-import io.vertx.core.Promise;
-import java.lang.reflect.Type;
-import java.net.http.WebSocket;
 import static io.millrace.server.ConsolePage.PHONE;
 import static io.millrace.server.ConsolePage.WIDE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -178,8 +173,8 @@ class ConsoleIT {
         found.addAll(console.faults(each.get(0) + (isPhone ? " on a dark phone" : "")));
       }
     }
- // Later tests resize the window, which moves everything.
- unused = page.eval("shiftObserver.disconnect(); window.shifts = 0");
+    // Later tests resize the window, which moves everything.
+    unused = page.eval("shiftObserver.disconnect(); window.shifts = 0");
 
     // then
     assertThat(found).isEmpty();

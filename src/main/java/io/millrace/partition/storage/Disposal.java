@@ -128,7 +128,7 @@ final class Disposal {
   private static Fate placeOf(Cut cut) {
     return switch (cut) {
       case DIVERGED, LEFT_BEHIND, TORN -> Fate.TRASH;
-      case UNCONFIRMED, UNCLEAN, LOST_BY_LEADER, ACCEPTED_LOSS -> Fate.STRAY;
+      case UNCONFIRMED, UNCLEAN, LOST_BY_LEADER, LOST_BY_STORE, ACCEPTED_LOSS -> Fate.STRAY;
       case DAMAGED -> Fate.REPAIR;
     };
   }

@@ -1,6 +1,7 @@
 package io.millrace.tier.backup;
 
 import io.millrace.model.Feature;
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
@@ -41,6 +42,11 @@ public final class Ownership {
           cluster.change(new TierChange.SetOwner(own.number()));
         }
         catchUp(store, cluster);
+      } else if (own.isSuspended() && own.number() == number) {
+        Optional<String> upload = UnknownUploads.find(store, cluster, any -> true);
+        if (upload.isPresent()) {
+          throw newerStore(upload.get());
+        }
       }
       if (!image.tierOwner().equals(OptionalInt.of(number))) {
         cluster.change(new TierChange.SetOwner(number));
@@ -106,11 +112,13 @@ public final class Ownership {
 
   /**
    * Waits while the store has a backup of this cluster that the image does not account for: until
-   * the image has caught up, or the controller has stopped the writes. Any node may call it.
+   * the image has caught up, or the controller has stopped the writes. It stops them itself if the
+   * store has uploads that one of this node's partitions lacks. Any node may call it.
    *
    * @return false if the store lacks this cluster's claim, and so tells nothing
    */
-  public static boolean awaitVerdict(ObjectStore store, ClusterPort cluster) throws IOException {
+  public static boolean awaitVerdict(ObjectStore store, ClusterPort cluster, NodeId self)
+      throws IOException {
     TierOwner own = cluster.image().tiers().owner();
     Owner owner = Owners.newest(store).orElse(null);
     if (owner == null || owner.number() < own.number()) {
@@ -121,6 +129,15 @@ public final class Ownership {
       while (hasUnknown(newer, owner, cluster.image())
           && !cluster.image().tiers().owner().isBehind()) {
         cluster.pause(POLL_MS);
+      }
+      ClusterImage image = cluster.image();
+      if (!image.tiers().owner().isBehind() && !image.awaitsStoreTakeover()) {
+        Optional<String> upload =
+            UnknownUploads.find(
+                store, cluster, partition -> partition.inSyncReplicas().contains(self));
+        if (upload.isPresent()) {
+          onRefused(cluster, image, newerStore(upload.get()));
+        }
       }
     }
     return true;
@@ -173,12 +190,16 @@ public final class Ownership {
     List<Catalog.Id> newer = Catalogs.after(store, lastBegun(owner, own));
     // The image is read again, since the thread of the backup may have written one meanwhile.
     if (hasUnknown(newer, owner, cluster.image())) {
-      throw new NotOwnerException(
-          "the store has %s, which is newer than this cluster's metadata, so its data directories are older copies"
-              .formatted(Collections.max(newer).name()),
-          true);
+      throw newerStore(Collections.max(newer).name());
     }
     return owner.number();
+  }
+
+  private static NotOwnerException newerStore(String object) {
+    return new NotOwnerException(
+        "the store has %s, which is newer than this cluster's metadata, so its data directories are older copies"
+            .formatted(object),
+        true);
   }
 
   private static Catalog.Id lastBegun(Owner owner, TierOwner own) {

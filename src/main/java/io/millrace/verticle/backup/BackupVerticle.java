@@ -72,7 +72,8 @@ public final class BackupVerticle extends VerticleBase {
             "store-check",
             () -> {
               try {
-                mayBeBehindStore = !Ownership.awaitVerdict(node.store(), cluster) && takesWrites;
+                mayBeBehindStore =
+                    !Ownership.awaitVerdict(node.store(), cluster, node.self()) && takesWrites;
               } catch (IOException e) {
                 LOG.warn(
                     "started without knowing whether the object store is newer than the data directory: {}",

@@ -32,6 +32,7 @@ final class FollowedPartition {
   private int askedEpoch;
   private long retryAtNanos;
   private int failures;
+  private boolean hasLeadersStart;
   private boolean gotRecords;
   private long gotRecordsNanos;
 
@@ -74,6 +75,16 @@ final class FollowedPartition {
     state = State.IN_FLIGHT;
     callNumber = number;
     askedEpoch = lastFetchedEpoch;
+    hasLeadersStart = false;
+  }
+
+  void onLeadersStart() {
+    hasLeadersStart = true;
+  }
+
+  /** Whether the last fetch was answered, and the log has the start offset of that reply. */
+  boolean hasLeadersStart() {
+    return hasLeadersStart;
   }
 
   /** The epoch of the log's last record at the last fetch. */

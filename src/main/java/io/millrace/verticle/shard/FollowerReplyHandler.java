@@ -4,6 +4,7 @@ import io.millrace.bus.request.ReplicaFetchReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.log.LogTask;
 import io.millrace.model.EpochEnd;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Removal.Cut;
 import io.millrace.partition.FollowerAction;
@@ -50,8 +51,12 @@ final class FollowerReplyHandler {
     STOP
   }
 
-  /** The partition's entry in the next fetch. */
-  static ReplicaFetchRequest.Entry entry(Partition partition) {
+  /**
+   * The partition's entry in the next fetch; {@link PendingDeletions} explains its high watermark.
+   */
+  static ReplicaFetchRequest.Entry entry(FollowedPartition followed) {
+    Partition partition = followed.hosted().partition();
+    boolean confirmsStart = followed.hasLeadersStart() && followed.hosted().isStartStored();
     ReplicaFetch fetch = partition.replication().nextFetch();
     return new ReplicaFetchRequest.Entry(
         partition.id(),
@@ -59,7 +64,7 @@ final class FollowerReplyHandler {
         fetch.fetchOffset(),
         fetch.durableOffset(),
         fetch.lastFetchedEpoch(),
-        fetch.highWatermark());
+        confirmsStart ? fetch.highWatermark() : 0);
   }
 
   /**
@@ -94,6 +99,11 @@ final class FollowerReplyHandler {
       return Next.STOP;
     }
     flushes.touched(hosted);
+    if (result.error() == ErrorCode.NONE
+        && (partition.log().startOffset() >= result.logStartOffset()
+            || partition.tier().keepsHistory())) {
+      followed.onLeadersStart(); // That of a log with history is in the metadata.
+    }
     if (partition.replication().takeRefilled()) {
       storeRepaired(hosted);
     }
@@ -111,6 +121,10 @@ final class FollowerReplyHandler {
           partition.name().topic(),
           partition.name().partition(),
           backOff.reason());
+      return Next.BACK_OFF;
+    }
+    if (next instanceof FollowerAction.Fetch && hosted.hasStartFailed()) {
+      delete(hosted, () -> true);
       return Next.BACK_OFF;
     }
     return next instanceof FollowerAction.Stop ? Next.STOP : Next.FETCH;
@@ -214,13 +228,9 @@ final class FollowerReplyHandler {
 
   /** Deletes the segments that a log has given up, as the log that it copies has. */
   void delete(HostedPartition hosted, LogTask<?> task) {
-    Partition partition = hosted.partition();
-    // Also a start within a segment is stored now, since this replica may lead after a crash.
-    LogTask<Boolean> deletion =
-        HostedPartition.ignoringResult(
-            logs.deletingBefore(partition.id(), partition.log().startOffset(), task));
-    hosted.maintain(
-        () -> deletion,
+    hosted.storeStart(
+        logs,
+        task,
         done -> {
           hosted.reportSize();
           flushes.onDeleted(hosted);

@@ -18,6 +18,8 @@ final class HostedPartition {
   private final Tasks tasks;
   private final ArrayDeque<Runnable> maintenance = new ArrayDeque<>();
   private boolean maintaining;
+  private int startsBeingStored;
+  private boolean hasStartFailed;
   private boolean flushing;
   private boolean closing;
   private long meteredSizeBytes;
@@ -122,6 +124,42 @@ final class HostedPartition {
   LogTask<Boolean> deleting(PartitionLogs logs, LogTask<?> deletion) {
     return ignoringResult(
         logs.deletingBefore(partition.id(), partition.log().firstOffset(), deletion));
+  }
+
+  /**
+   * Runs a deletion and stores the new start, also one within a segment: this replica may lead
+   * after a crash.
+   */
+  void storeStart(
+      PartitionLogs logs,
+      LogTask<?> deletion,
+      Consumer<Boolean> whenDone,
+      Consumer<IOException> whenFailed) {
+    LogTask<Boolean> task =
+        ignoringResult(
+            logs.deletingBefore(partition.id(), partition.log().startOffset(), deletion));
+    startsBeingStored++;
+    maintain(
+        () -> task,
+        done -> {
+          startsBeingStored--;
+          hasStartFailed = false;
+          whenDone.accept(done);
+        },
+        failure -> {
+          startsBeingStored--;
+          hasStartFailed = true;
+          whenFailed.accept(failure);
+        });
+  }
+
+  boolean isStartStored() {
+    return startsBeingStored == 0 && !hasStartFailed;
+  }
+
+  /** Whether {@link #storeStart} must be repeated. */
+  boolean hasStartFailed() {
+    return startsBeingStored == 0 && hasStartFailed;
   }
 
   /** Wraps a task whose result is not needed. */

@@ -21,7 +21,9 @@ import java.util.Set;
  * follower that became leader without the new log start offset would serve the records again.
  *
  * <p>Fetches do not name the follower's start. A partition is in one fetch at a time, so the fetch
- * that follows a reply with the new start counts as its confirmation.
+ * that follows a reply with the new start counts as its confirmation. A follower that has missed
+ * the reply, or has not stored the start yet, names a high watermark of 0 instead of its own, which
+ * confirms nothing.
  *
  * <p>Threading: the shard's thread.
  */
@@ -82,7 +84,8 @@ final class PendingDeletions {
     }
     for (ReplicaFetchRequest.Entry entry : fetch.entries()) {
       for (Deletion deletion : of(entry.partition())) {
-        if (deletion.told().contains(fetch.replica())) {
+        if (deletion.told().contains(fetch.replica())
+            && entry.highWatermark() >= deletion.start()) {
           deletion.confirmed().add(fetch.replica());
         }
       }

@@ -170,7 +170,10 @@ final class ReplicaFetchHandler {
               entry.lastFetchedEpoch(),
               entry.highWatermark());
       if (mayWait) { // Only the first pass may.
-        hosted.partition().replication().onFetchArrived(request.replica(), request.brokerEpoch());
+        hosted
+            .partition()
+            .replication()
+            .onFetchArrived(request.replica(), request.brokerEpoch(), entry.highWatermark());
       }
       int most = (int) Math.max(sizeBytes == 0 ? 1 : 0, request.maxBytes() - sizeBytes);
       ReplicaRead read =

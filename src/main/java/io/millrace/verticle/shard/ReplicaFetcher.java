@@ -198,8 +198,7 @@ final class ReplicaFetcher {
       this.maxBytes = loop.size().bytes();
       this.sentNanos = sentNanos;
       for (FollowedPartition partition : fetch.partitions()) {
-        ReplicaFetchRequest.Entry entry =
-            FollowerReplyHandler.entry(partition.hosted().partition());
+        ReplicaFetchRequest.Entry entry = FollowerReplyHandler.entry(partition);
         partition.toInFlight(number, entry.lastFetchedEpoch());
         entries.add(entry);
       }

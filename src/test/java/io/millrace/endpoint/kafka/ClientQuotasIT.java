@@ -1,12 +1,12 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.testing.Await;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.CLIENT_ID;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.IP;
 import static org.apache.kafka.common.quota.ClientQuotaEntity.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.testing.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -243,12 +243,16 @@ final class ClientQuotasIT {
         .containsOnly(Map.entry(bob, Map.of("producer_byte_rate", 1e6)));
   }
 
-private static int countClosed(List<Socket> sockets) throws IOException {
- int closed = sockets.size();
- for (Socket socket : sockets) {
-   socket.setSoTimeout(20);
-   try { assertThat(socket.getInputStream().read()).isEqualTo(-1); } catch (SocketTimeoutException isOpen) { closed--; }
- }
- return closed;
-}
+  private static int countClosed(List<Socket> sockets) throws IOException {
+    int closed = sockets.size();
+    for (Socket socket : sockets) {
+      socket.setSoTimeout(20);
+      try {
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+      } catch (SocketTimeoutException isOpen) {
+        closed--;
+      }
+    }
+    return closed;
+  }
 }

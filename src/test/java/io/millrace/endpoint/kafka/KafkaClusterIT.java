@@ -1,12 +1,11 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.testing.Await;
-import org.apache.kafka.common.errors.InvalidMetadataException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
+import io.millrace.testing.Await;
 import io.millrace.testing.Released;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
@@ -45,6 +44,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.message.ApiMessageType;
@@ -287,11 +287,14 @@ class KafkaClusterIT {
 
   /** Writes as a client does, which asks again while a new leader still opens its log. */
   private static short write(int node, String topic, int bytes) {
-    return Await.until(() -> {
-      short error = writeOnce(node, topic, bytes);
-      Await.require(!(Errors.forCode(error).exception() instanceof InvalidMetadataException), "error " + error);
-      return error;
-    });
+    return Await.until(
+        () -> {
+          short error = writeOnce(node, topic, bytes);
+          Await.require(
+              !(Errors.forCode(error).exception() instanceof InvalidMetadataException),
+              "error " + error);
+          return error;
+        });
   }
 
   private static short writeOnce(int node, String topic, int bytes) throws IOException {
@@ -340,7 +343,8 @@ class KafkaClusterIT {
     KafkaCluster.until("two in sync are too few", () -> described("replicated").isr().size() == 2);
     KafkaCluster.until(
         "writes are refused",
-        () -> writeOnce(described("replicated").leader().id(), "replicated", 1)
+        () ->
+            writeOnce(described("replicated").leader().id(), "replicated", 1)
                 == Errors.NOT_ENOUGH_REPLICAS.code());
     assertThat(described("replicated").elr()).extracting(Node::id).containsExactly(3);
     set("min.insync.replicas", "");

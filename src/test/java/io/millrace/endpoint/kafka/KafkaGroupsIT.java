@@ -122,8 +122,10 @@ class KafkaGroupsIT {
       // when
       Set<String> seen = new HashSet<>();
       long deadline = System.nanoTime() + 2 * KafkaBroker.TIMEOUT_MS * 1_000_000;
-      while (seen.size() < 100 || one.assignment().size() != 2 || two.assignment().size() != 2
- || one.assignment().stream().anyMatch(partition -> one.position(partition) < 25)) {
+      while (seen.size() < 100
+          || one.assignment().size() != 2
+          || two.assignment().size() != 2
+          || one.assignment().stream().anyMatch(partition -> one.position(partition) < 25)) {
         for (var member : List.of(one, two)) {
           for (ConsumerRecord<String, String> record : member.poll(POLL)) {
             seen.add(record.value());

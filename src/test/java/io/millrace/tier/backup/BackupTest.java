@@ -3,6 +3,7 @@ package io.millrace.tier.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.control.TierChange;
@@ -171,7 +172,7 @@ class BackupTest {
     cluster.backUp();
 
     // when
-    Ownership.awaitVerdict(store, copy);
+    Ownership.awaitVerdict(store, copy, new NodeId(1));
 
     // then
     assertThat(copy.image.tiers().owner().writeRefusal(ORDERS.topic(), true)).isPresent();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Deletions of records in a partition with a follower. */
 class PendingDeletionsTest {
-  private static final long TIMEOUT_MS = 4 * ShardPair.TICK_MS;
+  private static final long TIMEOUT_MS = 12 * ShardPair.TICK_MS;
 
   private final ShardPair shards = new ShardPair(1, Map.of());
 
@@ -38,7 +38,28 @@ class PendingDeletionsTest {
     shards.deliverAll();
     shards.tick();
     assertThat(shards.followerStartOffset(0)).isEqualTo(7);
+    assertThat(shards.deleted).as("while the start is not on its disk").isEmpty();
+    shards.runFollowersTasks();
+    shards.pass(TIMEOUT_MS);
     assertThat(shards.deleted).containsExactly(new RecordsDeleted(0, ErrorCode.NONE, "", 7));
+  }
+
+  @Test
+  void shouldNotTakeTheFetchAfterALostReplyForAConfirmation() {
+    // given
+    shards.deleteRecords(0, 7, 60_000);
+    shards.tick();
+    shards.loseAll();
+
+    // when
+    shards.timeOutFetches();
+    shards.tick(2_000);
+    shards.deliverNext();
+    shards.tick();
+
+    // then
+    assertThat(shards.followerStartOffset(0)).isZero();
+    assertThat(shards.deleted).isEmpty();
   }
 
   @Test
@@ -62,6 +83,7 @@ class PendingDeletionsTest {
       joining.deleteRecords(0, 7, TIMEOUT_MS);
       for (int ticks = 0; ticks < 200 && joining.proposals.isEmpty(); ticks++) {
         joining.deliverAll();
+        joining.runFollowersTasks();
         joining.tick();
       }
 
@@ -83,6 +105,8 @@ class PendingDeletionsTest {
 
       // then
       assertThat(joining.deleted).isEmpty();
+      joining.pass(ShardPair.TICK_MS);
+      joining.runFollowersTasks();
       joining.pass(TIMEOUT_MS);
       assertThat(joining.deleted).containsExactly(new RecordsDeleted(0, ErrorCode.NONE, "", 7));
     }

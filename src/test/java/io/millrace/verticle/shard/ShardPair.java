@@ -69,6 +69,7 @@ final class ShardPair implements AutoCloseable {
   private final TypedBus bus = new TypedBus(vertx);
   private final ManualTime time = new ManualTime();
   private final QueuedTasks tasks = new QueuedTasks();
+  private final QueuedTasks followerTasks = new QueuedTasks();
   private final InMemoryLogs followerLogs = new InMemoryLogs();
   private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
   private final Map<Long, ReplicaClient.Listener> unanswered = new LinkedHashMap<>();
@@ -100,6 +101,7 @@ final class ShardPair implements AutoCloseable {
         shard.run(tasks::runNext);
       }
     }
+    runFollowersTasks();
   }
 
   private Shard shard(NodeId self, InMemoryLogs logs, SettingValues settings) {
@@ -131,7 +133,7 @@ final class ShardPair implements AutoCloseable {
     return new Shard(
         environment,
         new Outbox((to, batch) -> batch.replies().forEach(this::sendReply)),
-        tasks,
+        self.equals(LEADER) ? tasks : followerTasks,
         nanos -> {},
         (node, question, listener) -> sendFetch(question, listener),
         (request, deadlineNanos, whenAnswered) -> {},
@@ -242,6 +244,20 @@ final class ShardPair implements AutoCloseable {
   /** Loses the messages that are on their way. */
   void loseAll() {
     messages.clear();
+  }
+
+  /** Ends the follower's fetches without a reply. */
+  void timeOutFetches() {
+    List<ReplicaClient.Listener> listeners = List.copyOf(unanswered.values());
+    unanswered.clear();
+    listeners.forEach(listener -> follower.run(listener::onEnd));
+  }
+
+  /** Lets the follower finish its work on the disk. */
+  void runFollowersTasks() {
+    while (followerTasks.waiting() > 0) {
+      follower.run(followerTasks::runNext);
+    }
   }
 
   /** Lets one tick pass on both shards, without delivering what they send. */
