@@ -70,6 +70,27 @@ final class Backlog {
     }
   }
 
+  /** Has the records that wait for a worker or a key looked at again. */
+  void lookAgain() {
+    if (keys == null) {
+      move(RecordState.AVAILABLE, RecordState.UNREAD);
+    } else {
+      order(true);
+    }
+  }
+
+  /**
+   * Makes a record wait for its key again, unless a worker has had it; returns whether it waits.
+   */
+  boolean withhold(long offset) {
+    Run run = runs.at(offset);
+    if (run == null || run.state() != RecordState.AVAILABLE || run.deliveryCount() > 0) {
+      return false;
+    }
+    runs.put(run.in(RecordState.WITHHELD));
+    return true;
+  }
+
   private void move(RecordState from, RecordState to) {
     runs.find(from, 0, end, Long.MAX_VALUE).forEach(run -> runs.put(run.in(to)));
   }

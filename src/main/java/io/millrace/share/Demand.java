@@ -1,7 +1,12 @@
 package io.millrace.share;
 
+import io.millrace.model.share.Hand;
+import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareLimits;
 import io.millrace.model.share.Worker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
 
 /** The records that one fetch still wants, from all of its partitions together. */
 public final class Demand {
@@ -10,6 +15,7 @@ public final class Demand {
   private int records;
   private long bytes;
   private boolean isClosed;
+  private boolean hasMetLastAttempt;
 
   public Demand(Worker worker, ShareLimits limits) {
     this.worker = worker;
@@ -45,6 +51,46 @@ public final class Demand {
   /** Whether it takes more records; its first batch may have any size. */
   public boolean isOpen() {
     return !isClosed && recordsLeft() > 0 && (isEmpty() || bytesLeft() > 0);
+  }
+
+  /** Whether a last attempt has ended it, taken or not; never by Kafka's rules. */
+  public boolean hasMetLastAttempt() {
+    return hasMetLastAttempt;
+  }
+
+  /**
+   * Chooses the records to lock. A last attempt holds up the records behind it until a worker comes
+   * with an empty hand, which a busy worker would otherwise never have.
+   *
+   * @param available in these batches
+   */
+  List<Run> choose(List<Run> available, List<Batch> batches, ShareConfig config, long freeLocks) {
+    List<Run> chosen = new ArrayList<>(2);
+    long left = Math.min(recordsLeft(), freeLocks);
+    long wholeUntil = -1;
+    for (Run run : available) {
+      long first = run.firstOffset();
+      boolean comesAlone =
+          limits.hand() != Hand.UNKNOWN && run.deliveryCount() + 1 >= config.deliveryLimit();
+      OptionalInt portion =
+          comesAlone ? OptionalInt.of(1) : config.portion(run.deliveryCount(), limits.maxRecords());
+      long until = Math.min(run.lastOffset(), Math.max(wholeUntil, first + Math.max(0, left) - 1));
+      if (until < first || (portion.isPresent() && !(isEmpty() && chosen.isEmpty()))) {
+        break;
+      } else if (portion.isPresent()) {
+        close();
+        hasMetLastAttempt = comesAlone;
+        return comesAlone && limits.hand() == Hand.HOLDING
+            ? List.of()
+            : List.of(run.of(first, Math.min(until, first + portion.getAsInt() - 1)));
+      } else if (limits.wholeBatches()) {
+        wholeUntil = batches.get(Batch.indexOf(batches, until)).lastOffset();
+        until = Math.min(run.lastOffset(), wholeUntil);
+      }
+      chosen.add(run.of(first, until));
+      left -= until - first + 1;
+    }
+    return chosen;
   }
 
   void take(int count, long sizeBytes) {

@@ -5,6 +5,7 @@ import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.ShareObstacle;
 import io.millrace.record.RecordSlice;
 import java.util.ArrayList;
@@ -213,7 +214,12 @@ final class Dispatcher {
     delivery.release();
     partition.onUnsent(delivery.locked());
     writer.flushSoon();
-    delivery.taker().onFailed(cause);
+    Taker taker = delivery.taker();
+    if (writer.closedBy() != null && taker.demand().limits().hand() != Hand.UNKNOWN) {
+      taker.onUnsent(cause, delivery.locked());
+    } else {
+      taker.onFailed(cause);
+    }
   }
 
   /** Empties the line, and returns those that have got no records. */
@@ -271,8 +277,12 @@ final class Dispatcher {
       boolean fits =
           demand.isOpen() && (demand.isEmpty() || batches.get(0).sizeBytes() <= demand.bytesLeft());
       List<AcquiredRecords> locked =
-          fits ? partition.lock(demand, plan.firstOffset(), batches) : List.of();
-      if (locked.isEmpty()) {
+          fits ? partition.lock(demand, plan.firstOffset(), scan.lastToGive(), batches) : List.of();
+      if (locked.isEmpty() && fits && demand.hasMetLastAttempt()) {
+        remove(delivery.taker());
+        delivery.taker().onLastAttemptIsNext();
+        return true; // It has left the line with its answer.
+      } else if (locked.isEmpty()) {
         return demand.isEmpty();
       }
       delivery.add(slice, batches, locked, partition.config().lockMs());

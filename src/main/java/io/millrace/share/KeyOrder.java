@@ -1,9 +1,9 @@
 package io.millrace.share;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
@@ -24,7 +24,11 @@ final class KeyOrder {
 
   private static final class Key {
     final long hash;
-    final ArrayDeque<Long> waiting = new ArrayDeque<>(0);
+
+    /** By offset: a scheduled record joins when it is due, which may be after later ones. */
+    final PriorityQueue<Long> waiting = new PriorityQueue<>(1);
+
+    long lastHolder;
 
     /** More than 1 only for records that were given out before the group had key order. */
     int holderCount;
@@ -36,21 +40,32 @@ final class KeyOrder {
 
   /**
    * Lets a record take its key if that is free, and else wait for it; returns whether it has it.
+   *
+   * @param withhold is asked to make a later record wait that has the key; false if that has begun
    */
-  boolean takeOrWait(long offset, long hash) {
+  boolean takeOrWait(long offset, long hash, LongPredicate withhold) {
     Key key = byHash.get(hash);
     if (key == null) {
       take(offset, hash);
       return true;
     }
-    key.waiting.add(offset);
     waitingCount++;
+    long holder = key.lastHolder;
+    if (holder > offset && key.holderCount == 1 && holds(holder) && withhold.test(holder)) {
+      key.waiting.add(holder);
+      holders.remove(holder);
+      key.holderCount--;
+      take(offset, hash);
+      return true;
+    }
+    key.waiting.add(offset);
     return false;
   }
 
   /** Lets a record hold its key, whether that is free or not. */
   void take(long offset, long hash) {
     Key key = byHash.computeIfAbsent(hash, Key::new);
+    key.lastHolder = offset;
     if (holders.put(offset, key) == null) {
       key.holderCount++;
     }

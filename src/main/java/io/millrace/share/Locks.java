@@ -1,5 +1,7 @@
 package io.millrace.share;
 
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.Worker;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,21 +22,24 @@ final class Locks {
    * A lock on a range of records.
    *
    * @param owner null if another leader gave them out
+   * @param isSpared whether its records are delivered again if it ends unanswered, even at the
+   *     limit
    * @param isRunning false until the records are sent, which is when it begins
    */
   record Lock(
       long firstOffset,
       long lastOffset,
       int deliveryCount,
+      boolean isSpared,
       @Nullable Worker owner,
       boolean isRunning,
       long deadlineNanos) {
     Lock of(long first, long last) {
-      return new Lock(first, last, deliveryCount, owner, isRunning, deadlineNanos);
+      return new Lock(first, last, deliveryCount, isSpared, owner, isRunning, deadlineNanos);
     }
 
     Lock until(long nanos) {
-      return new Lock(firstOffset, lastOffset, deliveryCount, owner, true, nanos);
+      return new Lock(firstOffset, lastOffset, deliveryCount, isSpared, owner, true, nanos);
     }
 
     long length() {
@@ -71,6 +76,32 @@ final class Locks {
       }
     }
     return found;
+  }
+
+  /**
+   * The locks that an acknowledgement is about; its other parts are added to the refused. The
+   * records below the start are done already, so only their renewal is refused.
+   */
+  List<Lock> held(Worker worker, Acknowledgement of, long start, List<Acknowledgement> refused) {
+    boolean isByOwner = of.deliveryCount() == Acknowledgement.BY_OWNER;
+    List<Lock> held = find(of.firstOffset(), of.lastOffset());
+    held.removeIf(
+        lock ->
+            !lock.isRunning()
+                || (of.type() == AcknowledgeType.UNSENT && lock.owner() != null)
+                || !(isByOwner ? lock.isOf(worker) : lock.deliveryCount() == of.deliveryCount()));
+    long next =
+        of.type() == AcknowledgeType.RENEW ? of.firstOffset() : Math.max(start, of.firstOffset());
+    for (Lock lock : held) {
+      if (next < lock.firstOffset()) {
+        refused.add(of.of(next, lock.firstOffset() - 1));
+      }
+      next = lock.lastOffset() + 1;
+    }
+    if (next <= of.lastOffset()) {
+      refused.add(of.of(next, of.lastOffset()));
+    }
+    return held;
   }
 
   /** The running locks that pass a test. */

@@ -73,6 +73,20 @@ public final class ShareLeader {
     void onFailed(StreamException cause);
   }
 
+  /** The outcome of acknowledgements that may have been applied, and must not come again. */
+  private record Unrepeatable(Acknowledged outcome) implements Acknowledged {
+    @Override
+    public void onAcknowledged(List<Acknowledgement> refused, int lockMs) {
+      outcome.onAcknowledged(refused, lockMs);
+    }
+
+    @Override
+    public void onFailed(StreamException cause) {
+      outcome.onFailed(
+          new StreamException(ErrorCode.UNKNOWN_OUTCOME, String.valueOf(cause.getMessage())));
+    }
+  }
+
   private record Waiting(Consumer<LoadedQueue> whenLoaded, Consumer<StreamException> whenFailed) {}
 
   public ShareLeader(String groupId, PartitionId id, ShareLog log, ShareContext context) {
@@ -114,7 +128,11 @@ public final class ShareLeader {
   public void acknowledge(
       Worker worker, List<Acknowledgement> acknowledgements, Acknowledged outcome) {
     whenLoaded(
-        queue -> queue.acknowledge(worker, acknowledgements, outcome),
+        queue ->
+            queue.acknowledge(
+                worker,
+                acknowledgements,
+                Acknowledgement.anyReturns(acknowledgements) ? new Unrepeatable(outcome) : outcome),
         cause -> {
           if (cause.code() == ErrorCode.NOT_FOUND) {
             outcome.onAcknowledged(acknowledgements, 0);

@@ -8,6 +8,7 @@ import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
 import io.millrace.model.share.DeadLetterCause;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareObstacle;
@@ -17,7 +18,6 @@ import io.millrace.share.Locks.Lock;
 import io.millrace.share.ShareMeters.Event;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -26,7 +26,8 @@ import java.util.concurrent.TimeUnit;
  * retried and given up. It changes its state at once; {@link StateWriter} stores the changes, and
  * nobody outside learns of one before that.
  *
- * <p>Invariants: a record is GIVEN exactly while it has a lock; its delivery count never goes back.
+ * <p>Invariants: a record is GIVEN exactly while it has a lock; its delivery count goes back only
+ * by the delivery that is returned.
  */
 final class SharePartition {
   private static final Set<RecordState> ONLY_GIVEN = Set.of(RecordState.GIVEN);
@@ -44,6 +45,7 @@ final class SharePartition {
 
   private final Backlog backlog;
   private final Locks locks = new Locks();
+  private final FailureReasons reasons = new FailureReasons();
   private final TimeSource time;
   private final ShareMeters meters;
   private final Obstacles obstacles;
@@ -54,9 +56,6 @@ final class SharePartition {
 
   /** Whether the stored state has an end, but no epoch by which to check it. */
   private boolean lacksLogEpoch;
-
-  /** The highest offset of the last round of {@link #onTime}; -1 if it had none. */
-  private long lastDueOffset = -1;
 
   /**
    * Takes over the stored state.
@@ -83,11 +82,23 @@ final class SharePartition {
     this.lacksLogEpoch = stored.logEpoch() < 0 && stored.endOffset() > 0;
     backlog.truncateTo(logEndOffset);
     backlog.order(config.isByKey());
+    if (config.schedules()) {
+      backlog.lookAgain(); // Schedules may have begun while no leader had the state.
+    }
     long deadlineNanos = inMs(longestLockMs + graceMs);
     for (Run run : backlog.runs().find(RecordState.GIVEN, 0, Runs.NONE, Long.MAX_VALUE)) {
+      // The last leader may have died before it sent them. A limit of 1 promises no second run.
+      boolean isSpared =
+          config.deliveryLimit() > 1 && run.deliveryCount() <= config.deliveryLimit();
       locks.put(
           new Lock(
-              run.firstOffset(), run.lastOffset(), run.deliveryCount(), null, true, deadlineNanos));
+              run.firstOffset(),
+              run.lastOffset(),
+              run.deliveryCount(),
+              isSpared,
+              null,
+              true,
+              deadlineNanos));
     }
   }
 
@@ -111,6 +122,9 @@ final class SharePartition {
     if (next.isByKey() != config.isByKey()) {
       backlog.order(next.isByKey());
     }
+    if (next.schedules() && !config.schedules()) {
+      backlog.lookAgain();
+    }
     config = next;
   }
 
@@ -127,74 +141,30 @@ final class SharePartition {
     }
   }
 
-  /**
-   * Makes records available whose time has come, the earliest first, until so many wait. It waits
-   * until those of its last round are taken: workers get the lowest offsets first, so records that
-   * fall due later could overtake the others for ever.
-   */
-  void onTime(int wanted) {
-    Runs runs = backlog.runs();
-    long waiting = runs.count(RecordState.AVAILABLE);
-    if (runs.earliestDueMs() == Page.NEVER
-        || !runs.find(RecordState.AVAILABLE, lastDueOffset, lastDueOffset, 1).isEmpty()) {
-      return;
-    }
-    lastDueOffset = -1;
-    long nowMs = time.wallClockMs();
-    while (waiting < wanted
-        && runs.earliestDueMs() <= nowMs
-        && runs.changedPages() < StateWriter.MAX_CHANGED_PAGES) {
-      for (Run run : runs.due(nowMs)) {
-        backlog.offer(run);
-        waiting += run.length();
-        lastDueOffset = Math.max(lastDueOffset, run.lastOffset());
-      }
-    }
-  }
-
   /** The number of records that may still be locked. */
   long freeLocks() {
     return config.maxLocks() - backlog.runs().count(RecordState.GIVEN);
   }
 
   /** Locks available records of these batches for a fetch. The locks begin with {@link #onSent}. */
-  List<AcquiredRecords> lock(Demand demand, long from, List<Batch> batches) {
+  List<AcquiredRecords> lock(Demand demand, long from, long until, List<Batch> batches) {
+    long last = Math.min(until, batches.get(batches.size() - 1).lastOffset());
+    List<Run> available = backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE);
     List<AcquiredRecords> locked = new ArrayList<>(2);
-    long left = Math.min(demand.recordsLeft(), freeLocks());
-    long wholeUntil = -1;
-    long last = batches.get(batches.size() - 1).lastOffset();
-    for (Run run : backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE)) {
-      OptionalInt portion = config.portion(run.deliveryCount(), demand.limits().maxRecords());
-      long until =
-          Math.min(
-              run.lastOffset(), Math.max(wholeUntil, run.firstOffset() + Math.max(0, left) - 1));
-      if (until < run.firstOffset()) {
-        break;
-      } else if (portion.isPresent()) {
-        if (demand.isEmpty() && locked.isEmpty()) {
-          locked.add(
-              lock(
-                  demand.worker(),
-                  run,
-                  Math.min(until, run.firstOffset() + portion.getAsInt() - 1)));
-          demand.close();
-        }
-        break;
-      } else if (demand.limits().wholeBatches()) {
-        wholeUntil = batches.get(Batch.indexOf(batches, until)).lastOffset();
-        until = Math.min(run.lastOffset(), wholeUntil);
-      }
-      locked.add(lock(demand.worker(), run, until));
-      left -= until - run.firstOffset() + 1;
+    for (Run run : demand.choose(available, batches, config, freeLocks())) {
+      locked.add(lock(demand, run));
     }
     return locked;
   }
 
-  private AcquiredRecords lock(Worker worker, Run run, long last) {
+  private AcquiredRecords lock(Demand demand, Run run) {
+    long last = run.lastOffset();
+    // The limit may be lowered while the record has neighbours.
+    boolean isSpared = demand.limits().hand() != Hand.UNKNOWN && !demand.hasMetLastAttempt();
     int count = Math.min(run.deliveryCount() + 1, RunCodec.MAX_DELIVERY_COUNT);
     longestLockMs = locks.size() == 0 ? config.lockMs() : Math.max(longestLockMs, config.lockMs());
     backlog.runs().put(new Run(run.firstOffset(), last, RecordState.GIVEN, count));
-    locks.put(new Lock(run.firstOffset(), last, count, worker, false, 0));
+    locks.put(new Lock(run.firstOffset(), last, count, isSpared, demand.worker(), false, 0));
     return new AcquiredRecords(run.firstOffset(), last, count);
   }
 
@@ -214,7 +184,7 @@ final class SharePartition {
     for (AcquiredRecords range : records) {
       locks
           .find(range.firstOffset(), range.lastOffset())
-          .forEach(lock -> settle(lock, AcknowledgeType.UNDELIVERED, 0));
+          .forEach(lock -> settle(lock, range.acknowledge(AcknowledgeType.UNDELIVERED)));
     }
   }
 
@@ -228,63 +198,36 @@ final class SharePartition {
     List<Acknowledgement> refused = new ArrayList<>(0);
     for (Acknowledgement each : acknowledgements) {
       if (each.deliveryCount() == Acknowledgement.BY_OWNER) {
-        held(worker, each, start, refused);
+        locks.held(worker, each, start, refused);
       }
     }
     if (!refused.isEmpty()) {
       return refused;
     }
     for (Acknowledgement each : acknowledgements) {
-      held(worker, each, start, refused).forEach(lock -> settle(lock, each.type(), each.delayMs()));
+      locks.held(worker, each, start, refused).forEach(lock -> settle(lock, each));
     }
     return refused;
   }
 
-  /**
-   * The locks that an acknowledgement is about. What is below the start is done already, so only
-   * its renewal is refused.
-   */
-  private List<Lock> held(
-      Worker worker, Acknowledgement of, long start, List<Acknowledgement> refused) {
-    boolean isByOwner = of.deliveryCount() == Acknowledgement.BY_OWNER;
-    List<Lock> held = locks.find(of.firstOffset(), of.lastOffset());
-    held.removeIf(
-        lock ->
-            !lock.isRunning()
-                || !(isByOwner ? lock.isOf(worker) : lock.deliveryCount() == of.deliveryCount()));
-    long next =
-        of.type() == AcknowledgeType.RENEW ? of.firstOffset() : Math.max(start, of.firstOffset());
-    for (Lock lock : held) {
-      if (next < lock.firstOffset()) {
-        refused.add(of.of(next, lock.firstOffset() - 1));
-      }
-      next = lock.lastOffset() + 1;
-    }
-    if (next <= of.lastOffset()) {
-      refused.add(of.of(next, of.lastOffset()));
-    }
-    return held;
-  }
-
-  private void settle(Lock lock, AcknowledgeType type, long delayMs) {
+  private void settle(Lock lock, Acknowledgement by) {
     locks.remove(lock);
-    switch (type) {
+    switch (by.type()) {
       case ACCEPT -> {
         meters.add(Event.ACCEPTED, lock.length());
         backlog.finish(lock.firstOffset(), lock.lastOffset());
       }
       case RELEASE -> {
         meters.add(Event.RELEASED, lock.length());
-        retry(
-            lock,
-            delayMs == Acknowledgement.BACKOFF
-                ? config.retryDelayMs(lock.deliveryCount())
-                : delayMs,
-            DeadLetterCause.RELEASED);
+        if (lock.deliveryCount() >= config.deliveryLimit()) {
+          giveUp(runOf(lock), DeadLetterCause.RELEASED, by.reason());
+        } else {
+          retry(lock, lock.deliveryCount(), by.delayMs());
+        }
       }
       case REJECT -> {
         meters.add(Event.REJECTED, lock.length());
-        giveUp(runOf(lock), DeadLetterCause.REJECTED);
+        giveUp(runOf(lock), DeadLetterCause.REJECTED, by.reason());
       }
       case RENEW -> {
         longestLockMs = Math.max(longestLockMs, config.lockMs());
@@ -292,7 +235,7 @@ final class SharePartition {
         long deadlineNanos = inMs(config.lockMs());
         locks.put(deadlineNanos - lock.deadlineNanos() > 0 ? lock.until(deadlineNanos) : lock);
       }
-      case UNDELIVERED -> backlog.offer(runOf(lock));
+      case UNDELIVERED, UNSENT -> retry(lock, lock.deliveryCount() - 1, Math.max(0, by.delayMs()));
     }
   }
 
@@ -302,9 +245,12 @@ final class SharePartition {
    */
   void release(Worker worker, boolean hasLeft) {
     if (hasLeft || !config.isByKey()) {
-      locks
-          .running(lock -> hasLeft ? lock.isOf(worker) : worker.equals(lock.owner()))
-          .forEach(lock -> settle(lock, AcknowledgeType.RELEASE, 0));
+      for (Lock lock :
+          locks.running(each -> hasLeft ? each.isOf(worker) : worker.equals(each.owner()))) {
+        locks.remove(lock);
+        meters.add(Event.RELEASED, lock.length());
+        onUnanswered(lock, DeadLetterCause.RELEASED);
+      }
     }
   }
 
@@ -319,27 +265,43 @@ final class SharePartition {
             "worker %s did not acknowledge offset %s within its lock"
                 .formatted(lock.owner().memberId(), lock.firstOffset()));
       }
-      retry(lock, 0, DeadLetterCause.EXPIRED);
+      onUnanswered(lock, DeadLetterCause.EXPIRED);
     }
     return !ended.isEmpty();
   }
 
-  private void retry(Lock lock, long delayMs, DeadLetterCause atLimit) {
-    if (lock.deliveryCount() >= config.deliveryLimit()) {
+  private void onUnanswered(Lock lock, DeadLetterCause atLimit) {
+    if (lock.deliveryCount() >= config.deliveryLimit() && !lock.isSpared()) {
       giveUp(runOf(lock), atLimit);
-    } else if (delayMs > 0) {
-      backlog
-          .runs()
-          .put(
-              new Run(
-                  lock.firstOffset(),
-                  lock.lastOffset(),
-                  RecordState.DELAYED,
-                  lock.deliveryCount(),
-                  time.wallClockMs() + delayMs));
     } else {
-      backlog.offer(runOf(lock));
+      retry(lock, lock.deliveryCount(), Acknowledgement.BACKOFF);
     }
+  }
+
+  private void retry(Lock lock, int count, long askedMs) {
+    long delayMs = askedMs == Acknowledgement.BACKOFF ? config.retryDelayMs(count) : askedMs;
+    Run delayed =
+        new Run(
+            lock.firstOffset(),
+            lock.lastOffset(),
+            RecordState.DELAYED,
+            count,
+            time.wallClockMs() + delayMs);
+    if (delayMs > 0) {
+      backlog.runs().put(delayed);
+    } else {
+      backlog.offer(delayed);
+    }
+  }
+
+  /** The text that a worker gave for a record that is MOVING; empty if none is known. */
+  String reasonOf(long offset) {
+    return reasons.of(offset);
+  }
+
+  private void giveUp(Run run, DeadLetterCause cause, String reason) {
+    reasons.put(run, reason);
+    giveUp(run, cause);
   }
 
   /** Makes records dead letters. */
@@ -361,6 +323,7 @@ final class SharePartition {
 
   /** Finishes dead letters that are in their topic, or need not be. */
   void onDead(Run run) {
+    reasons.remove(run);
     deadLetters += run.length();
     meters.add(Event.DEAD, run.length());
     backlog.finish(run.firstOffset(), run.lastOffset());
@@ -368,6 +331,7 @@ final class SharePartition {
 
   /** Finishes dead letters that the log no longer has. */
   void onDeleted(Run run) {
+    reasons.remove(run);
     meters.add(Event.DELETED, run.length());
     backlog.finish(run.firstOffset(), run.lastOffset());
   }
@@ -436,7 +400,7 @@ final class SharePartition {
 
   /** An estimate of its heap. */
   long sizeBytes() {
-    return backlog.sizeBytes() + (long) LOCK_BYTES * locks.size();
+    return backlog.sizeBytes() + reasons.sizeBytes() + (long) LOCK_BYTES * locks.size();
   }
 
   private static Run runOf(Lock lock) {

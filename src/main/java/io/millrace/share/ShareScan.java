@@ -25,6 +25,7 @@ final class ShareScan {
   private final SharePartition partition;
   private final Backlog backlog;
   private final Runs runs;
+  private final DueRecords due;
   private final TimeSource time;
   private final BooleanSupplier mayGrow;
 
@@ -48,6 +49,7 @@ final class ShareScan {
     this.partition = partition;
     this.backlog = partition.backlog();
     this.runs = backlog.runs();
+    this.due = new DueRecords(backlog, time);
     this.time = time;
     this.mayGrow = mayGrow;
   }
@@ -62,16 +64,23 @@ final class ShareScan {
     if (partition.freeLocks() <= 0) {
       return null;
     }
+    long lastToGive = Math.min(lastToGive(), logEndOffset - 1);
+    if (lastToGive < from - 1) {
+      return null;
+    } else if (isWindowFull() && holdsUpAvailable()) {
+      backlog.lookAgain(); // Later records fill the window, and may not go first.
+    }
     long unkeyed = backlog.firstUnkeyed();
     if (unkeyed != Runs.NONE) {
       return unkeyed < from ? null : new Plan(unkeyed, unkeyed + MAX_GAP, true);
     }
     int most = (int) Math.min(wanted, partition.freeLocks());
-    partition.onTime(most);
+    if (!ordersDueRecords()) {
+      due.offer(most);
+    }
     long unread = backlog.firstUnread();
     boolean scans = unread >= from && unread < logEndOffset && mayLookAt(unread);
-    List<Run> available =
-        runs.find(RecordState.AVAILABLE, from, scans ? unread : logEndOffset - 1, most);
+    List<Run> available = runs.find(RecordState.AVAILABLE, from, scans ? unread : lastToGive, most);
     if (available.isEmpty()) {
       return scans ? new Plan(unread, unread + span(most) - 1) : null;
     }
@@ -89,6 +98,27 @@ final class ShareScan {
         available.get(0).firstOffset(), goesOn ? unread + span(most - count) - 1 : last);
   }
 
+  /**
+   * The highest offset that may be given out now. The key of a scheduled record is not known, so in
+   * key order all that are due are looked at before any later record leaves.
+   */
+  long lastToGive() {
+    if (!ordersDueRecords()) {
+      return Runs.NONE;
+    }
+    return due.offerAll() ? backlog.firstUnread() - 1 : Long.MIN_VALUE;
+  }
+
+  private boolean ordersDueRecords() {
+    return partition.config().isByKey() && partition.config().schedules();
+  }
+
+  /** Whether available records wait until an earlier one is looked at. */
+  private boolean holdsUpAvailable() {
+    return ordersDueRecords()
+        && runs.first(RecordState.AVAILABLE, backlog.firstUnread()) != Runs.NONE;
+  }
+
   /** Records that are parsed may turn out to wait, so more are read. */
   private int span(int wanted) {
     return partition.config().parses() ? Math.max(wanted, 4 * MAX_GAP) : wanted;
@@ -98,11 +128,17 @@ final class ShareScan {
     return !isWindowFull() && (offset < backlog.end() || mayGrow.getAsBoolean());
   }
 
+  /** Records that fall due may fill a second window, so that the first is seldom read again. */
   boolean isWindowFull() {
     KeyOrder keys = backlog.keys();
     return keys != null
-        && (keys.size() >= partition.config().keyWindow()
-            || (keys.size() >= MIN_KEY_WINDOW && !mayGrow.getAsBoolean()));
+        && fillsWindow(keys.size())
+        && (fillsWindow(keys.size() / 2) || !holdsUpAvailable());
+  }
+
+  private boolean fillsWindow(long records) {
+    return records >= partition.config().keyWindow()
+        || (records >= MIN_KEY_WINDOW && !mayGrow.getAsBoolean());
   }
 
   /** Whether the records of a batch have to be parsed before {@link #apply}. */
@@ -215,7 +251,7 @@ final class ShareScan {
       runs.put(new Run(offset, offset, RecordState.SCHEDULED, 0, dueMs));
     } else if (keys == null
         || record.keyHash() == ScannedRecord.NO_KEY
-        || keys.takeOrWait(offset, record.keyHash())) {
+        || keys.takeOrWait(offset, record.keyHash(), backlog::withhold)) {
       runs.put(run.in(RecordState.AVAILABLE));
     } else {
       runs.put(run.in(RecordState.WITHHELD));

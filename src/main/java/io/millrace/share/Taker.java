@@ -32,4 +32,10 @@ public interface Taker {
   void onDelivered(RecordSlice slice, List<AcquiredRecords> records, int lockMs);
 
   void onFailed(StreamException cause);
+
+  /** Called in place of {@link #onFailed} if the next leader may find these records locked. */
+  void onUnsent(StreamException cause, List<AcquiredRecords> records);
+
+  /** Called if its worker holds records, and the next one is in its last attempt. */
+  void onLastAttemptIsNext();
 }

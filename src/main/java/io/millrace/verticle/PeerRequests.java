@@ -93,7 +93,8 @@ final class PeerRequests {
                 asked.limits().withAtMost(Integer.MAX_VALUE, MAX_READ_BYTES),
                 asked.maxWaitMs(),
                 asked.imageVersion(),
-                asked.deadlineNanos()),
+                asked.deadlineNanos(),
+                asked.reason()),
             results -> {
               waiting.remove(sent, watch);
               reply(share, new ShardReply.Shared(share.correlationId(), results));

@@ -29,6 +29,9 @@ final class QueueModel {
   /** A queue looks at no more records at 64 KiB, and a scheduled run takes at least 10 bytes. */
   private static final int MAX_SCHEDULED_RUNS_AT_LIMIT = 65_536 / 10 + QueueWorld.MAX_BATCH_RECORDS;
 
+  /** An answer this fast leaves no time for another delivery and its release to be stored. */
+  private static final int PROMPT_MS = 6;
+
   private final Timeline time;
   private final Rules rules;
   private final TreeMap<Long, Item> items = new TreeMap<>();
@@ -53,6 +56,8 @@ final class QueueModel {
     boolean hasDeadLetterTopic;
     boolean hasSmallStateLimit;
     int lowestDeliveryLimit = Integer.MAX_VALUE;
+    int deliveryLimit;
+    long limitChangedMs;
     long backoffMs;
     long maxBackoffMs;
   }
@@ -88,9 +93,13 @@ final class QueueModel {
 
   /** The course of a record since the last reset. */
   private static final class Course {
+    /** The counts of its deliveries, without those that a worker has asked to return. */
     final BitSet deliveredCounts = new BitSet();
+
     int count;
     int storedCount;
+    boolean isStoredAsGiven;
+
     String holder = "";
     long deliveredMs;
     long lockedUntilMs;
@@ -164,6 +173,9 @@ final class QueueModel {
       for (Item item : between(each.firstOffset(), each.lastOffset())) {
         item.mayBeAccepted |= each.type() == AcknowledgeType.ACCEPT;
         item.mayBeRejected |= each.type() == AcknowledgeType.REJECT;
+        if (each.type().returns()) {
+          item.course.deliveredCounts.clear(each.deliveryCount());
+        }
         item.course.isLockEnded |=
             each.type() != AcknowledgeType.RENEW && isAbout(worker, each, item.course);
       }
@@ -213,13 +225,26 @@ final class QueueModel {
         && isAbout(worker, of, course)
         && course.count == course.storedCount) {
       course.lockedUntilMs = Math.max(course.lockedUntilMs, askedMs + lockMs);
+    } else if (of.type().returns()) {
+      // A slow answer may come after the next worker has released the record.
+      boolean isPrompt = time.wallClockMs() - askedMs <= PROMPT_MS;
+      require(
+          course.isFinished
+              || !isPrompt
+              || course.storedCount == of.deliveryCount() - (course.isStoredAsGiven ? 0 : 1),
+          "ReturnKeepsCount",
+          item,
+          "is stored with count " + course.storedCount);
     } else if (of.type() == AcknowledgeType.RELEASE && of.deliveryCount() > 0) {
-      long backoffMs =
-          Math.min(rules.maxBackoffMs, rules.backoffMs << Math.min(20, of.deliveryCount() - 1));
+      long backoffMs = backoffMs(of.deliveryCount());
       course.releasedCount = of.deliveryCount();
       course.notBeforeMs =
           askedMs + (of.delayMs() == Acknowledgement.BACKOFF ? backoffMs : of.delayMs());
     }
+  }
+
+  private long backoffMs(int count) {
+    return Math.min(rules.maxBackoffMs, rules.backoffMs << Math.min(20, count - 1));
   }
 
   /**
@@ -227,7 +252,8 @@ final class QueueModel {
    *
    * @param earliestMs their locks began between this time and now
    */
-  void onDelivered(Worker worker, AcquiredRecords range, int lockMs, long earliestMs) {
+  void onDelivered(
+      Worker worker, AcquiredRecords range, int lockMs, long askedMs, long earliestMs) {
     long nowMs = time.wallClockMs();
     int count = range.deliveryCount();
     Collection<Item> delivered = between(range.firstOffset(), range.lastOffset());
@@ -248,8 +274,15 @@ final class QueueModel {
           "NeverEarly",
           item,
           "is retried before " + course.notBeforeMs);
+      require(
+          course.count == 0
+              || course.isLockEnded
+              || nowMs >= course.lockedUntilMs + backoffMs(course.count),
+          "NeverEarly",
+          item,
+          "is retried without a backoff after its lock");
       if (!item.isLoose) {
-        checkRules(item);
+        checkRules(item, count, askedMs);
       }
       course.count = count;
       course.holder = worker.memberId();
@@ -263,7 +296,7 @@ final class QueueModel {
     return !course.isLockEnded && time.wallClockMs() < course.lockedUntilMs;
   }
 
-  private void checkRules(Item item) {
+  private void checkRules(Item item, int count, long askedMs) {
     require(!(item.isAborted && rules.skipsAborted), "OnlyRecords", item, "was aborted");
     String due = item.job.due();
     if (rules.schedules && due != null && !item.hasInvalidDue()) {
@@ -278,12 +311,21 @@ final class QueueModel {
       if (other != item && key.equals(other.job.key()) && !other.isGone) {
         require(!isLocked(other.course), "OneWorkerPerKey", item, "meets " + other.offset);
         require(
-            other.offset > item.offset || other.job.due() != null || other.course.isFinished,
+            other.offset > item.offset
+                || other.course.isFinished
+                || mayBeOvertaken(other, count > 1 || item.course.count > 0, askedMs),
             "KeyInOrder",
             item,
             "overtakes " + other.offset);
       }
     }
+  }
+
+  /** A scheduled record takes its turn when it is due, but not from a record that has begun. */
+  private boolean mayBeOvertaken(Item item, boolean byRetry, long askedMs) {
+    String due = item.job.due();
+    return due != null
+        && (byRetry || item.isLoose || item.hasInvalidDue() || Long.parseLong(due) > askedMs);
   }
 
   void onDeadLetter(long offset) {
@@ -376,7 +418,15 @@ final class QueueModel {
       if (run != null) {
         require(item.offset >= nextStart, "NothingSkipped", item, "is below the start");
         require(!course.isFinished, "AcceptedNeverAgain", item, "is unfinished again");
-        require(run.deliveryCount() >= course.storedCount, "CountNeverBack", item, "is " + run);
+        // Only a delivery that no worker has got, or that its worker returns, is taken back.
+        boolean mayGoBack =
+            course.isStoredAsGiven && !course.deliveredCounts.get(course.storedCount);
+        require(
+            run.deliveryCount() >= course.storedCount - (mayGoBack ? 1 : 0),
+            "CountNeverBack",
+            item,
+            "is " + run);
+        course.isStoredAsGiven = run.state() == RecordState.GIVEN;
         course.storedCount = run.deliveryCount();
         item.highestCount = Math.max(item.highestCount, run.deliveryCount());
       } else if (!course.isFinished) {

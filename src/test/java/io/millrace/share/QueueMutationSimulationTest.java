@@ -44,8 +44,8 @@ class QueueMutationSimulationTest {
           new Mutant(
               "a record becomes available during its write",
               "share/SharePartition",
-              "count, worker, false, 0)",
-              "count, worker, true, inMs(0))"),
+              "demand.worker(), false, 0)",
+              "demand.worker(), true, inMs(0))"),
           new Mutant(
               "a read without records finishes offsets",
               "share/Dispatcher",
@@ -79,8 +79,28 @@ class QueueMutationSimulationTest {
           new Mutant(
               "the last record that waits gets the key",
               "share/KeyOrder",
-              "key.waiting.remove();",
-              "key.waiting.removeLast();"),
+              "new PriorityQueue<>(1);",
+              "new PriorityQueue<>(1, java.util.Comparator.reverseOrder());"),
+          new Mutant(
+              "a returned record keeps its raised count",
+              "share/SharePartition",
+              "lock.deliveryCount() - 1",
+              "lock.deliveryCount()"),
+          new Mutant(
+              "a busy worker gets a last attempt",
+              "share/Demand",
+              "limits.hand() == Hand.HOLDING",
+              "false"),
+          new Mutant(
+              "a later record keeps its key from one that falls due",
+              "share/KeyOrder",
+              "holder > offset",
+              "false"),
+          new Mutant(
+              "a lock that ends has no backoff",
+              "share/SharePartition",
+              "lock.deliveryCount(), Acknowledgement.BACKOFF)",
+              "lock.deliveryCount(), 0)"),
           new Mutant(
               "records are delivered a little early",
               "share/ShareScan",

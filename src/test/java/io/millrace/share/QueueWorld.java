@@ -6,7 +6,9 @@ import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
+import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.ShareStateRequest;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -137,6 +140,8 @@ final class QueueWorld implements QueueCluster.Observer {
 
   private void changeLimits() {
     int deliveryLimit = oneOf(1, 2, 3, 5, 20);
+    rules.deliveryLimit = deliveryLimit;
+    rules.limitChangedMs = time.wallClockMs();
     rules.lowestDeliveryLimit = Math.min(rules.lowestDeliveryLimit, deliveryLimit);
     cluster.configure(
         Map.of(
@@ -316,13 +321,18 @@ final class QueueWorld implements QueueCluster.Observer {
 
   /** Carries a worker's request and its answer, unless the worker's records are of the past. */
   void send(int index, int ofGeneration, ShareRequest request, Consumer<List<ShareResult>> reply) {
+    // Endpoints repeat any request but one that returns records.
+    boolean returns =
+        request.entries().stream()
+            .anyMatch(entry -> Acknowledgement.anyReturns(entry.acknowledgements()));
+    AtomicBoolean hasArrived = new AtomicBoolean();
     cluster.carry(
         () -> {
           QueueNode node = cluster.node(index);
           node.after(
               0,
               () -> {
-                if (ofGeneration == generation) {
+                if (ofGeneration == generation && !(hasArrived.getAndSet(true) && returns)) {
                   exchange(node, request, reply);
                 }
               });
@@ -353,6 +363,9 @@ final class QueueWorld implements QueueCluster.Observer {
       ShareResult.Fetched fetched = results.get(i).fetched();
       QueueModel model = modelOf(entry.partition());
       model.onAcknowledged(request.worker(), entry, results.get(i).acknowledged(), askedMs);
+      if (fetched.error() != ErrorCode.NONE) {
+        continue;
+      }
       Set<Long> sent = fetched.slice().map(QueueWorld::offsetsIn).orElse(Set.of());
       for (AcquiredRecords range : fetched.acquired()) {
         require(
@@ -360,7 +373,8 @@ final class QueueWorld implements QueueCluster.Observer {
                 .allMatch(sent::contains),
             "OnlyRecords",
             "the batches lack some of " + range);
-        model.onDelivered(request.worker(), range, fetched.lockMs(), earliestMs);
+        model.onDelivered(request.worker(), range, fetched.lockMs(), askedMs, earliestMs);
+        checkLastAttempt(request.limits().hand(), range, results, askedMs);
         count += range.count();
       }
     }
@@ -368,6 +382,23 @@ final class QueueWorld implements QueueCluster.Observer {
         request.limits().wholeBatches() || count <= request.limits().maxRecords(),
         "WithinLimits",
         count + " records are delivered");
+  }
+
+  private void checkLastAttempt(
+      Hand hand, AcquiredRecords range, List<ShareResult> results, long askedMs) {
+    if (hand == Hand.UNKNOWN || askedMs <= rules.limitChangedMs) {
+      return;
+    }
+    boolean isLast = range.deliveryCount() >= rules.deliveryLimit;
+    int ranges = results.stream().mapToInt(each -> each.fetched().acquired().size()).sum();
+    require(
+        !isLast || (hand == Hand.EMPTY && range.count() == 1 && ranges == 1),
+        "LastAttemptAlone",
+        range + " has neighbours");
+    require(
+        isLast == results.stream().anyMatch(each -> each.fetched().isLastAttempt()),
+        "LastAttemptAlone",
+        "the worker is misinformed about " + range);
   }
 
   private static Set<Long> offsetsIn(RecordSlice slice) {

@@ -6,6 +6,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.ShareLimits;
 import io.millrace.model.share.Worker;
 import java.util.ArrayList;
@@ -86,8 +87,16 @@ final class SimulatedWorker {
                 world.oneOf(1, 2_000, 1 << 20),
                 random.nextBoolean(),
                 world.oneOf(1, 5, 1_000),
-                false);
+                false,
+                hand());
     send(entries, limits, held.isEmpty() ? world.oneOf(0, 100, 500) : 0);
+  }
+
+  private Hand hand() {
+    if (isByOwner) {
+      return Hand.UNKNOWN;
+    }
+    return held.isEmpty() ? Hand.EMPTY : Hand.HOLDING;
   }
 
   private List<Acknowledgement> acknowledgements(int partition) {
@@ -116,7 +125,7 @@ final class SimulatedWorker {
     return switch (world.isCalm() ? -1 : random.nextInt(12)) {
       case 0, 1, 2 -> AcknowledgeType.RELEASE;
       case 3 -> AcknowledgeType.REJECT;
-      case 4 -> AcknowledgeType.UNDELIVERED;
+      case 4, 5 -> isByOwner ? AcknowledgeType.ACCEPT : AcknowledgeType.UNDELIVERED;
       default -> AcknowledgeType.ACCEPT;
     };
   }
@@ -149,7 +158,9 @@ final class SimulatedWorker {
           result.fetched().error() != ErrorCode.NONE
               || result.acknowledged().acknowledgeError() != ErrorCode.NONE;
       for (AcquiredRecords range : result.fetched().acquired()) {
-        hold(entries.get(i).partition().partition(), range);
+        if (result.fetched().error() == ErrorCode.NONE) {
+          hold(entries.get(i).partition().partition(), range);
+        }
       }
     }
     if (hasFailed) {

@@ -151,8 +151,7 @@ final class ShareCall implements ShareClient.Pending {
                     shard.positions().stream().anyMatch(i -> results[i].fetched().isAvailable()))
             .findFirst()
             .orElse(null);
-    boolean hasRecords =
-        Arrays.stream(results).anyMatch(result -> !result.fetched().acquired().isEmpty());
+    boolean hasRecords = Arrays.stream(results).anyMatch(result -> result.fetched().endsFetch());
     boolean onlyWatches = request.limits().maxRecords() == 0;
     boolean mayFindMore = available != null ? !onlyWatches : !asksAll;
     if (isFinished
@@ -190,7 +189,7 @@ final class ShareCall implements ShareClient.Pending {
     for (int i = 0; i < entries.size(); i++) {
       undelivered.get(i).release();
       List<AcquiredRecords> acquired = undelivered.get(i).fetched().acquired();
-      if (!acquired.isEmpty()) {
+      if (!acquired.isEmpty() && undelivered.get(i).fetched().error() == ErrorCode.NONE) {
         returned.add(
             new ShareRequest.Entry(
                 entries.get(i).partition(),
@@ -268,7 +267,8 @@ final class ShareCall implements ShareClient.Pending {
                       limits,
                       waitMs,
                       request.imageVersion(),
-                      request.deadlineNanos())));
+                      request.deadlineNanos(),
+                      request.reason())));
     }
 
     /** The version of its request keeps this behind it, if that waits for an image. */
@@ -302,6 +302,17 @@ final class ShareCall implements ShareClient.Pending {
     }
 
     @Override
+    void lost(boolean mayHaveLeft) {
+      if (mayHaveLeft
+          && entries.stream()
+              .anyMatch(entry -> Acknowledgement.anyReturns(entry.acknowledgements()))) {
+        refused(ErrorCode.UNKNOWN_OUTCOME, "lost the connection to the partition's leader");
+      } else {
+        super.lost(mayHaveLeft);
+      }
+    }
+
+    @Override
     void refused(ErrorCode error, String reason) {
       gather(entries.stream().map(entry -> ShareResult.failed(entry, error, reason)).toList());
     }
@@ -314,7 +325,7 @@ final class ShareCall implements ShareClient.Pending {
             isFirstRound
                 ? answered.get(i)
                 : new ShareResult(results[position].acknowledged(), fetched);
-        isRoundOver |= asksAll && (fetched.isAvailable() || !fetched.acquired().isEmpty());
+        isRoundOver |= asksAll && (fetched.isAvailable() || fetched.endsFetch());
       }
       parts.remove(this);
       proceed();

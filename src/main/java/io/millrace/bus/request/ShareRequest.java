@@ -2,6 +2,7 @@ package io.millrace.bus.request;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.share.Acknowledgement;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.ShareLimits;
 import io.millrace.model.share.Worker;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param maxWaitMs how long the fetch waits if there are no records
  * @param imageVersion the version of the image in which the sender looked up the partitions
  * @param deadlineNanos monotonic, and later than the wait; after it the outcome is unknown
+ * @param reason for the dead letters that the acknowledgements make; may be empty
  */
 public record ShareRequest(
     Worker worker,
@@ -21,7 +23,24 @@ public record ShareRequest(
     ShareLimits limits,
     int maxWaitMs,
     long imageVersion,
-    long deadlineNanos) {
+    long deadlineNanos,
+    String reason) {
+
+  public ShareRequest(
+      Worker worker,
+      List<Entry> entries,
+      ShareLimits limits,
+      int maxWaitMs,
+      long imageVersion,
+      long deadlineNanos) {
+    this(worker, entries, limits, maxWaitMs, imageVersion, deadlineNanos, "");
+  }
+
+  /** Whether it has parts that nodes before metadata version 8 do not know. */
+  public boolean hasHandOrReason() {
+    return limits.hand() != Hand.UNKNOWN || !reason.isEmpty();
+  }
+
   /** The step that follows the acknowledgements of a partition. */
   public enum Action {
     NONE,

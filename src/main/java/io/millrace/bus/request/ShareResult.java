@@ -36,9 +36,12 @@ public record ShareResult(Acknowledged acknowledged, Fetched fetched) {
    *
    * @param slice whole batches with the acquired records, and possibly others; the receiver
    *     releases it
-   * @param acquired in ascending order
+   * @param acquired in ascending order; with an error, the {@link
+   *     io.millrace.model.share.AcknowledgeType#UNSENT} ones
    * @param lockMs the duration of their locks
    * @param isAvailable for a fetch of no records: whether there may be some
+   * @param isLastAttempt for a worker whose hand is known: whether the acquired record is in its
+   *     last attempt; without one, whether such a record is next
    */
   public record Fetched(
       ErrorCode error,
@@ -46,10 +49,28 @@ public record ShareResult(Acknowledged acknowledged, Fetched fetched) {
       Optional<RecordSlice> slice,
       List<AcquiredRecords> acquired,
       int lockMs,
-      boolean isAvailable) {
+      boolean isAvailable,
+      boolean isLastAttempt) {
     public static final Fetched NOTHING = failed(ErrorCode.NONE, "");
     public static final Fetched AVAILABLE =
         new Fetched(ErrorCode.NONE, "", Optional.empty(), List.of(), 0, true);
+    public static final Fetched LAST_ATTEMPT_IS_NEXT =
+        new Fetched(ErrorCode.NONE, "", Optional.empty(), List.of(), 0, false, true);
+
+    public Fetched(
+        ErrorCode error,
+        String reason,
+        Optional<RecordSlice> slice,
+        List<AcquiredRecords> acquired,
+        int lockMs,
+        boolean isAvailable) {
+      this(error, reason, slice, acquired, lockMs, isAvailable, false);
+    }
+
+    /** Whether the fetch is to take nothing from further shards. */
+    public boolean endsFetch() {
+      return isLastAttempt || !acquired.isEmpty();
+    }
 
     public static Fetched failed(ErrorCode error, String reason) {
       return new Fetched(error, reason, Optional.empty(), List.of(), 0, false);

@@ -129,6 +129,11 @@ final class FrameCodec {
       return WireKind.FIND_COMMITTED_OFFSETS;
     } else if (sent instanceof ShardReply.LogsDescribed described && described.hasTransactions()) {
       return WireKind.TRANSACTIONAL_LOGS_DESCRIBED;
+    } else if (sent instanceof ShardRequest.Share share && share.request().hasHandOrReason()) {
+      return WireKind.SHARE_ATTEMPT;
+    } else if (sent instanceof ShardReply.Shared shared
+        && shared.results().stream().anyMatch(result -> result.fetched().isLastAttempt())) {
+      return WireKind.ATTEMPT_SHARED;
     }
     return KINDS.get(sent.getClass());
   }

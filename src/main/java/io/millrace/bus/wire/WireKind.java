@@ -3,6 +3,8 @@ package io.millrace.bus.wire;
 import io.millrace.bus.message.AlterGroupQuestion;
 import io.millrace.bus.message.AppendReply;
 import io.millrace.bus.message.AppendRequest;
+import io.millrace.bus.message.AttemptAnswer;
+import io.millrace.bus.message.AttemptQuestion;
 import io.millrace.bus.message.ChangeAccessRequest;
 import io.millrace.bus.message.CommittedReadReply;
 import io.millrace.bus.message.CommittedReadRequest;
@@ -128,6 +130,9 @@ enum WireKind {
   CONDITIONAL_APPEND(96, ConditionalAppendRequest.class, ShardRequest.Append.class),
   FIND_KEYS(97, FindKeysRequest.class, ShardRequest.FindKeys.class),
   KEYS_FOUND(98, FindKeysReply.class, ShardReply.KeysFound.class),
+  // Last attempts and reasons of failures in queues; earlier releases do not know them.
+  SHARE_ATTEMPT(110, AttemptQuestion.class, ShardRequest.Share.class),
+  ATTEMPT_SHARED(111, AttemptAnswer.class, ShardReply.Shared.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

@@ -10,6 +10,20 @@ public enum AcknowledgeType {
   REJECT,
   /** The worker needs more time: the lock begins again (KIP-1222). */
   RENEW,
-  /** From endpoints only: the record never reached its worker, and is delivered again at once. */
-  UNDELIVERED
+  /** The delivery was no attempt: the record gets back the count that it had before. */
+  UNDELIVERED,
+  /**
+   * From endpoints only: as UNDELIVERED, for a record that a leader locked just before it was
+   * replaced. That lock may never have been stored, so this applies only to one that was taken
+   * over.
+   */
+  UNSENT;
+
+  /**
+   * Whether the count goes back. The next delivery then has the same count, so such an
+   * acknowledgement is never repeated once it may have been applied.
+   */
+  public boolean returns() {
+    return this == UNDELIVERED || this == UNSENT;
+  }
 }

@@ -2,6 +2,7 @@ package io.millrace.model.share;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import java.util.List;
 
 /**
  * The outcome of a range of records in one partition.
@@ -9,9 +10,15 @@ import io.millrace.model.StreamException;
  * @param lastOffset inclusive
  * @param deliveryCount of the delivery that this is about, whoever sends it; or {@link #BY_OWNER}
  * @param delayMs the time before a released record is delivered again; or {@link #BACKOFF}
+ * @param reason for the dead letters that it makes; between nodes its request carries it, once
  */
 public record Acknowledgement(
-    long firstOffset, long lastOffset, AcknowledgeType type, int deliveryCount, long delayMs) {
+    long firstOffset,
+    long lastOffset,
+    AcknowledgeType type,
+    int deliveryCount,
+    long delayMs,
+    String reason) {
   /** The delivery count for whatever the sender holds: Kafka's clients send none. */
   public static final int BY_OWNER = 0;
 
@@ -43,8 +50,27 @@ public record Acknowledgement(
     }
   }
 
+  public Acknowledgement(
+      long firstOffset, long lastOffset, AcknowledgeType type, int deliveryCount, long delayMs) {
+    this(firstOffset, lastOffset, type, deliveryCount, delayMs, "");
+  }
+
+  /** Whether one of these lets a count go back. */
+  public static boolean anyReturns(List<Acknowledgement> acknowledgements) {
+    return acknowledgements.stream().anyMatch(each -> each.type().returns());
+  }
+
+  public Acknowledgement withReason(String text) {
+    return new Acknowledgement(firstOffset, lastOffset, type, deliveryCount, delayMs, text);
+  }
+
+  /** The same outcome, for whichever delivery of these records the sender holds. */
+  public Acknowledgement byOwner() {
+    return new Acknowledgement(firstOffset, lastOffset, type, BY_OWNER, delayMs, reason);
+  }
+
   /** The same outcome for other offsets. */
   public Acknowledgement of(long first, long last) {
-    return new Acknowledgement(first, last, type, deliveryCount, delayMs);
+    return new Acknowledgement(first, last, type, deliveryCount, delayMs, reason);
   }
 }

@@ -12,9 +12,20 @@ package io.millrace.model.share;
  *     {@code share.auto.offset.reset} says
  */
 public record ShareLimits(
-    int maxRecords, int maxBytes, boolean wholeBatches, int rangeSize, boolean startsAtEarliest) {
+    int maxRecords,
+    int maxBytes,
+    boolean wholeBatches,
+    int rangeSize,
+    boolean startsAtEarliest,
+    Hand hand) {
   /** The limits of a request that takes nothing. */
   public static final ShareLimits NONE = of(0, 0);
+
+  /** The limits of a fetch by Kafka's rules. */
+  public ShareLimits(
+      int maxRecords, int maxBytes, boolean wholeBatches, int rangeSize, boolean startsAtEarliest) {
+    this(maxRecords, maxBytes, wholeBatches, rangeSize, startsAtEarliest, Hand.UNKNOWN);
+  }
 
   /** At most so many records. */
   public static ShareLimits of(int maxRecords, int maxBytes) {
@@ -27,6 +38,7 @@ public record ShareLimits(
         Math.min(maxBytes, bytes),
         wholeBatches,
         rangeSize,
-        startsAtEarliest);
+        startsAtEarliest,
+        hand);
   }
 }

@@ -146,7 +146,13 @@ final class ShareExchange {
 
     void acknowledge() {
       if (leader != null && !asked.acknowledgements().isEmpty()) {
-        leader.acknowledge(request.worker(), asked.acknowledgements(), new Outcome(true));
+        List<Acknowledgement> all =
+            request.reason().isEmpty()
+                ? asked.acknowledgements()
+                : asked.acknowledgements().stream()
+                    .map(each -> each.withReason(request.reason()))
+                    .toList();
+        leader.acknowledge(request.worker(), all, new Outcome(true));
       }
       if (leader != null
           && (asked.action() == Action.LEAVE || asked.action() == Action.DISCONNECT)) {
@@ -211,8 +217,37 @@ final class ShareExchange {
 
     @Override
     public void onDelivered(RecordSlice slice, List<AcquiredRecords> records, int lockMs) {
-      fetched = new Fetched(ErrorCode.NONE, "", Optional.of(slice), records, lockMs, false);
+      fetched =
+          new Fetched(
+              ErrorCode.NONE,
+              "",
+              Optional.of(slice),
+              records,
+              lockMs,
+              false,
+              demand.hasMetLastAttempt());
       done();
+    }
+
+    @Override
+    public void onUnsent(StreamException cause, List<AcquiredRecords> records) {
+      fetched =
+          new Fetched(
+              cause.code(),
+              String.valueOf(cause.getMessage()),
+              Optional.empty(),
+              records,
+              0,
+              false);
+      done();
+    }
+
+    @Override
+    public void onLastAttemptIsNext() {
+      isInLine = false;
+      hasFound = true;
+      fetched = Fetched.LAST_ATTEMPT_IS_NEXT;
+      answered();
     }
 
     @Override

@@ -56,6 +56,7 @@ import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareCounts;
@@ -144,8 +145,15 @@ final class WireSamples {
       case LOGS_DESCRIBED -> described(new ActiveProducer(5, (short) 2, 17, 1_000));
       case TRANSACTIONAL_LOGS_DESCRIBED ->
           described(new ActiveProducer(5, (short) 2, 17, 1_000, -1, 1L << 40));
-      case SHARE -> share();
+      case SHARE -> share(Hand.UNKNOWN, "");
+      case SHARE_ATTEMPT -> share(Hand.HOLDING, "no such mailbox");
       case SHARED -> shared();
+      case ATTEMPT_SHARED ->
+          new ShardReply.Shared(
+              11,
+              List.of(
+                  new ShareResult(
+                      ShareResult.Acknowledged.NOTHING, ShareResult.Fetched.LAST_ATTEMPT_IS_NEXT)));
       case INSPECT_SHARES ->
           new ShardRequest.InspectShares(
               11,
@@ -183,7 +191,7 @@ final class WireSamples {
         PARTITION, new OwnedBuffer(Unpooled.wrappedBuffer(batch())), condition);
   }
 
-  private static BusMessage share() {
+  private static BusMessage share(Hand hand, String reason) {
     Acknowledgement released = new Acknowledgement(5, 9, AcknowledgeType.RELEASE, 2, 1_000);
     return new ShardRequest.Share(
         11,
@@ -192,10 +200,11 @@ final class WireSamples {
             new Worker("jobs", "m-1", 1L << 40),
             List.of(
                 new ShareRequest.Entry(PARTITION, List.of(released), ShareRequest.Action.FETCH)),
-            new ShareLimits(500, 50_000, true, 100, false),
+            new ShareLimits(500, 50_000, true, 100, false, hand),
             250,
             77,
-            DEADLINE_NANOS));
+            DEADLINE_NANOS,
+            reason));
   }
 
   private static BusMessage shared() {

@@ -1,0 +1,11 @@
+package io.millrace.model.share;
+
+/** The records that a worker holds when it fetches, which decide about last attempts. */
+public enum Hand {
+  /** Kafka's rules apply: a last attempt is alone in its fetch, whatever else the worker holds. */
+  UNKNOWN,
+  /** The worker holds nothing, and fetches nothing more while it has a last attempt. */
+  EMPTY,
+  /** The worker holds records, and so gets no last attempt. */
+  HOLDING
+}
