@@ -100,6 +100,9 @@
 # Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out. [boolean, true or false]
 #stored.settings.ignore: false
 
+# Reads KAFKA_* variables and uses volumes as Kafka's images do; the image turns it on. [boolean, true or false]
+#kafka.variables.enable: false
+
 # How long groups may lag and replicas be out of sync before that is reported as a problem; transactions may be open ten times as long. [int, ms, 0 to 3600000]
 #problem.delay.ms: 30000
 
@@ -182,6 +185,9 @@
 # Accepted Host headers in addition to loopback addresses; name or name:port. [list, comma-separated]
 #http.allowed.hosts: ""
 
+# Accepts every Host without a dot, such as a Compose service; the image turns it on. [boolean, true or false]
+#http.dotless.hosts.allow: false
+
 # Accepted origins of web pages in addition to this host's own, such as https://example.org. [list, comma-separated]
 #http.allowed.origins: ""
 
@@ -240,6 +246,9 @@
 
 # Gives the user admin a new password at this start, for operators who are locked out. [boolean, true or false]
 #security.admin.reset: false
+
+# File with the password that admin gets at each start; empty for a random one, once. [string, any text]
+#security.admin.password.file: ""
 
 # Users who may do everything, besides the admins: User:alice;Group:ops. [string, any text]
 #super.users: ""
@@ -779,6 +788,9 @@
 
 # Number of partitions of __consumer_offsets when it is created; each has one coordinator. [int, 1 to 10000]
 #offsets.topic.num.partitions: 50
+
+# Replicas of __consumer_offsets when it is created; auto: default.replication.factor. [int, auto, or 1 to 32767]
+#offsets.topic.replication.factor: auto
 
 # Segment size of __consumer_offsets when it is created; a coordinator reads all records not compacted yet when it loads. [int, bytes, 1024 to 2147483647]
 #offsets.topic.segment.bytes: 1048576

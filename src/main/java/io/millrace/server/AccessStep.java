@@ -20,6 +20,7 @@ import io.millrace.server.StartWait.Activity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ final class AccessStep implements StartStep {
   private static final long RETRY_MS = 500;
 
   private final SettingValues settings;
+  private final ListedUsers listed;
   private final DataDirectoryStep data;
   private final JournalStep journal;
   private final VertxStep loops;
@@ -46,6 +48,7 @@ final class AccessStep implements StartStep {
 
   AccessStep(
       SettingValues settings,
+      ListedUsers listed,
       DataDirectoryStep data,
       JournalStep journal,
       VertxStep loops,
@@ -53,6 +56,7 @@ final class AccessStep implements StartStep {
       EventLoopClients clients,
       IntSupplier self) {
     this.settings = settings;
+    this.listed = listed;
     this.data = data;
     this.journal = journal;
     this.loops = loops;
@@ -77,8 +81,14 @@ final class AccessStep implements StartStep {
           "the cluster requires clients to log in: start this node with security.mode=enforce, or"
               + " run 'millrace cluster require-login --cancel'");
     }
+    storeListedUsers();
     boolean lacksAdmin = !isOpen && !users().hasAdmin();
-    if (lacksAdmin && !reset && users().user(User.ADMIN).isPresent()) {
+    Optional<String> password = listed.administratorsPassword();
+    if (password.isPresent()) {
+      FirstAdministrator administrator = new FirstAdministrator(data.directory().path(), settings);
+      administrator.write(password.get());
+      administrator.keep();
+    } else if (lacksAdmin && !reset && users().user(User.ADMIN).isPresent()) {
       LOG.warn(
           "the cluster has no administrator: the user admin was created as an ordinary user; start one node once with security.admin.reset=true, which makes it one and replaces its password");
     } else if (reset || lacksAdmin) {
@@ -100,6 +110,20 @@ final class AccessStep implements StartStep {
             new AccessJournal(auditTrail(), journal::add));
     quotas =
         new NodeQuotas(() -> metadata.latest().get().quotas(), TimeSource.SYSTEM, loops.metrics());
+  }
+
+  private void storeListedUsers() throws Exception {
+    String directoryId = data.directory().identity().orElseThrow().directoryId();
+    for (AccessChange change : listed.changes(users().users(), directoryId)) {
+      int unused =
+          loops
+              .startWait()
+              .await(
+                  loops.call(context -> store(change)),
+                  () ->
+                      Activity.ofOtherNodes(
+                          "waiting for the controller to store the listed users"));
+    }
   }
 
   private void warnOfRules(AccessWarnings warnings) {

@@ -4,25 +4,29 @@ import io.millrace.cluster.ClusterConfig;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.server.GivenSettings.Given;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The broker's settings, merged from their sources, strongest first: flag ({@code --set k=v}),
- * environment ({@code MILLRACE_HTTP_PORT}), file, default.
+ * environment ({@code MILLRACE_HTTP_PORT}), file, Kafka's variables if they are read, default. Each
+ * source takes Kafka's names too.
  *
  * @param settings every value, checked, also against each other
  * @param origins for each setting that was given, where its value came from, as text for people
  * @param warnings sentences about settings that are valid but probably unintended
+ * @param users the users whose passwords were given
  */
-public record Configuration(
-    SettingValues settings, Map<String, String> origins, List<String> warnings) {
+record Configuration(
+    SettingValues settings, Map<String, String> origins, List<String> warnings, ListedUsers users) {
   private static final String ENVIRONMENT_PREFIX = "MILLRACE_";
 
   /**
@@ -35,67 +39,86 @@ public record Configuration(
    * @throws StreamException INVALID_CONFIG; the message has one line for each problem, says where
    *     it is, what was expected and what to do
    */
-  public static Configuration load(
+  static Configuration load(
       Optional<Path> file, Map<String, String> environment, List<String> flags) {
+    return load(file, environment, flags, Path.of("/"));
+  }
+
+  /** The same, where the files and volumes of a container are below {@code root}. */
+  static Configuration load(
+      Optional<Path> file, Map<String, String> environment, List<String> flags, Path root) {
     Loading loading = new Loading();
     file.ifPresent(loading::file);
     loading.environment(environment);
     loading.flags(flags);
-    return loading.finished();
+    if (loading.given.values().get(ServerSettings.KAFKA_VARIABLES_ENABLE)) {
+      return loading.finished(KafkaVariables.apply(environment, root, loading.given));
+    }
+    KafkaVariables.warnOfUnread(environment, loading.given);
+    return loading.finished(Map.of());
   }
 
   /** The same for settings of one source, which {@code origin} names. */
   static Configuration of(Map<String, String> given, String origin) {
+    Map<String, Given> source = new LinkedHashMap<>();
+    given.forEach((name, text) -> source.put(name, new Given(text, origin)));
     Loading loading = new Loading();
-    given.forEach((name, text) -> loading.give(name, text, origin));
-    return loading.finished();
+    loading.take(source);
+    return loading.finished(Map.of());
   }
 
   private static final class Loading {
-    private final Map<String, String> given = new LinkedHashMap<>();
-    private final Map<String, String> origins = new LinkedHashMap<>();
-    private final List<String> problems = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final GivenSettings given = new GivenSettings();
+    private final List<String> problems = given.problems();
 
     void file(Path file) {
+      Map<String, Given> source = new LinkedHashMap<>();
       SettingsFile.read(file, problems)
-          .forEach((name, entry) -> give(name, entry.text(), file + ":" + entry.line()));
+          .forEach(
+              (name, entry) ->
+                  source.put(name, new Given(entry.text(), file + ":" + entry.line())));
+      take(source);
     }
 
     void environment(Map<String, String> environment) {
-      Map<String, String> variables = new LinkedHashMap<>();
-      BrokerSettings.all()
-          .forEach(setting -> variables.put(setting.environmentName(), setting.name()));
+      Map<String, Given> source = new TreeMap<>();
       environment.forEach(
           (variable, text) -> {
-            String name = variables.get(variable);
-            if (name != null && !text.isEmpty()) {
-              give(name, text, "environment " + variable);
-            } else if (name == null && variable.startsWith(ENVIRONMENT_PREFIX)) {
-              unknownVariable(variable);
+            if (variable.startsWith(ENVIRONMENT_PREFIX)) {
+              String name =
+                  KafkaStartNames.ofVariable(variable.substring(ENVIRONMENT_PREFIX.length()));
+              if (!KafkaStartNames.isKnown(name)) {
+                unknownVariable(variable, name);
+              } else if (!text.isEmpty()) {
+                source.put(name, new Given(text, "environment " + variable));
+              }
             }
           });
+      take(source);
     }
 
     /**
      * Not an error: other programs set variables with this prefix, such as Kubernetes for a service
-     * of this name. A variable that resembles a setting gets a warning.
+     * of this name. A variable that resembles a setting, here or in Kafka, gets a warning.
      */
-    private void unknownVariable(String variable) {
-      String name = variable.substring(ENVIRONMENT_PREFIX.length());
+    private void unknownVariable(String variable, String name) {
       List<String> similar =
-          BrokerSettings.similarNames(name).stream()
+          BrokerSettings.similarNames(variable.substring(ENVIRONMENT_PREFIX.length())).stream()
               .map(other -> BrokerSettings.named(other).map(Setting::environmentName).orElse(other))
               .toList();
-      if (!similar.isEmpty()) {
-        warnings.add(
-            "the environment variable %s is no setting and is ignored; did you mean %s?"
-                .formatted(variable, String.join(", ", similar)));
-      }
+      Optional<String> advice =
+          similar.isEmpty()
+              ? KafkaStartNames.instead(name)
+              : Optional.of("did you mean " + String.join(", ", similar) + "?");
+      advice.ifPresent(
+          text ->
+              given.warn(
+                  "the environment variable %s is no setting and is ignored; %s"
+                      .formatted(variable, text)));
     }
 
     void flags(List<String> flags) {
-      Map<String, String> seen = new LinkedHashMap<>();
+      Map<String, Given> source = new LinkedHashMap<>();
       for (String flag : flags) {
         int equals = flag.indexOf('=');
         if (equals <= 0) {
@@ -103,40 +126,57 @@ public record Configuration(
           continue;
         }
         String name = flag.substring(0, equals).trim();
-        String text = flag.substring(equals + 1);
-        String earlier = seen.putIfAbsent(name, text);
-        if (earlier == null) {
-          give(name, text, "--set " + name);
-        } else {
+        Given earlier =
+            source.putIfAbsent(name, new Given(flag.substring(equals + 1), "--set " + name));
+        if (earlier != null) {
           problems.add(
-              "--set " + flag + ": " + name + " is given twice, first as '" + earlier + "'");
+              "--set " + flag + ": " + name + " is given twice, first as '" + earlier.text() + "'");
         }
       }
+      take(source);
     }
 
-    private void give(String name, String text, String origin) {
-      try {
-        BrokerSettings.of(Map.of(name, text));
-        given.put(name, text);
-        origins.put(name, origin);
-      } catch (StreamException e) {
-        problems.add(origin + ": " + e.getMessage());
+    private void take(Map<String, Given> source) {
+      String directory = ServerSettings.DATA_DIR.name();
+      Map<String, Given> translated = KafkaStartNames.translate(source, given);
+      Given logDirs = source.containsKey(directory) ? null : translated.get(directory);
+      if (logDirs != null) { // It must not make a node start empty beside its data.
+        given
+            .find(directory)
+            .filter(earlier -> !earlier.text().equals(logDirs.text()))
+            .ifPresent(
+                earlier ->
+                    given.refuse(
+                        logDirs, earlier.origin() + " names another directory; set only data.dir"));
       }
+      translated.forEach(
+          (name, value) -> {
+            Optional<String> instead =
+                KafkaStartNames.isKnown(name) || !BrokerSettings.similarNames(name).isEmpty()
+                    ? Optional.empty()
+                    : KafkaStartNames.instead(name);
+            instead.ifPresentOrElse(
+                advice -> given.refuse(value, "unknown setting '" + name + "'; " + advice),
+                () -> given.give(name, value));
+          });
     }
 
-    Configuration finished() {
-      SettingValues settings = BrokerSettings.of(given);
+    Configuration finished(Map<String, String> passwords) {
+      SettingValues settings = given.values();
       if (problems.isEmpty()) {
         problems.addAll(SettingsCheck.problems(settings));
         if (ClusterConfig.isWanted(settings)) {
           problems.addAll(AdvertisedEndpoints.problems(settings));
         }
-        warnings.addAll(SettingsCheck.warnings(settings));
+        SettingsCheck.warnings(settings).forEach(given::warn);
+        KafkaVolumes.refusal(Path.of(settings.get(ServerSettings.DATA_DIR)))
+            .ifPresent(problems::add);
       }
+      ListedUsers users = ListedUsers.of(passwords, settings, problems);
       if (!problems.isEmpty()) {
         throw new StreamException(ErrorCode.INVALID_CONFIG, String.join("\n", problems));
       }
-      return new Configuration(settings, Map.copyOf(origins), List.copyOf(warnings));
+      return new Configuration(settings, given.origins(), given.warnings(), users);
     }
   }
 }

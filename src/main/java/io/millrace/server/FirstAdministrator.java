@@ -47,8 +47,7 @@ final class FirstAdministrator {
    */
   User create() throws IOException {
     String password = randomText();
-    discard();
-    Files.writeString(Files.createFile(fresh, onlyForOwner()), properties(password));
+    write(password);
     byte[] salt = randomText().getBytes(StandardCharsets.UTF_8);
     return new User(
         User.ADMIN,
@@ -58,6 +57,14 @@ final class FirstAdministrator {
                 mechanism ->
                     ScramVerifier.of(mechanism, password, salt, ScramVerifier.MIN_ITERATIONS))
             .toList());
+  }
+
+  /** Writes the log-in beside the present file. */
+  void write(String password) throws IOException {
+    discard();
+    // Escaped for JAAS, and then for a properties file.
+    String escaped = password.replaceAll("[\\\\\"]", "\\\\$0").replace("\\", "\\\\");
+    Files.writeString(Files.createFile(fresh, onlyForOwner()), properties(escaped));
   }
 
   /** The cluster has stored the user. */

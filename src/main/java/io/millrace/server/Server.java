@@ -108,7 +108,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final long createdNanos = System.nanoTime();
   private long readyMs;
 
-  private Server(SettingValues settings, Map<String, String> origins) {
+  private Server(SettingValues settings, Map<String, String> origins, ListedUsers users) {
     this.origins = origins;
     this.settings = settings;
     this.memory = new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES));
@@ -147,7 +147,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             memory,
             this::metadataFailed);
     this.clients = new EventLoopClients(settings, metadataLog, shards, metadata, limits);
-    this.access = new AccessStep(settings, data, journal, loops, metadata, clients, this::nodeId);
+    this.access =
+        new AccessStep(settings, users, data, journal, loops, metadata, clients, this::nodeId);
     this.endpoints =
         new Endpoints(
             settings,
@@ -234,7 +235,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     FatalErrors.watchThreads();
     Configuration configuration = Configuration.load(configFile, System.getenv(), flags);
     configuration.warnings().forEach(LOG::warn);
-    Server server = open(configuration.settings(), configuration.origins());
+    Server server = open(configuration.settings(), configuration.origins(), configuration.users());
     Runtime.getRuntime().addShutdownHook(new Thread(server::onSignal, "stop"));
     return server;
   }
@@ -245,11 +246,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
    * @throws StreamException if it cannot start
    */
   public static Server open(SettingValues settings) {
-    return open(settings, Map.of());
+    return open(settings, Map.of(), ListedUsers.NONE);
   }
 
-  static Server open(SettingValues settings, Map<String, String> origins) {
-    Server server = new Server(settings, origins);
+  static Server open(SettingValues settings, Map<String, String> origins, ListedUsers users) {
+    Server server = new Server(settings, origins, users);
     server.startParts();
     return server;
   }

@@ -92,6 +92,7 @@ final class SettingsCheck {
     }
     if (isListening(settings, Listener.HTTP)
         && !isLoopback(settings.get(ListenerSettings.HTTP_HOST))
+        && !settings.get(ListenerSettings.HTTP_DOTLESS_HOSTS_ALLOW)
         && settings.get(ListenerSettings.HTTP_ALLOWED_HOSTS).isEmpty()) {
       warnings.add(
           "http.allowed.hosts is empty: HTTP and WebSocket answer only requests whose Host header"

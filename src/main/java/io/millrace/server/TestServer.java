@@ -83,7 +83,7 @@ public final class TestServer {
                 + " is -1, but a test is told the address of each listener; leave it out");
       }
     }
-    server = Server.open(settings, configuration.origins());
+    server = Server.open(settings, configuration.origins(), configuration.users());
     LOG.info(server.readyLine());
     String scheme = settings.get(Listener.HTTP.tlsEnable()) ? "https://" : "http://";
     return List.of(

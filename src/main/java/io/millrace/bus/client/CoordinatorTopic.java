@@ -37,7 +37,7 @@ record CoordinatorTopic(
         creation(
             InternalTopics.OFFSETS,
             settings.get(CoordinatorSettings.OFFSETS_TOPIC_NUM_PARTITIONS),
-            0,
+            settings.get(CoordinatorSettings.OFFSETS_TOPIC_REPLICATION_FACTOR),
             settings(settings.get(CoordinatorSettings.OFFSETS_TOPIC_SEGMENT_BYTES))));
   }
 

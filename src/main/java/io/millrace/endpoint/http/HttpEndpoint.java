@@ -75,6 +75,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     this.policy =
         new OriginPolicy(
             AllowedNames.hosts(settings, ListenerSettings.HTTP_ALLOWED_HOSTS),
+            settings.get(ListenerSettings.HTTP_DOTLESS_HOSTS_ALLOW),
             AllowedNames.origins(settings, ListenerSettings.HTTP_ALLOWED_ORIGINS));
   }
 

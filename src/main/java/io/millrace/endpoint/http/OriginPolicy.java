@@ -26,12 +26,20 @@ final class OriginPolicy {
   private static final Pattern HOST =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(:\\d{1,5})?");
   private static final Pattern ORIGIN = Pattern.compile("https?://(" + HOST.pattern() + ")");
+  private static final Pattern DOTLESS = Pattern.compile("[a-z0-9_-]+");
   private static final int SHOWN_LENGTH = 80;
 
   private final Set<String> allowedHosts;
+  private final boolean allowsDotless;
   private final Set<String> allowedOrigins;
 
-  OriginPolicy(Collection<String> allowedHosts, Collection<String> allowedOrigins) {
+  /**
+   * @param allowsDotless whether to accept every name without a dot, which no page from the
+   *     internet has
+   */
+  OriginPolicy(
+      Collection<String> allowedHosts, boolean allowsDotless, Collection<String> allowedOrigins) {
+    this.allowsDotless = allowsDotless;
     this.allowedHosts = lowerCase(allowedHosts);
     this.allowedOrigins = lowerCase(allowedOrigins);
   }
@@ -74,6 +82,7 @@ final class OriginPolicy {
     if (!HOST.matcher(host).matches()
         || !(isLoopback(nameOf(host))
             || isListed(host)
+            || (allowsDotless && DOTLESS.matcher(nameOf(host)).matches())
             || isSameAddress(nameOf(host), ownAddress))) {
       throw new StreamException(
           ErrorCode.HOST_NOT_ALLOWED,

@@ -9,6 +9,10 @@ public final class CoordinatorSettings {
           .doc(
               "Number of partitions of __consumer_offsets when it is created; each has one"
                   + " coordinator.");
+  public static final Setting<Integer> OFFSETS_TOPIC_REPLICATION_FACTOR =
+      Setting.integerOrAuto("offsets.topic.replication.factor", Short.MAX_VALUE)
+          .doc(
+              "Replicas of __consumer_offsets when it is created; auto: default.replication.factor.");
   public static final Setting<Integer> OFFSETS_TOPIC_SEGMENT_BYTES =
       Setting.integer("offsets.topic.segment.bytes", 1_048_576, 1_024, Integer.MAX_VALUE)
           .doc(

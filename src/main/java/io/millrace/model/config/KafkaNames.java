@@ -85,7 +85,7 @@ public final class KafkaNames {
   }
 
   /** The setting in milliseconds for one of Kafka's in hours or minutes. */
-  static Optional<String> inOtherUnit(String name) {
+  public static Optional<String> inOtherUnit(String name) {
     return Optional.ofNullable(IN_OTHER_UNITS.get(name));
   }
 }

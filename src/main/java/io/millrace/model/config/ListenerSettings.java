@@ -63,6 +63,10 @@ public final class ListenerSettings {
   public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
       Setting.list("http.allowed.hosts", List.of())
           .doc("Accepted Host headers in addition to loopback addresses; name or name:port.");
+  public static final Setting<Boolean> HTTP_DOTLESS_HOSTS_ALLOW =
+      Setting.bool("http.dotless.hosts.allow", false)
+          .doc(
+              "Accepts every Host without a dot, such as a Compose service; the image turns it on.");
   public static final Setting<List<String>> HTTP_ALLOWED_ORIGINS =
       Setting.list("http.allowed.origins", List.of())
           .doc(

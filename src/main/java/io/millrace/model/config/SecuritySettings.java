@@ -14,6 +14,10 @@ public final class SecuritySettings {
           .doc(
               "Gives the user admin a new password at this start, for operators who are locked"
                   + " out.");
+  public static final Setting<String> SECURITY_ADMIN_PASSWORD_FILE =
+      Setting.text("security.admin.password.file", "")
+          .doc(
+              "File with the password that admin gets at each start; empty for a random one, once.");
   public static final Setting<String> SUPER_USERS =
       Setting.text("super.users", "")
           .doc("Users who may do everything, besides the admins: User:alice;Group:ops.");

@@ -126,6 +126,10 @@ public final class ServerSettings {
       Setting.bool("stored.settings.ignore", false)
           .doc(
               "Ignores values of 'config set' that may differ between nodes, for operators whom max.connections has locked out.");
+  public static final Setting<Boolean> KAFKA_VARIABLES_ENABLE =
+      Setting.bool("kafka.variables.enable", false)
+          .doc(
+              "Reads KAFKA_* variables and uses volumes as Kafka's images do; the image turns it on.");
   public static final Setting<Integer> PROBLEM_DELAY_MS =
       Setting.integer("problem.delay.ms", 30_000, 0, 3_600_000)
           .doc(

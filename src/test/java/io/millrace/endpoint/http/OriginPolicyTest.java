@@ -16,6 +16,7 @@ class OriginPolicyTest {
   private final OriginPolicy policy =
       new OriginPolicy(
           List.of("broker.example.org", "other.example.org:8443"),
+          false,
           List.of("https://App.example.org"));
 
   private void check(List<String> hosts, List<String> origins) {
@@ -37,9 +38,30 @@ class OriginPolicyTest {
   }
 
   @Test
+  void shouldAcceptNamesWithoutADotOnlyIfAsked() {
+    // given
+    OriginPolicy dotless = new OriginPolicy(List.of(), true, List.of());
+    OriginPolicy strict = new OriginPolicy(List.of(), false, List.of());
+
+    // when
+    dotless.check(List.of("kafka_1:8080"), List.of(), "10.0.0.1");
+
+    // then
+    assertThatThrownBy(() -> strict.check(List.of("kafka_1:8080"), List.of(), "10.0.0.1"))
+        .hasMessageContaining("not an allowed host");
+    for (String host : List.of("rebound.example", "kafka.", "[fd00::1]")) {
+      assertThatThrownBy(() -> dotless.check(List.of(host), List.of(), "10.0.0.1"))
+          .hasMessageContaining("not an allowed host");
+    }
+    assertThatThrownBy(() -> dotless.check(List.of("kafka"), List.of("http://other"), "10.0.0.1"))
+        .hasMessageContaining("may not use");
+  }
+
+  @Test
   void shouldTakeAHostWithoutAPortForOneWithTheUsualPort() {
     // given
-    OriginPolicy usual = new OriginPolicy(List.of("a.example:443", "b.example:80"), List.of());
+    OriginPolicy usual =
+        new OriginPolicy(List.of("a.example:443", "b.example:80"), false, List.of());
 
     // when / then
     usual.check(List.of("a.example"), List.of(), "10.0.0.7");
