@@ -123,7 +123,11 @@ public final class SessionLogin {
 
   /** Closes the connection: the client has not proved who it is. */
   public void refuse(ErrorCode code, String reason) {
-    LOG.info("a log-in failed: peer={} cause={}", session.peer(), reason);
+    if (code == ErrorCode.CREDENTIAL_EXPIRED) {
+      LOG.debug("a ticket or token has expired: peer={}", session.peer());
+    } else {
+      LOG.info("a log-in failed: peer={} cause={}", session.peer(), reason);
+    }
     session.sendError(null, null, code, reason);
     session.close(
         switch (code) {

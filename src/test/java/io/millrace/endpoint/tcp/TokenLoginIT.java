@@ -2,6 +2,8 @@ package io.millrace.endpoint.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.endpoint.session.SessionLogin;
+import io.millrace.testing.LogLines;
 import io.millrace.access.login.TestIssuer;
 import io.millrace.model.ErrorCode;
 import io.millrace.protocol.stream.message.Authenticate;
@@ -78,6 +80,7 @@ class TokenLoginIT {
       throws IOException {
     // given
     try (TcpFixture server = new TcpFixture(issuer.settings(folder));
+        LogLines log = new LogLines(SessionLogin.class);
         RawClient renewed = connect(server, 2_000);
         RawClient taken = connect(server, 100_000);
         RawClient expired = connect(server, 1_500)) {
@@ -90,6 +93,7 @@ class TokenLoginIT {
       assertThat(again).isInstanceOf(Authentication.class);
       assertThat(((Error) other).getName()).isEqualTo(ErrorCode.AUTHENTICATION_FAILED.name());
       assertThat(((Error) end).getName()).isEqualTo(ErrorCode.CREDENTIAL_EXPIRED.name());
+      assertThat(log.all()).singleElement().asString().doesNotContain("expired");
       renewed.send(new Ping(7L));
       assertThat(renewed.read()).isEqualTo(new Pong(7L));
     }
