@@ -43,13 +43,14 @@ const openOrders = millrace.subscribe({
   },
 });
 try {
-  for await (const { key, value } of openOrders) {
+  for await (const { partition, key, value } of openOrders) {
+    const id = `${partition}/${key}`; // A deletion removes only the row of its own partition.
     if (value === null) {
-      rows.get(key)?.remove();
-      rows.delete(key);
+      rows.get(id)?.remove();
+      rows.delete(id);
     } else {
-      if (!rows.has(key)) rows.set(key, list.appendChild(document.createElement('li')));
-      rows.get(key).textContent = JSON.parse(String(value)).item;
+      if (!rows.has(id)) rows.set(id, list.appendChild(document.createElement('li')));
+      rows.get(id).textContent = JSON.parse(String(value)).item;
     }
   }
 } catch (error) {
