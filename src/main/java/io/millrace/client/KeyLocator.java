@@ -157,7 +157,7 @@ final class KeyLocator implements Reply {
             waiting,
             new StreamException(
                 partition == INDEX_FULL ? ErrorCode.KEY_INDEX_FULL : ErrorCode.KEY_INDEX_INCOMPLETE,
-                "the key index of '%s' cannot tell where the key is; name its partition to delete it"
+                "the key index of '%s' cannot tell where the key is; name its partition"
                     .formatted(queues.topic())));
       } else if (deletes && partition >= 0) {
         unsettled++;

@@ -11,11 +11,22 @@ public sealed interface ClientCondition {
 
   /**
    * The latest record with the key that all records of the batch share is at this offset; -1
-   * requires that the key was never written or is deleted.
+   * requires that the key was never written or is deleted. {@link KeyResult#DELETED}, which only
+   * the server asks for, also requires that the index still knows of the deletion.
    */
   record KeyOffset(long offset) implements ClientCondition {
     public KeyOffset {
-      if (offset < KeyOffsets.ABSENT) {
+      requireAtLeast(KeyResult.DELETED, offset);
+    }
+
+    /** The condition as a client has given it. */
+    public static KeyOffset given(long offset) {
+      requireAtLeast(KeyOffsets.ABSENT, offset);
+      return new KeyOffset(offset);
+    }
+
+    private static void requireAtLeast(long lowest, long offset) {
+      if (offset < lowest) {
         throw new StreamException(
             ErrorCode.INVALID_REQUEST,
             "ifKeyOffset is " + offset + ", expected 0 or more, or -1 for an absent key");

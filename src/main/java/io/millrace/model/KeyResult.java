@@ -11,8 +11,17 @@ import java.util.List;
  */
 public record KeyResult(
     ErrorCode error, String reason, long indexedEndOffset, List<Long> offsets, ByteBuffer batch) {
-  /** The offset of a key whose latest record is a tombstone, with {@link Feature#DELETED_KEYS}. */
+  /**
+   * The offset of an absent key that has a tombstone or an undecided record here, with {@link
+   * Feature#DELETED_KEYS}.
+   */
   public static final long DELETED = -2;
+
+  /**
+   * The end of the reason of KEY_INDEX_FULL or KEY_INDEX_INCOMPLETE if the partition may hold any
+   * key, whatever its hash. Nodes compare it, so it never changes.
+   */
+  public static final String MISPLACED_KEYS = " (the partition has keys of another hash)";
 
   private static final ByteBuffer NO_BATCH = ByteBuffer.allocate(0);
 

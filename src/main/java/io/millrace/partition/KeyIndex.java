@@ -6,6 +6,7 @@ import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
 import io.millrace.log.keys.DeletedKeys;
 import io.millrace.log.keys.KeyBlock;
+import io.millrace.log.keys.KeyHashes;
 import io.millrace.log.keys.KeyTable;
 import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.ErrorCode;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * block by block up to the last stable offset, so aborted records never enter it. A tombstone
  * removes its key, and a record below the log start offset counts as absent. It is built anew after
  * a truncation below its end offset. If it cannot grow, it releases its memory until there is
- * clearly more, or until the records that filled it are deleted.
+ * clearly more, or until the records that filled it are deleted. Meanwhile it reads only hashes.
  *
  * <p>Invariant: it has all committed records below its end offset, and no others. If it could not
  * read a batch, that holds only behind the batch, and it answers only for keys with a record there.
@@ -58,7 +59,9 @@ public final class KeyIndex {
   private final List<Lookup> waiting = new ArrayList<>();
   private State state = State.BUILDING;
   private Optional<UnreadBatch> lastUnread = Optional.empty();
+  private KeyHashes hashes = new KeyHashes();
   private long endOffset;
+  private long fullAtOffset;
   private long builtAtOffset;
   private long beganNanos;
   private long droppedKeys;
@@ -95,6 +98,7 @@ public final class KeyIndex {
 
   private void rebuild() {
     drop("the log was truncated");
+    hashes = new KeyHashes();
     endOffset = log.startOffset();
     builtAtOffset = partition.lastStableOffset();
     beganNanos = time.monotonicNanos();
@@ -144,7 +148,7 @@ public final class KeyIndex {
    */
   public boolean maintain() {
     if (state == State.FULL) {
-      if (log.startOffset() < endOffset && !node.hasRoom(2 * droppedBytes)) {
+      if (log.startOffset() <= fullAtOffset && !node.hasRoom(2 * droppedBytes)) {
         return true;
       }
       rebuild();
@@ -174,7 +178,6 @@ public final class KeyIndex {
     if (isReading) {
       return Optional.empty();
     } else if (hasFailed
-        || state == State.FULL
         || endOffset >= stableOffset
         || partition.replication().isTruncating()
         || partition.offline().isPresent()) {
@@ -199,7 +202,8 @@ public final class KeyIndex {
       pause();
       return;
     }
-    for (int i = 0; i < block.size(); i++) {
+    hashes.addAll(block.hashes());
+    for (int i = 0; state != State.FULL && i < block.size(); i++) {
       deleted.remove(block.first(i), block.second(i));
       if (block.isTombstone(i)) {
         deleted.add(block.first(i), block.second(i), block.offset(i));
@@ -207,11 +211,10 @@ public final class KeyIndex {
       } else if (block.offset(i) >= log.startOffset()
           && !table.put(block.first(i), block.second(i), block.offset(i))) {
         onFull(block.offset(i));
-        return;
       }
     }
     endOffset = Math.max(endOffset, block.endOffset());
-    lastUnread = block.unreadBatch().or(this::unreadBatch);
+    lastUnread = state == State.FULL ? lastUnread : block.unreadBatch().or(this::unreadBatch);
     pending.onIndexed(endOffset);
     onProgress();
     answerWaiting();
@@ -251,7 +254,7 @@ public final class KeyIndex {
 
   private void onFull(long offset) {
     state = State.FULL;
-    endOffset = offset + 1;
+    fullAtOffset = offset;
     droppedKeys = table.keys();
     droppedBytes = Math.max(table.sizeBytes(), BLOCK_BYTES);
     LOG.warn(
@@ -297,7 +300,7 @@ public final class KeyIndex {
       whenFound.accept(KeyResult.failed(ErrorCode.KEY_INDEX_BEHIND, stable.reason()));
     } else if (stable.error() != ErrorCode.NONE) {
       whenFound.accept(KeyResult.failed(stable.error(), stable.reason()));
-    } else if (unusable != null) {
+    } else if (unusable != null && state != State.FULL) {
       whenFound.accept(KeyResult.failed(unusable.error(), unusable.reason()));
     } else if (indexedEnd() >= stable.offset()) {
       whenFound.accept(offsetsOf(digests));
@@ -310,11 +313,19 @@ public final class KeyIndex {
   public KeyResult withDeletions(long[] digests, KeyResult found) {
     List<Long> offsets = new ArrayList<>(found.offsets());
     for (int at = 0; at < offsets.size(); at++) {
-      if (deleted.contains(digests[2 * at], digests[2 * at + 1])) {
+      // A record that is not indexed yet keeps the key here, even if its tombstone is forgotten.
+      if (deleted.contains(digests[2 * at], digests[2 * at + 1])
+          || (offsets.get(at) == KeyOffsets.ABSENT
+              && pending.latest(digests[2 * at], digests[2 * at + 1], indexedEnd()) != null)) {
         offsets.set(at, KeyResult.DELETED);
       }
     }
     return offsets.isEmpty() ? found : KeyResult.found(found.indexedEndOffset(), offsets);
+  }
+
+  /** Whether it has read a value whose key's hash is that of another of so many partitions. */
+  public boolean hasMisplacedKeys(int partitions) {
+    return hashes.hasMisplaced(partitions);
   }
 
   /** Whether lookups wait for the next block. */
@@ -350,6 +361,10 @@ public final class KeyIndex {
   }
 
   private KeyResult offsetsOf(long[] digests) {
+    AppendOutcome.Refused unusable = unusable();
+    if (unusable != null) {
+      return KeyResult.failed(unusable.error(), unusable.reason());
+    }
     List<Long> offsets = new ArrayList<>(digests.length / 2);
     for (int at = 0; at < digests.length; at += 2) {
       long offset = offsetOf(digests[at], digests[at + 1]);
@@ -426,7 +441,8 @@ public final class KeyIndex {
    *
    * @return null if so; a conflict only if that record can neither be lost nor aborted any more
    */
-  @Nullable AppendOutcome check(ByteBuffer key, long expectedOffset) {
+  @Nullable AppendOutcome check(ByteBuffer key, long condition) {
+    long expectedOffset = Math.max(condition, KeyOffsets.ABSENT);
     AppendOutcome unusable = unusable();
     if (unusable != null) {
       return unusable;
@@ -441,7 +457,9 @@ public final class KeyIndex {
       }
       long indexed = offsetOf(digest[0], digest[1]);
       AppendOutcome doubt = doubt(indexed);
-      return doubt == null ? compare(expectedOffset, indexed) : doubt;
+      boolean isDeleted = deleted.contains(digest[0], digest[1]);
+      long expected = isDeleted ? expectedOffset : condition;
+      return doubt == null ? compare(expected, indexed) : doubt;
     }
     long offset = latest.isTombstone() ? KeyOffsets.ABSENT : latest.offset();
     // A batch that follows an uncommitted record is lost if that one is.
@@ -465,7 +483,7 @@ public final class KeyIndex {
   }
 
   private static String describe(long offset) {
-    return offset == KeyOffsets.ABSENT ? "absent" : "at offset " + offset;
+    return offset < 0 ? "absent" : "at offset " + offset;
   }
 
   /** The offset below which no record is left to read. */

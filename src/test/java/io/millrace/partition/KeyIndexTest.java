@@ -329,4 +329,28 @@ class KeyIndexTest {
     assertThat(replica.appendIf(-1, keyed("a=2")).error()).isEqualTo(ErrorCode.KEY_INDEX_BEHIND);
     assertThat(replica.lookUp("a")).isEqualTo("KEY_INDEX_INCOMPLETE");
   }
+
+  @Test
+  void shouldCreateAKeyBehindItsTombstoneOnlyWhileOtherWritersAreSentThere() {
+    // given
+    NodeKeyIndexes node = TestKeyIndexes.of(100_000, new StateMemory(0));
+    replica = new IndexedReplica(node);
+    replica.follow(SELF, 1, SELF);
+    replica.append("early", "late");
+    replica.readAll();
+    replica.append(IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new));
+    Runnable forget = replica.beginRead().orElseThrow();
+
+    // when
+    BatchResult early = replica.appendIf(KeyResult.DELETED, keyed("early=1"));
+    forget.run();
+    BatchResult late = replica.appendIf(KeyResult.DELETED, keyed("late=1"));
+
+    // then
+    assertThat(early.error()).isEqualTo(ErrorCode.NONE);
+    assertThat(late.error()).isEqualTo(ErrorCode.APPEND_CONDITION_FAILED);
+    long[] both = node.digests(List.of(TestBatches.bytes("early"), TestBatches.bytes("late")));
+    assertThat(replica.index.withDeletions(both, KeyResult.found(0, List.of(-1L, -1L))).offsets())
+        .containsExactly(KeyResult.DELETED, -1L);
+  }
 }

@@ -9,6 +9,7 @@ import io.millrace.client.Transaction;
 import io.millrace.endpoint.Listener;
 import io.millrace.record.KeyHash;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -191,20 +192,84 @@ class KeyPartitionsIT {
   }
 
   @Test
-  void shouldRefuseToDeleteAJsonKeyWhoseMembersHaveAnotherOrder() throws Exception {
-    // given
+  void shouldTakeAJsonKeyForOneInAnyOrderOfItsMembers() throws Exception {
+    // given: another writer's key, and one from before the schema
     create("pairs");
-    broker.post(
-        "/registry/subjects/pairs-key/versions",
-        JsonObject.of("schemaType", "JSON", "schema", "{}").encode());
+    int id =
+        broker
+            .post(
+                "/registry/subjects/pairs-key/versions",
+                JsonObject.of("schemaType", "JSON", "schema", "{}").encode())
+            .getInteger("id");
     register("pairs-value", "\"int\"");
-    String write = "/v1/topics/pairs/records?encode=schema";
-    broker.post(write, "{\"keyJson\":{\"a\":1,\"b\":2},\"valueJson\":1}");
+    String plain = "/v1/topics/pairs/records";
+    String write = plain + "?encode=schema";
+    byte[] foreign = SchemaPrefix.write(id, "{\"b\":0,\"a\":1}".getBytes(StandardCharsets.UTF_8));
+    broker.post(
+        plain,
+        JsonObject.of("keyBase64", Base64.getEncoder().encodeToString(foreign), "value", "v")
+            .encode());
+    broker.post(plain, "{\"keyJson\":{\"b\":0,\"a\":2},\"value\":\"v\"}");
+
+    // when
+    broker.post(
+        write,
+        "[{'keyJson':{'b':0,'a':3},'valueJson':1},{'keyJson':{'a':3,'b':0},'valueJson':1}]"
+            .replace('\'', '"'));
 
     // then
-    assertThatThrownBy(() -> broker.post(write, "{\"keyJson\":{\"b\":2,\"a\":1},\"value\":null}"))
-        .hasMessageContaining("order of its members");
-    broker.post(write, "{\"keyJson\":{\"a\":1,\"b\":2},\"value\":null}");
+    for (int a = 1; a <= 3; a++) {
+      String read = "/v1/topics/pairs/keys/%7B%22b%22:0,%22a%22:" + a + "%7D?decode=schema";
+      String key = "{\"keyJson\":{\"a\":" + a + ",\"b\":0},";
+      broker.post(write, key + "\"valueJson\":7}");
+      assertThat(broker.get(read).getMap()).containsEntry("valueJson", 7);
+      broker.post(write, key + "\"value\":null}");
+      assertThat(broker.send("GET", read, "").statusCode()).isEqualTo(404);
+      assertThatThrownBy(() -> broker.post(write, key + "\"value\":null}"))
+          .hasMessageContaining("the key is absent");
+    }
+  }
+
+  @Test
+  void shouldCreateADeletedKeyOnceBehindItsTombstone() throws Exception {
+    // given
+    misplace("seat", 1);
+    int partition = new JsonObject(lookUp("seat")).getInteger("partition");
+    write(Way.HTTP, "seat", null);
+    String create = "/v1/topics/users/records?ifKeyOffset=-1";
+    String record = JsonObject.of("key", "seat", "value", "taken").encode();
+
+    // when
+    broker.post(create, record);
+
+    // then
+    assertThat(broker.send("POST", create, record).statusCode()).isEqualTo(409);
+    assertThat(new JsonObject(lookUp("seat")).getMap()).containsEntry("partition", partition);
+  }
+
+  @Test
+  void shouldRefuseAValueOnlyIfAFullIndexMayHideItsKey(@TempDir Path data) throws Exception {
+    // given
+    try (GuardedBroker small = new GuardedBroker(data, "key.index.memory.bytes", "1")) {
+      small.post("/v1/topics/t", "{\"partitions\":2,\"settings\":{\"key.index.enable\":\"true\"}}");
+      String write = "/v1/topics/t/records";
+      JsonArray many = new JsonArray();
+      for (int i = 0; i < 2_000; i++) {
+        many.add(JsonObject.of("key", "k" + i, "value", "v"));
+      }
+      small.post(write, many.encode());
+      assertThat(small.send("GET", "/v1/topics/t/keys/k", "").body()).contains("KEY_INDEX_FULL");
+      small.post(write, many.encode());
+      JsonObject record = JsonObject.of("key", "k", "value", "v");
+      int other = 1 - KeyHash.partitionFor(StandardCharsets.UTF_8.encode("k"), 2);
+
+      // when
+      small.post(write, record.copy().put("partition", other).encode());
+
+      // then
+      assertThat(small.send("POST", write, record.encode()).body())
+          .contains("KEY_INDEX_FULL", "name its partition");
+    }
   }
 
   @Test
@@ -227,6 +292,17 @@ class KeyPartitionsIT {
     assertThat(broker.get(read).getMap()).containsEntry("keyJson", "42");
     broker.post(write, stored.putNull("value").encode());
     assertThat(broker.send("GET", read, "").statusCode()).isEqualTo(404);
+  }
+
+  @Test
+  void shouldKeepARowOfTheExamplePagesWhenAnotherPartitionDeletesItsKey() throws Exception {
+    Tools.requireNode();
+    // when
+    Process node = JavaScriptClientIT.node("src/test/resources/javascript/example-tables.mjs");
+
+    // then
+    String said = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(node.waitFor()).as(said).isZero();
   }
 
   private static int register(String subject, String schema) throws Exception {

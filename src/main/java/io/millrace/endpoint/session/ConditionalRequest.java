@@ -11,6 +11,8 @@ import io.millrace.model.Acks;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
+import io.millrace.model.KeyOffsets;
+import io.millrace.model.KeyResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.ConditionFailed;
@@ -33,6 +35,9 @@ import java.util.function.IntFunction;
  * <p>Threading: its session's.
  */
 public final class ConditionalRequest {
+  private static final ClientCondition BEHIND_TOMBSTONE =
+      new ClientCondition.KeyOffset(KeyResult.DELETED);
+
   private final StreamSession session;
   private final SessionLoop loop;
   private final ClientAccess access;
@@ -81,12 +86,17 @@ public final class ConditionalRequest {
           frame.release();
         };
     done.future().onSuccess(settled -> answer(settled, request, release));
+    List<PlainRecord> records = message.getRecords();
+    boolean isNamed = records.stream().anyMatch(record -> record.getPartition() != null);
+    KeyPartitions keys = new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
     Promise<Boolean> turn = Promise.promise();
     turn.future()
         .map(
             isMoved -> {
               access.requireStill(WRITE, TOPIC, message.getTopic());
-              return isMoved ? onlyPart(newPart) : usual;
+              PlainPart part = isMoved ? onlyPart(newPart) : usual;
+              part.require(guarded(condition, keys));
+              return part;
             })
         .onSuccess(part -> loop.producers().of(topic.partitionId(part.partition)).add(part))
         .onFailure(
@@ -97,16 +107,22 @@ public final class ConditionalRequest {
             });
     KeyedWrites keyed = session.streams().writes;
     if (keyed.concerns(topic)) {
-      List<PlainRecord> records = message.getRecords();
-      boolean isNamed = records.stream().anyMatch(record -> record.getPartition() != null);
-      keyed.add(
-          List.of(new KeyPartitions(loop, topic, isNamed ? List.of() : records, true)),
-          deadlineNanos,
-          done.future(),
-          turn);
+      keyed.add(List.of(keys), deadlineNanos, done.future(), turn);
     } else {
       turn.complete(false);
     }
+  }
+
+  /**
+   * The condition for the partition that was chosen. Once that forgets the key's tombstone, other
+   * writers create the key in another partition, so this one must not create it too.
+   */
+  private ClientCondition guarded(ClientCondition condition, KeyPartitions keys) {
+    return condition.offset() == KeyOffsets.ABSENT
+            && keys.hasMisplacedKey()
+            && loop.image().supports(Feature.DELETED_KEYS)
+        ? BEHIND_TOMBSTONE
+        : condition;
   }
 
   private ClientCondition condition() {
@@ -121,7 +137,7 @@ public final class ConditionalRequest {
       if (key == null || !records.stream().allMatch(record -> key.equals(record.getKey()))) {
         throw invalid("with ifKeyOffset, all records need one and the same key");
       }
-      return new ClientCondition.KeyOffset(keyOffset);
+      return ClientCondition.KeyOffset.given(keyOffset);
     } else if (keyOffset == null && endOffset != null) {
       if (topic.partitions().size() > 1
           && records.stream().anyMatch(record -> record.getPartition() == null)) {
@@ -147,6 +163,14 @@ public final class ConditionalRequest {
   private void answer(PlainPart part, Request request, Runnable release) {
     loop.producers().settled(part);
     if (part.error() == ErrorCode.APPEND_CONDITION_FAILED) {
+      if (BEHIND_TOMBSTONE.equals(part.condition()) && part.actualOffset() == KeyOffsets.ABSENT) {
+        release.run();
+        request.fail(
+            new StreamException(
+                ErrorCode.KEY_INDEX_BEHIND,
+                at(part) + "the key has just left this partition; nothing was written, so retry"));
+        return;
+      }
       request.answer(
           Future.succeededFuture().compose(begun -> shownOffset(part)),
           offset -> conflict(part, offset),

@@ -2,6 +2,7 @@ package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.BoundedCalls;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.KeyResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The partitions that hold the keys of records which name no partition, in a topic with a key
@@ -33,7 +36,7 @@ public final class KeyPartitions {
   /** The record cannot have its effect, because several partitions hold its key. */
   public static final int SEVERAL = -2;
 
-  // The record is a deletion that might miss its key, because an index does not answer.
+  // The record might miss its key, because an index does not answer.
   private static final int INDEX_FULL = -3;
   private static final int INDEX_INCOMPLETE = -4;
 
@@ -48,6 +51,7 @@ public final class KeyPartitions {
   private final TopicImage topic;
   private final List<PlainRecord> records;
   private final boolean isConditional;
+  private boolean hasMisplacedKey;
 
   /**
    * @param records must not change while they are looked up
@@ -72,6 +76,11 @@ public final class KeyPartitions {
 
   List<PlainRecord> records() {
     return records;
+  }
+
+  /** Whether the last lookup has met a key or its tombstone outside the partition of its hash. */
+  boolean hasMisplacedKey() {
+    return hasMisplacedKey;
   }
 
   /**
@@ -106,7 +115,18 @@ public final class KeyPartitions {
                     .map(PlainRecord::getKey)
                     .toList())
         .compose(rest -> KeyHolders.find(loop, topic, rest, deadlineNanos, tombstones))
-        .map(found -> records.stream().map(record -> choose(record, found, tombstones)).toList())
+        .map(
+            found -> {
+              hasMisplacedKey =
+                  Stream.concat(found.entrySet().stream(), tombstones.entrySet().stream())
+                      .anyMatch(key -> !key.getValue().equals(List.of(hashed(key.getKey()))));
+              return records.stream().map(record -> choose(record, found, tombstones)).toList();
+            })
+        .recover(
+            cause ->
+                !isConditional && isIndexMissing(cause)
+                    ? withoutIndex(StreamException.of(cause).code(), deadlineNanos)
+                    : Future.failedFuture(cause))
         .recover(this::unanswered);
   }
 
@@ -114,25 +134,69 @@ public final class KeyPartitions {
     if (isConditional || !(cause instanceof StreamException error)) {
       return Future.failedFuture(cause);
     }
-    return isIndexMissing(error)
-        ? Future.succeededFuture(
-            records.stream().map(record -> withoutIndex(record, error.code())).toList())
-        : Future.failedFuture(
-            new StreamException(
-                error.code(),
-                "nothing was written, because the partitions of the keys in '%s' are not known (records that name their partition need no lookup): %s"
-                    .formatted(topic.name(), error.getMessage()),
-                error));
+    return Future.failedFuture(
+        new StreamException(
+            error.code(),
+            "nothing was written, because the partitions of the keys in '%s' are not known (records that name their partition need no lookup): %s"
+                .formatted(topic.name(), error.getMessage()),
+            error));
   }
 
-  private static int withoutIndex(PlainRecord record, ErrorCode error) {
-    if (!goesByKey(record) || record.getValue() != null || error == ErrorCode.INVALID_REQUEST) {
-      return AS_USUAL;
+  /**
+   * Places values by the indexes that do answer. One that does not can hide a key of another
+   * partition's hash only if it has seen such keys, so most topics stay writable.
+   */
+  private Future<List<Integer>> withoutIndex(ErrorCode error, long deadlineNanos) {
+    if (error == ErrorCode.INVALID_REQUEST) {
+      return Future.succeededFuture(records.stream().map(record -> AS_USUAL).toList());
     }
-    return error == ErrorCode.KEY_INDEX_FULL ? INDEX_FULL : INDEX_INCOMPLETE;
+    int refusal = error == ErrorCode.KEY_INDEX_FULL ? INDEX_FULL : INDEX_INCOMPLETE;
+    List<ByteBuffer> keys =
+        records.stream()
+            .filter(KeyPartitions::goesByKey)
+            .map(PlainRecord::getKey)
+            .distinct()
+            .toList();
+    Map<ByteBuffer, List<Integer>> holders = new HashMap<>();
+    List<Integer> hiding = new ArrayList<>();
+    return BoundedCalls.forEach(
+            IntStream.range(0, topic.partitions().size()).boxed().toList(),
+            PARTITIONS_AT_ONCE,
+            partition ->
+                loop.services()
+                    .keys()
+                    .find(topic, OptionalInt.of(partition), keys, deadlineNanos)
+                    .transform(
+                        asked -> {
+                          if (asked.succeeded()) {
+                            KeyHolders.note(keys, asked.result(), holders);
+                          } else if (!isIndexMissing(asked.cause())) {
+                            return Future.failedFuture(asked.cause());
+                          } else if (String.valueOf(asked.cause().getMessage())
+                              .endsWith(KeyResult.MISPLACED_KEYS)) {
+                            hiding.add(partition);
+                          }
+                          return Future.succeededFuture(partition);
+                        }))
+        .map(
+            asked ->
+                records.stream()
+                    .map(
+                        one ->
+                            mayMiss(one, holders.keySet(), hiding)
+                                ? refusal
+                                : choose(one, holders, Map.of()))
+                    .toList());
   }
 
-  /** Whether plain values go on without the answer of an index that has failed like this. */
+  private boolean mayMiss(PlainRecord record, Set<ByteBuffer> found, List<Integer> hiding) {
+    ByteBuffer key = record.getKey();
+    return goesByKey(record)
+        && (record.getValue() == null
+            || (!found.contains(key) && hiding.stream().anyMatch(one -> one != hashed(key))));
+  }
+
+  /** Whether an index that has failed like this will not answer later either. */
   static boolean isIndexMissing(Throwable cause) {
     return NO_INDEX.contains(StreamException.of(cause).code());
   }
@@ -182,7 +246,7 @@ public final class KeyPartitions {
       } else if (partition == INDEX_FULL || partition == INDEX_INCOMPLETE) {
         throw new StreamException(
             partition == INDEX_FULL ? ErrorCode.KEY_INDEX_FULL : ErrorCode.KEY_INDEX_INCOMPLETE,
-            "the key index of '%s' cannot tell where the key of record %s is; name its partition to delete it. Nothing was written"
+            "the key index of '%s' cannot tell where the key of record %s is; name its partition. Nothing was written"
                 .formatted(topic.name(), index));
       } else if (partition != AS_USUAL) {
         records.get(index).put("partition", partition);

@@ -9,6 +9,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
+import io.millrace.schema.JsonSpellings;
 import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.Future;
@@ -34,11 +35,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stored key begins with the id of its schema, so one key has a form for each version of the
  * subject {@code TOPIC-key}, and one without a schema. Lookups try the forms in turn. In a topic
- * with a key index, a write takes the form that is stored, so that it replaces that record.
+ * with a key index, a write takes the form that is stored, so that it replaces that record. There
+ * the orders of an object's members are forms too, and a new key gets the sorted one.
  *
  * <p>Threading: its loop's event loop. Buffers must not change until the futures complete.
  */
 public final class RecordEncoder {
+  /** The most forms that the orders of members may add to one request. */
+  private static final int MAX_REORDERED_FORMS = 100_000;
+
   private final SessionLoop loop;
   private final RecordSchemas schemas;
   private final ClientAccess access;
@@ -61,7 +66,7 @@ public final class RecordEncoder {
    *
    * @param keyForms the preferred one first; none if the record has no key
    * @param bareForms the key's other bytes if a header names its schema
-   * @param isSpelled whether the key is a JSON object or array that is stored as it was written
+   * @param isSpelled whether the key is a JSON object or array that is stored as text
    */
   private record Encoded(
       PlainRecord given,
@@ -69,8 +74,11 @@ public final class RecordEncoder {
       List<ByteBuffer> bareForms,
       boolean isSpelled,
       @Nullable ByteBuffer value) {
-    long growthBytes() {
-      return keyForms.stream().mapToLong(form -> size(form) - size(given.getKey())).sum()
+    long growthBytes(int forms) {
+      return keyForms.stream()
+              .limit(forms)
+              .mapToLong(form -> size(form) - size(given.getKey()))
+              .sum()
           + size(value)
           - size(given.getValue());
     }
@@ -156,6 +164,7 @@ public final class RecordEncoder {
     List<Integer> keyIds = schemas.keySchemaIds(topic.name());
     List<Encoded> all = new ArrayList<>();
     long growthBytes = 0;
+    int reorderedForms = 0;
     for (PlainRecord record : records) {
       ByteBuffer key = record.getKey();
       ByteBuffer value = record.getValue();
@@ -169,8 +178,13 @@ public final class RecordEncoder {
                 bareForms(view, forms),
                 prefixes(forms).anyMatch(form -> isSpelled(view, form)),
                 value == null ? null : schemas.encode(view, name, schemaId, value));
-        growthBytes += one.growthBytes();
-        if (growthBytes > schemas.maxGrowthBytes()) {
+        growthBytes += one.growthBytes(keyIds.size());
+        reorderedForms += Math.max(0, forms.size() - keyIds.size() - 1);
+        if (reorderedForms > MAX_REORDERED_FORMS) {
+          throw new StreamException(
+              ErrorCode.MESSAGE_TOO_LARGE,
+              "the members of the keys have too many orders to look up; send fewer records at a time");
+        } else if (growthBytes > schemas.maxGrowthBytes()) {
           throw new StreamException(
               ErrorCode.MESSAGE_TOO_LARGE,
               "the values grow by more than %s bytes when they are encoded; send fewer at a time"
@@ -198,23 +212,22 @@ public final class RecordEncoder {
         .recover(
             cause ->
                 KeyPartitions.isIndexMissing(cause)
-                    ? withoutIndex(records, StreamException.of(cause))
+                    ? withoutIndex(StreamException.of(cause))
                     : Future.failedFuture(cause));
   }
 
-  private static Future<Set<ByteBuffer>> withoutIndex(
-      List<Encoded> records, StreamException cause) {
-    return records.stream().noneMatch(one -> one.value() == null && one.keyForms().size() > 1)
+  private static Future<Set<ByteBuffer>> withoutIndex(StreamException cause) {
+    return cause.code() == ErrorCode.INVALID_REQUEST
         ? Future.succeededFuture(Set.of())
         : Future.failedFuture(
             new StreamException(
                 cause.code(),
-                "the stored form of a key is not known; delete it without encode, by keyBase64 and partition: "
+                "the stored form of a key is not known; give its stored bytes as keyBase64, and its partition: "
                     + cause.getMessage(),
                 cause));
   }
 
-  /** The parts of the forms that were encoded here, which are all but the last. */
+  /** The parts of the forms that were encoded here; the last form never is. */
   private static Stream<SchemaPrefix> prefixes(List<ByteBuffer> forms) {
     return forms.stream()
         .limit(Math.max(0, forms.size() - 1))
@@ -307,10 +320,18 @@ public final class RecordEncoder {
     List<ByteBuffer> forms = new ArrayList<>();
     StreamException refusal = null;
     List<ByteBuffer> readings = readings(key);
+    List<ByteBuffer> spellings =
+        topic.settings().get(TopicSettings.KEY_INDEX_ENABLE) ? JsonSpellings.of(key) : List.of();
+    List<ByteBuffer> unencoded = List.of();
     for (int id : ids) {
       for (ByteBuffer json : readings) {
         try {
-          forms.add(schemas.encodeKey(view, name, id, json.duplicate()));
+          ByteBuffer asGiven = schemas.encodeKey(view, name, id, json.duplicate());
+          if (!spellings.isEmpty() && json.equals(key)) {
+            forms.addAll(encodeSpellings(view, id, spellings));
+            unencoded = spellings;
+          }
+          forms.add(asGiven);
           break;
         } catch (StreamException e) {
           if (e.code() != ErrorCode.INVALID_RECORD) {
@@ -326,8 +347,23 @@ public final class RecordEncoder {
           "the schema of '%s-key' does not allow the key: %s".formatted(name, refusal.getMessage()),
           refusal);
     }
+    forms.addAll(unencoded);
     forms.add(key);
-    return forms;
+    return forms.stream().distinct().toList();
+  }
+
+  /** Only JSON is stored as text; in other formats the schema orders the fields. */
+  private List<ByteBuffer> encodeSpellings(
+      RecordSchemas.View view, int id, List<ByteBuffer> spellings) {
+    return schemas.isKeyFormat(view, name, id, SchemaFormat.JSON)
+        ? spellings.stream().map(text -> prefixed(id, text)).toList()
+        : List.of(schemas.encodeKey(view, name, id, spellings.get(0).duplicate()));
+  }
+
+  private static ByteBuffer prefixed(int id, ByteBuffer text) {
+    byte[] bytes = new byte[text.remaining()];
+    text.duplicate().get(bytes);
+    return ByteBuffer.wrap(SchemaPrefix.write(id, bytes));
   }
 
   /** The key as JSON and, if it is UTF-8, as the content of a JSON string. */

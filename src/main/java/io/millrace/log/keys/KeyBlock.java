@@ -31,6 +31,7 @@ public final class KeyBlock {
 
   private final NodeKeyIndexes node;
   private final KeyDigest digest;
+  private final KeyHashes hashes = new KeyHashes();
   private final long fromOffset;
   private long[] words = new long[4 * WORDS];
   private int size;
@@ -102,6 +103,9 @@ public final class KeyBlock {
           endOffset = offset;
           return;
         } else if (key != null) {
+          if (record.valueSizeBytes() >= 0) {
+            hashes.add(key, name.partition());
+          }
           add(key, record.valueSizeBytes() < 0 ? ~offset : offset);
         }
       }
@@ -129,6 +133,11 @@ public final class KeyBlock {
     words[at] = digest.first();
     words[at + 1] = digest.second();
     words[at + 2] = storedOffset;
+  }
+
+  /** The hashes of the keys that have a value. */
+  public KeyHashes hashes() {
+    return hashes;
   }
 
   public int size() {

@@ -82,10 +82,26 @@ final class KeysHandler {
     index.find(
         digests,
         deadlineNanos,
-        found -> whenDone.accept(tellsDeletions ? index.withDeletions(digests, found) : found));
+        found ->
+            whenDone.accept(
+                withMisplacedKeys(
+                    id, index, tellsDeletions ? index.withDeletions(digests, found) : found)));
     if (index.hasLookups()) {
       indexes.readForLookups(partition);
     }
+  }
+
+  private KeyResult withMisplacedKeys(PartitionId id, KeyIndex index, KeyResult found) {
+    if (found.error() != ErrorCode.KEY_INDEX_FULL
+        && found.error() != ErrorCode.KEY_INDEX_INCOMPLETE) {
+      return found;
+    }
+    return partitions
+        .latestImage()
+        .topic(id.topicId())
+        .filter(topic -> index.hasMisplacedKeys(topic.partitions().size()))
+        .map(topic -> KeyResult.failed(found.error(), found.reason() + KeyResult.MISPLACED_KEYS))
+        .orElse(found);
   }
 
   private KeyResult missing(PartitionId id) {

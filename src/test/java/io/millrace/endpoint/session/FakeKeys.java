@@ -25,6 +25,9 @@ final class FakeKeys implements KeyClient {
   /** The future that the next answers of {@link #find} wait for, or fail with. */
   Future<?> delay = Future.succeededFuture();
 
+  /** The partition whose index is full; -1 for none. */
+  int fullPartition = -1;
+
   FakeKeys(FakeBroker broker) {
     this.broker = broker;
   }
@@ -32,6 +35,9 @@ final class FakeKeys implements KeyClient {
   @Override
   public Future<List<KeyOffsets>> find(
       TopicImage topic, OptionalInt partition, List<ByteBuffer> keys, long deadlineNanos) {
+    if (fullPartition >= 0 && partition.orElse(fullPartition) == fullPartition) {
+      return Future.failedFuture(new StreamException(ErrorCode.KEY_INDEX_FULL));
+    }
     IntStream asked =
         partition.isPresent() ? partition.stream() : IntStream.range(0, topic.partitions().size());
     return delay.map(asked.mapToObj(at -> offsets(topic, at, keys)).toList());

@@ -2,12 +2,16 @@ package io.millrace.endpoint.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.KeyResult;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.EncodeRecords;
 import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceIf;
 import io.millrace.protocol.stream.message.ProduceRecords;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducedRange;
@@ -136,5 +140,33 @@ final class KeyedWritesTest {
         answers.get(0), ErrorCode.KEY_INDEX_BEHIND, "name their partition");
     assertThat(answers.get(1)).isEqualTo(produced(2, HASHED, 0));
     assertThat(fixture.loop.producers().waitingBytes()).isZero();
+  }
+
+  @Test
+  void shouldReplaceAKeyWhereItIsWhileAnotherIndexIsFull() {
+    // given
+    fixture.broker.appendKeyed(topic, OTHER, "k=old");
+    keys.fullPartition = HASHED;
+
+    // when
+    send(1, "new", 0);
+
+    // then
+    assertThat(answers()).containsExactly(produced(1, OTHER, 1));
+  }
+
+  @Test
+  void shouldCreateAKeyOutsideThePartitionOfItsHashOnlyBehindItsTombstone() {
+    // given
+    fixture.broker.offer(Feature.DELETED_KEYS);
+    fixture.broker.appendKeyed(topic, OTHER, "k=old");
+
+    // when
+    fixture.send(new ProduceIf(1L, "t", List.of(SessionFixture.plain("k", "v")), -1L, null, 0));
+
+    // then
+    assertThat(answers()).hasSize(1);
+    assertThat(fixture.broker.produces.get(0).entries().get(0).clientCondition())
+        .contains(new ClientCondition.KeyOffset(KeyResult.DELETED));
   }
 }

@@ -2,9 +2,8 @@ package io.millrace.endpoint.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.endpoint.session.SessionLogin;
-import io.millrace.testing.LogLines;
 import io.millrace.access.login.TestIssuer;
+import io.millrace.endpoint.session.SessionLogin;
 import io.millrace.model.ErrorCode;
 import io.millrace.protocol.stream.message.Authenticate;
 import io.millrace.protocol.stream.message.Authentication;
@@ -15,6 +14,7 @@ import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.Pong;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
+import io.millrace.testing.LogLines;
 import io.millrace.testing.TestAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
