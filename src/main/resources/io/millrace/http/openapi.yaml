@@ -833,8 +833,11 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [records, lockMs]
-                properties: {records: {type: array, items: {$ref: '#/components/schemas/Record'}}, lockMs: {type: integer}}
+                required: [records, lockMs, takeId]
+                properties:
+                  records: {type: array, items: {$ref: '#/components/schemas/Record'}}
+                  lockMs: {type: integer}
+                  takeId: {type: string, description: Needed to return these records.}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/queues/{group}/acknowledge:
@@ -843,7 +846,7 @@ paths:
     post:
       operationId: acknowledgeRecords
       tags: [queues]
-      summary: Accept, release or reject records, or renew their locks
+      summary: Accept, release, reject or return records, or renew their locks
       requestBody:
         required: true
         content:
@@ -851,7 +854,10 @@ paths:
             schema:
               type: object
               required: [items]
-              properties: {items: {type: array, items: {$ref: '#/components/schemas/Acknowledgement'}}}
+              properties:
+                items: {type: array, items: {$ref: '#/components/schemas/Acknowledgement'}}
+                reason: {type: string, description: For the dead letters that the items make. It is cut to 1000 characters.}
+                takeId: {type: string, description: Of the answer that had the records. Items of type return need it.}
             example: {items: [{topic: orders, partition: 0, first: '12', deliveryCount: 1, type: accept}]}
       responses:
         '200':
@@ -1633,10 +1639,10 @@ components:
         first: {$ref: '#/components/schemas/GivenLong'}
         last: {$ref: '#/components/schemas/GivenLong', description: Inclusive. By default only the first record is meant.}
         deliveryCount: {type: integer}
-        type: {type: string, enum: [accept, release, reject, renew], default: accept}
+        type: {type: string, enum: [accept, release, reject, renew, return], default: accept}
         delayMs:
           $ref: '#/components/schemas/GivenLong'
-          description: For release, the time before the next delivery. By default share.retry.backoff.ms.
+          description: For release, the time before the next delivery. By default share.retry.backoff.ms. Also for return, which uses no attempt, and by default has no delay.
     BlockingTransaction:
       type: object
       description: The transaction that holds readers of committed records back. -1 stands for unknown.

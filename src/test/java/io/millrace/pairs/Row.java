@@ -457,7 +457,7 @@ enum Row {
   },
 
   /** The topic is also read as a queue, by {@link Queues}. */
-  QUEUES(Feature.QUEUES, TopicSettings.DEAD_LETTERS);
+  QUEUES(Feature.QUEUES, Feature.QUEUE_ATTEMPTS, TopicSettings.DEAD_LETTERS);
 
   private final List<Object> covered;
 

@@ -19,7 +19,7 @@ import io.millrace.protocol.stream.ContentDecoder;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
 import io.millrace.protocol.stream.WireFormat;
-import io.millrace.protocol.stream.message.Acknowledge;
+import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.netty.buffer.ByteBuf;
@@ -112,13 +112,24 @@ final class WorkerRoutes implements HttpRoutes {
     JsonMembers body = JsonMembers.of(context);
     JsonObject message =
         JsonObject.of(
-            "type", "acknowledge", "requestId", 0, "streamId", 0, "items", body.array("items"));
+            "type",
+            "acknowledgeFailure",
+            "requestId",
+            0,
+            "streamId",
+            0,
+            "items",
+            body.array("items"),
+            "reason",
+            body.text("reason", ""));
+    String takeId = body.text("takeId", "");
     body.refuseOthers();
-    Acknowledge request =
-        (Acknowledge) codec.decode(WireFormat.JSON, ByteBuffer.wrap(message.toBuffer().getBytes()));
+    AcknowledgeFailure request =
+        (AcknowledgeFailure)
+            codec.decode(WireFormat.JSON, ByteBuffer.wrap(message.toBuffer().getBytes()));
     JsonReply.answer(
         context,
-        QueueTake.acknowledge(sessions, access, context.pathParam("group"), request.getItems())
+        QueueTake.acknowledge(sessions, access, context.pathParam("group"), request, takeId)
             .map(this::json));
   }
 

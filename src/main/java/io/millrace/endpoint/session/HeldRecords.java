@@ -42,8 +42,9 @@ final class HeldRecords {
     return bytes;
   }
 
-  /** Adds a delivery, whose records share its size evenly. It replaces earlier ones of them. */
-  void add(PartitionId partition, List<AcquiredRecords> acquired, int sizeBytes, long endNanos) {
+  /** Adds a delivery, whose records share its size evenly; true if it replaces an earlier one. */
+  boolean add(PartitionId partition, List<AcquiredRecords> acquired, int sizeBytes, long endNanos) {
+    long before = records;
     int count = acquired.stream().mapToInt(AcquiredRecords::count).sum();
     for (AcquiredRecords each : acquired) {
       Range range =
@@ -56,11 +57,29 @@ final class HeldRecords {
       find(partition, range.first(), range.last()).forEach(old -> remove(partition, old));
       put(partition, range);
     }
+    return records < before + count;
   }
 
   /** Removes the records of this delivery. */
   void end(PartitionId partition, Acknowledgement of) {
     find(partition, of).forEach(range -> remove(partition, range));
+  }
+
+  /** Adds those records of a delivery that are not held; returns whether there were any. */
+  boolean adopt(PartitionId partition, Acknowledgement of, long endNanos) {
+    long before = records;
+    Range whole = new Range(of.firstOffset(), of.lastOffset(), of.deliveryCount(), 0, endNanos);
+    long next = whole.first();
+    for (Range known : find(partition, whole.first(), whole.last())) {
+      if (next < known.first()) {
+        put(partition, whole.of(next, known.first() - 1));
+      }
+      next = known.last() + 1;
+    }
+    if (next <= whole.last()) {
+      put(partition, whole.of(next, whole.last()));
+    }
+    return records > before;
   }
 
   /** Gives the records of this delivery another end of their locks. */
@@ -84,18 +103,20 @@ final class HeldRecords {
         .reduce((one, other) -> one - other < 0 ? one : other);
   }
 
-  /** The acknowledgements that release all records without a delay. */
-  Map<PartitionId, List<Acknowledgement>> releases() {
+  /** The acknowledgements that give all records this outcome. */
+  Map<PartitionId, List<Acknowledgement>> acknowledgeAll(AcknowledgeType type) {
     Map<PartitionId, List<Acknowledgement>> all = new HashMap<>();
     byPartition.forEach(
         (partition, ranges) ->
-            all.put(partition, ranges.values().stream().map(HeldRecords::release).toList()));
+            all.put(
+                partition,
+                ranges.values().stream().map(range -> acknowledge(range, type)).toList()));
     return all;
   }
 
-  private static Acknowledgement release(Range range) {
+  private static Acknowledgement acknowledge(Range range, AcknowledgeType type) {
     return new Acknowledgement(
-        range.first(), range.last(), AcknowledgeType.RELEASE, range.deliveryCount(), 0);
+        range.first(), range.last(), type, range.deliveryCount(), Acknowledgement.BACKOFF);
   }
 
   private List<Range> find(PartitionId partition, Acknowledgement of) {

@@ -9,6 +9,8 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.config.OwnShareSettings;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
@@ -46,6 +48,18 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
     return new QueueAccess(loop, client, new Worker(group, UUID.randomUUID().toString(), 0));
   }
 
+  /** The same access, as the worker that an earlier request was. */
+  QueueAccess as(String memberId) {
+    return new QueueAccess(loop, client, new Worker(worker.groupId(), memberId, 0));
+  }
+
+  /** The queue's {@code share.delivery.count.limit}. */
+  int deliveryLimit() {
+    return new NodeSettings(loop.services().settings(), loop::image)
+        .ofGroup(loop.image().group(worker.groupId()))
+        .get(OwnShareSettings.DELIVERY_COUNT_LIMIT);
+  }
+
   /** The deadline of one request to leaders, which waits so long for records. */
   long attemptDeadline(int waitMs) {
     return loop.inMs((long) waitMs + Math.min(ATTEMPT_MS, loop.limits().requestTimeoutMs()));
@@ -53,30 +67,31 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
 
   /** Sends acknowledgements once; the results are in the order of the map, and it never fails. */
   Future<List<ShareResult>> send(
-      Map<PartitionId, List<Acknowledgement>> acknowledgements, ShareRequest.Action then) {
+      Map<PartitionId, List<Acknowledgement>> acknowledgements,
+      ShareRequest.Action then,
+      String reason) {
     List<ShareRequest.Entry> entries = new ArrayList<>(acknowledgements.size());
     acknowledgements.forEach((id, some) -> entries.add(new ShareRequest.Entry(id, some, then)));
-    return entries.isEmpty() ? Future.succeededFuture(List.of()) : send(entries, ShareLimits.NONE);
+    return entries.isEmpty()
+        ? Future.succeededFuture(List.of())
+        : send(request(entries, ShareLimits.NONE, 0, reason));
   }
 
   /** Sends a request that takes no records; it never fails. */
-  Future<List<ShareResult>> send(List<ShareRequest.Entry> entries, ShareLimits limits) {
+  Future<List<ShareResult>> send(ShareRequest request) {
     Promise<List<ShareResult>> results = Promise.promise();
-    loop.services().shares().exchange(request(entries, limits, 0), results::complete);
+    loop.services().shares().exchange(request, results::complete);
     return results.future();
   }
 
-  ShareRequest request(List<ShareRequest.Entry> entries, ShareLimits limits, int waitMs) {
+  ShareRequest request(
+      List<ShareRequest.Entry> entries, ShareLimits limits, int waitMs, String reason) {
     return new ShareRequest(
-        worker, entries, limits, waitMs, loop.image().version(), attemptDeadline(waitMs));
+        worker, entries, limits, waitMs, loop.image().version(), attemptDeadline(waitMs), reason);
   }
 
   /** Gives up records that the worker does not get. If that fails, their locks end. */
-  void giveUp(PartitionId partition, List<AcquiredRecords> records, AcknowledgeType type) {
-    if (!records.isEmpty()) {
-      send(
-          Map.of(partition, records.stream().map(range -> range.acknowledge(type)).toList()),
-          ShareRequest.Action.NONE);
-    }
+  Future<?> giveUp(PartitionId partition, List<AcquiredRecords> records, AcknowledgeType type) {
+    return AcknowledgeCall.giveUp(this, partition, records, type, () -> true);
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
@@ -14,17 +15,23 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.quota.QuotaKey;
+import io.millrace.model.share.AcknowledgeType;
+import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.ShareLimits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +55,13 @@ final class QueueFetcher {
   private final boolean fromEarliest;
   private final Map<String, TopicImage> topics = new LinkedHashMap<>();
   private final Map<PartitionId, Source> sources = new LinkedHashMap<>();
+
+  /** The names of its topics that are deleted, and may be created again. */
+  private final Set<String> deleted = new LinkedHashSet<>();
+
+  /** Completed when it is closed, and has returned the records of its last fetch. */
+  private final Promise<Void> ended = Promise.promise();
+
   private @Nullable Fetch fetch;
   private boolean isClosed;
 
@@ -55,9 +69,15 @@ final class QueueFetcher {
    * The outcome of a fetch.
    *
    * @param isIdle whether all partitions were asked, and had nothing until the end of the wait
+   * @param isLastAttempt whether the one delivered record is in its last attempt; without a
+   *     delivery, whether such a record waits for an empty hand
    * @param failures those that will not pass by themselves or have lasted long, each once
    */
-  record Outcome(List<QueueDelivery> deliveries, boolean isIdle, List<StreamException> failures) {}
+  record Outcome(
+      List<QueueDelivery> deliveries,
+      boolean isIdle,
+      boolean isLastAttempt,
+      List<StreamException> failures) {}
 
   /** One partition. */
   private static final class Source {
@@ -69,6 +89,10 @@ final class QueueFetcher {
     private long failingSinceNanos;
     private long retryNanos;
     private boolean isReported;
+    private boolean isLastAttemptNext;
+
+    /** Whether its topic was created again, and the queue has yet to begin at its start. */
+    private boolean isNew;
 
     Source(TopicName topic, PartitionId partition) {
       this.topic = topic;
@@ -123,7 +147,8 @@ final class QueueFetcher {
   }
 
   /**
-   * Adds new partitions and drops deleted topics; returns whether a topic is left.
+   * Adds new partitions, drops deleted topics and follows those that are created again; returns
+   * whether a topic is left.
    *
    * @throws StreamException LIMIT_EXCEEDED if the partitions have become too many
    */
@@ -132,13 +157,31 @@ final class QueueFetcher {
       TopicImage topic = access.client().topic(Operation.READ, known.id());
       if (topic == null) {
         topics.remove(known.name().value());
+        deleted.add(known.name().value());
         sources.keySet().removeIf(partition -> partition.topicId().equals(known.id()));
       } else if (topic.partitions().size() != known.partitions().size()) {
         topics.put(topic.name().value(), topic);
         addPartitions(topic);
       }
     }
+    for (String name : List.copyOf(deleted)) {
+      TopicImage topic = access.client().topic(Operation.READ, name);
+      if (topic != null) {
+        deleted.remove(name);
+        follow(topic);
+      }
+    }
     return !topics.isEmpty();
+  }
+
+  /** All records of a topic that was created again are newer than the worker. */
+  private void follow(TopicImage topic) {
+    topics.put(topic.name().value(), topic);
+    addPartitions(topic);
+    List<Source> added =
+        sources.values().stream().filter(source -> source.topic.equals(topic.name())).toList();
+    added.forEach(source -> source.isNew = true);
+    new Start(added).pump.run();
   }
 
   /**
@@ -147,18 +190,22 @@ final class QueueFetcher {
    * answer in time begin with a later fetch. It never fails.
    */
   Future<Void> begin() {
-    Start start = new Start();
+    Start start = new Start(sources.values());
     start.pump.run();
     return start.done.future();
   }
 
   /** The first requests to all partitions, which take nothing. */
   private final class Start {
-    private final Deque<Source> left = new ArrayDeque<>(sources.values());
+    private final Deque<Source> left;
     private final long deadlineNanos = access.attemptDeadline(0);
     private final Promise<Void> done = Promise.promise();
     private final Pump pump = new Pump(this::step);
     private int unanswered;
+
+    Start(Collection<Source> asked) {
+      this.left = new ArrayDeque<>(asked);
+    }
 
     private void step() {
       while (unanswered < MAX_STARTING && !left.isEmpty() && !isClosed) {
@@ -171,23 +218,26 @@ final class QueueFetcher {
     }
 
     private void ask(Source source) {
+      ShareLimits limits =
+          new ShareLimits(0, 0, false, Integer.MAX_VALUE, fromEarliest || source.isNew);
       access
-          .send(List.of(source.entry), limits(0, 0))
+          .send(access.request(List.of(source.entry), limits, 0, ""))
           .onSuccess(results -> onAnswer(source, results.get(0).fetched().error()));
     }
 
     private void onAnswer(Source source, ErrorCode error) {
-      if (error.retriable() && deadlineNanos - loop.nowNanos() > 0 && !isClosed) {
+      boolean isWanted =
+          source.isNew
+              ? sources.containsKey(source.entry.partition())
+              : deadlineNanos - loop.nowNanos() > 0;
+      if (error.retriable() && isWanted && !isClosed) {
         loop.after(RETRY_MS, () -> ask(source));
       } else {
+        source.isNew = false;
         unanswered--;
         pump.run();
       }
     }
-  }
-
-  private ShareLimits limits(int maxRecords, int maxBytes) {
-    return new ShareLimits(maxRecords, maxBytes, false, Integer.MAX_VALUE, fromEarliest);
   }
 
   boolean isFetching() {
@@ -196,16 +246,26 @@ final class QueueFetcher {
 
   /**
    * Locks records, no more bytes than the client's quota allows at once. A fetch that was to wait
-   * does not end empty at once, so the next may always follow without a pause.
+   * does not end empty at once, so the next may follow without a pause, unless a last attempt is
+   * next. Until that is taken only its partition is asked, so that the hand empties.
    *
    * @param waitMs at most {@link #WAIT_MS}
    * @param whenDone may be called before this returns
    */
-  void fetch(int maxRecords, int maxBytes, int waitMs, Consumer<Outcome> whenDone) {
+  void fetch(int maxRecords, int maxBytes, int waitMs, Hand hand, Consumer<Outcome> whenDone) {
     int allowedBytes = access.client().quotas().burst(QuotaKey.CONSUMER_BYTE_RATE);
-    Fetch next = new Fetch(waitMs, whenDone);
+    boolean awaitsLastAttempt = sources.values().stream().anyMatch(each -> each.isLastAttemptNext);
+    Fetch next = new Fetch(awaitsLastAttempt ? 0 : waitMs, whenDone);
     fetch = next;
-    next.send(limits(maxRecords, Math.max(1, Math.min(maxBytes, allowedBytes))));
+    next.send(
+        new ShareLimits(
+            maxRecords,
+            Math.max(1, Math.min(maxBytes, allowedBytes)),
+            false,
+            Integer.MAX_VALUE,
+            fromEarliest,
+            loop.image().supports(Feature.QUEUE_ATTEMPTS) ? hand : Hand.UNKNOWN),
+        awaitsLastAttempt);
   }
 
   /** Ends the wait of the fetch; its outcome follows. */
@@ -216,12 +276,16 @@ final class QueueFetcher {
     }
   }
 
-  /** Ends the fetch without an outcome; records that it has locked are delivered again. */
-  void close() {
+  /**
+   * Ends the fetch without an outcome; completes when the records that it has locked are returned.
+   */
+  Future<Void> close() {
     isClosed = true;
-    if (fetch != null && fetch.pending != null) {
-      fetch.pending.cancel();
+    if (fetch == null) {
+      ended.tryComplete();
     }
+    finish();
+    return ended.future();
   }
 
   /** The reason why no records came: a failure that does not pass, or one of all partitions. */
@@ -243,15 +307,19 @@ final class QueueFetcher {
     private final Consumer<Outcome> whenDone;
     private ShareClient.@Nullable Pending pending;
     private boolean isCutShort;
+    private final List<Future<?>> returned = new ArrayList<>(0);
 
     Fetch(int waitMs, Consumer<Outcome> whenDone) {
       this.waitMs = waitMs;
       this.whenDone = whenDone;
     }
 
-    void send(ShareLimits limits) {
+    void send(ShareLimits limits, boolean awaitsLastAttempt) {
       List<ShareRequest.Entry> entries = new ArrayList<>(sources.size());
       for (Source source : sources.values()) {
+        if (source.isNew || source.isLastAttemptNext != awaitsLastAttempt) {
+          continue;
+        }
         if (source.failure == null
             || beganNanos - source.retryNanos >= 0
             || loop.leaderEpoch(source.entry.partition()) != source.failedLeaderEpoch) {
@@ -262,7 +330,7 @@ final class QueueFetcher {
       if (entries.isEmpty()) {
         onResults(List.of());
       } else {
-        ShareRequest request = access.request(entries, limits, waitMs);
+        ShareRequest request = access.request(entries, limits, waitMs, "");
         pending = loop.services().shares().exchange(request, this::onResults);
       }
     }
@@ -270,12 +338,16 @@ final class QueueFetcher {
     private void onResults(List<ShareResult> results) {
       List<QueueDelivery> deliveries = new ArrayList<>(2);
       boolean hasAskedAll = asked.size() == sources.size();
+      boolean isLastAttempt = false;
       for (int i = 0; i < results.size(); i++) {
         Source source = asked.get(i);
         ShareResult.Fetched fetched = results.get(i).fetched();
+        isLastAttempt |= fetched.isLastAttempt();
+        source.isLastAttemptNext = fetched.isLastAttempt() && fetched.acquired().isEmpty();
         if (fetched.error() != ErrorCode.NONE) {
           hasAskedAll = false;
           onFailure(source, fetched);
+          returnUnsent(source, fetched.acquired());
           continue;
         }
         source.failure = null;
@@ -289,8 +361,8 @@ final class QueueFetcher {
                   fetched.lockMs()));
         }
       }
-      boolean isEmpty = deliveries.isEmpty() && !isCutShort;
-      Outcome outcome = new Outcome(deliveries, isEmpty && hasAskedAll, failures);
+      boolean isEmpty = deliveries.isEmpty() && !isCutShort && !isLastAttempt && waitMs > 0;
+      Outcome outcome = new Outcome(deliveries, isEmpty && hasAskedAll, isLastAttempt, failures);
       if (isEmpty && elapsedMs(beganNanos) < waitMs / 2) {
         loop.after(RETRY_MS, () -> end(outcome));
       } else {
@@ -302,7 +374,26 @@ final class QueueFetcher {
       fetch = null;
       if (!isClosed) {
         whenDone.accept(outcome);
+        return;
       }
+      for (QueueDelivery each : outcome.deliveries()) {
+        each.slice().release();
+        returned.add(access.giveUp(each.partition(), each.acquired(), AcknowledgeType.UNDELIVERED));
+      }
+      Future.join(returned).onComplete(done -> ended.tryComplete());
+    }
+
+    /** Only the very next leader is told: a later one may have taken over another worker's lock. */
+    private void returnUnsent(Source source, List<AcquiredRecords> records) {
+      PartitionId partition = source.entry.partition();
+      int nextEpoch = source.failedLeaderEpoch + 1;
+      returned.add(
+          AcknowledgeCall.giveUp(
+              access,
+              partition,
+              records,
+              AcknowledgeType.UNSENT,
+              () -> loop.leaderEpoch(partition) <= nextEpoch));
     }
 
     private void onFailure(Source source, ShareResult.Fetched fetched) {

@@ -8,6 +8,7 @@ import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.record.RecordSlice;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -162,22 +163,17 @@ final class QueueOutput {
     }
   }
 
-  /** Frees the records that are not sent, so that none of them becomes a dead letter. */
-  void releaseUnsent() {
+  /** Returns the records that are not sent, which keep their count; it never fails. */
+  Future<?> returnUnsent() {
+    List<Future<?>> returned = new ArrayList<>(0);
     while (!deliveries.isEmpty()) {
       QueueDelivery first = deliveries.element();
       List<AcquiredRecords> unsent = json == null ? first.acquired() : json.rest();
       dropFirst();
-      access.giveUp(first.partition(), unsent, AcknowledgeType.UNDELIVERED);
+      returned.add(access.giveUp(first.partition(), unsent, AcknowledgeType.UNDELIVERED));
       unsent.forEach(
           range -> held.end(first.partition(), range.acknowledge(AcknowledgeType.RELEASE)));
     }
-  }
-
-  /** Drops what is not sent. */
-  void close() {
-    while (!deliveries.isEmpty()) {
-      dropFirst();
-    }
+    return Future.join(returned);
   }
 }

@@ -5,10 +5,13 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
+import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
+import io.millrace.model.share.Hand;
 import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.CaughtUp;
+import io.millrace.protocol.stream.message.Ping;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.vertx.core.Future;
@@ -22,9 +25,15 @@ import org.jspecify.annotations.Nullable;
  * uses it until its lock ends. Records are locked only when credit, quota and socket allow to send
  * them, and fetches do not wait for acknowledgements.
  *
+ * <p>A worker gets nothing while it has a record in its last attempt, and after a lock that has
+ * ended unanswered until it shows life.
+ *
  * <p>Threading: its session's.
  */
 public final class QueueStream implements OpenStream {
+  /** How often a busy worker asks whether another has taken the last attempt that is next. */
+  private static final int LAST_ATTEMPT_POLL_MS = 250;
+
   private final StreamSession session;
   private final SessionLoop loop;
   private final int id;
@@ -39,6 +48,13 @@ public final class QueueStream implements OpenStream {
   private long creditBytes;
   private boolean isOpen;
   private boolean isCaughtUp;
+  private boolean isSilent;
+  private boolean returnsAtEnd;
+
+  /** Whether the next fetch waits until the worker holds nothing. */
+  private boolean awaitsEmptyHand;
+
+  private LoopTimers.@Nullable Timer lastAttemptPoll;
   private LoopTimers.@Nullable Timer expiry;
   private long expiryNanos;
   private int unanswered;
@@ -104,6 +120,7 @@ public final class QueueStream implements OpenStream {
     }
     creditRecords = nextRecords;
     creditBytes = nextBytes;
+    isSilent = false;
     if (records < 0 || bytes < 0) {
       fetcher.finish();
     }
@@ -120,16 +137,21 @@ public final class QueueStream implements OpenStream {
     try {
       return output.proceed();
     } catch (StreamException e) {
-      output.releaseUnsent();
+
       fail(e);
       return false;
     }
   }
 
   private void step() {
-    if (!isOpen || !sendOutput() || fetcher.isFetching()) {
+    if (!isOpen
+        || !sendOutput()
+        || fetcher.isFetching()
+        || isSilent
+        || (awaitsEmptyHand && held.records() > 0)) {
       return;
     }
+    stopAwaitingEmptyHand();
     SessionLimits limits = loop.limits();
     long records = Math.min(creditRecords, limits.maxLockedRecords()) - held.records();
     long bytes = Math.min(creditBytes - held.bytes(), limits.fetchMaxBytes());
@@ -143,17 +165,46 @@ public final class QueueStream implements OpenStream {
           (int) records,
           (int) bytes,
           QueueFetcher.WAIT_MS,
+          held.records() == 0 ? Hand.EMPTY : Hand.HOLDING,
           outcome -> onFetched(outcome, wasAtRest));
     }
   }
 
+  private void stopAwaitingEmptyHand() {
+    awaitsEmptyHand = false;
+    if (lastAttemptPoll != null) {
+      lastAttemptPoll.cancel();
+      lastAttemptPoll = null;
+    }
+  }
+
+  private void pollLastAttempt() {
+    lastAttemptPoll = null;
+    awaitsEmptyHand = false;
+    pump();
+  }
+
   private void onFetched(QueueFetcher.Outcome outcome, boolean wasAtRest) {
+    awaitsEmptyHand |= outcome.isLastAttempt();
+    if (outcome.isLastAttempt() && outcome.deliveries().isEmpty()) {
+      lastAttemptPoll = loop.after(LAST_ATTEMPT_POLL_MS, this::pollLastAttempt);
+    }
+    // The leader ends a lock a moment before the timer here does.
+    boolean hasLostLock = false;
     for (QueueDelivery delivery : outcome.deliveries()) {
       long endNanos = loop.inMs(delivery.lockMs());
-      held.add(delivery.partition(), delivery.acquired(), delivery.slice().sizeBytes(), endNanos);
+      hasLostLock |=
+          held.add(
+              delivery.partition(), delivery.acquired(), delivery.slice().sizeBytes(), endNanos);
       expireAt(endNanos);
       output.add(delivery);
       isCaughtUp = false;
+    }
+    if (hasLostLock) {
+      toSilent();
+    }
+    if (isSilent || creditRecords == 0) {
+      output.returnUnsent();
     }
     outcome.failures().forEach(this::sendError);
     if (outcome.isIdle() && wasAtRest && !isCaughtUp) {
@@ -179,8 +230,34 @@ public final class QueueStream implements OpenStream {
 
   private void expire() {
     expiry = null;
+    long before = held.records();
     held.expire(loop.nowNanos()).ifPresent(this::expireAt);
+    if (held.records() < before) {
+      toSilent();
+    }
     pump();
+  }
+
+  /** The ping is a message, since a browser answers that of a WebSocket for a page that hangs. */
+  private void toSilent() {
+    if (!isSilent) {
+      isSilent = true;
+      fetcher.finish();
+      session.send(new Ping(0L));
+    }
+  }
+
+  void onClientAlive() {
+    if (isSilent) {
+      isSilent = false;
+      pump();
+    }
+  }
+
+  /** Ends the stream of a worker whose program was given none of the records that it holds. */
+  public void leave() {
+    returnsAtEnd = true;
+    session.streams().end(id, "");
   }
 
   /**
@@ -189,18 +266,29 @@ public final class QueueStream implements OpenStream {
    *
    * @throws StreamException if they are invalid; none has counted then
    */
-  public void acknowledge(Acknowledge message, int sizeBytes) {
-    AcknowledgeCall call = new AcknowledgeCall(access, held, message.getItems(), fetcher::topic);
+  public void acknowledge(Acknowledge message, String reason, int sizeBytes) {
+    AcknowledgeCall call =
+        new AcknowledgeCall(access, held, message.getItems(), reason, fetcher::topic);
     Request request = Request.begin(session, message, sizeBytes);
     unanswered++;
+    isSilent = false;
+    int adoptedCount = call.adoptRenewed();
+    if (adoptedCount > 0 && adoptedCount >= access.deliveryLimit()) {
+      stopAwaitingEmptyHand();
+      awaitsEmptyHand = true;
+    }
     request.answer(
         call.send(),
         refused -> new Acknowledged(message.getRequestId(), refused),
-        this::onAnswered);
+        () -> onAnswered(adoptedCount > 0));
     pump();
   }
 
-  private void onAnswered() {
+  private void onAnswered(boolean hasAdopted) {
+    if (hasAdopted && ended == null) {
+      cancelExpiry();
+      expire();
+    }
     if (--unanswered == 0 && ended != null) {
       answered.tryComplete();
     }
@@ -251,12 +339,17 @@ public final class QueueStream implements OpenStream {
     if (ended != null) {
       return ended;
     }
+    // The records that never left go back first, or the release would count them.
+    Promise<Void> returned = Promise.promise();
+    boolean keepsLocks = !forGood && session.streams().keepsLocks();
     Future<Void> left =
-        answered.future().compose(done -> release(forGood)).transform(done -> membership.leave());
+        Future.join(answered.future(), returned.future())
+            .compose(done -> keepsLocks ? Future.succeededFuture() : release(forGood))
+            .transform(done -> membership.leave());
     ended = left;
     isOpen = false;
-    fetcher.close();
-    output.close();
+    Future.join(output.returnUnsent(), fetcher.close()).onComplete(done -> returned.complete());
+    stopAwaitingEmptyHand();
     cancelExpiry();
     if (unanswered == 0) {
       answered.tryComplete();
@@ -269,11 +362,14 @@ public final class QueueStream implements OpenStream {
    * lost connection the leader decides: in key order they stay locked.
    */
   private Future<?> release(boolean forGood) {
-    Map<PartitionId, List<Acknowledgement>> releases = held.releases();
+    if (returnsAtEnd) {
+      return AcknowledgeCall.giveUp(access, held.acknowledgeAll(AcknowledgeType.UNDELIVERED));
+    }
+    Map<PartitionId, List<Acknowledgement>> releases = held.acknowledgeAll(AcknowledgeType.RELEASE);
     if (!forGood) {
       releases.replaceAll((partition, all) -> List.of());
     }
     return access.send(
-        releases, forGood ? ShareRequest.Action.LEAVE : ShareRequest.Action.DISCONNECT);
+        releases, forGood ? ShareRequest.Action.LEAVE : ShareRequest.Action.DISCONNECT, "");
   }
 }

@@ -8,7 +8,8 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.quota.QuotaKey;
 import io.millrace.model.share.AcknowledgeType;
-import io.millrace.protocol.stream.message.AcknowledgeItem;
+import io.millrace.model.share.Hand;
+import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.RefusedRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -22,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * One request for records of a queue, from a worker without a stream, which is no member of the
- * group. Its answer is {@code {"records":[...],"lockMs":30000}}. Records that do not get into the
- * answer are delivered again at once.
+ * group. Its answer is {@code {"records":[...],"lockMs":30000,"takeId":"..."}}. Records that do not
+ * get into the answer are returned, and keep their count.
  *
  * <p>Threading: its loop's.
  */
@@ -67,17 +68,32 @@ public final class QueueTake {
   /**
    * Acknowledges records that were taken at any node.
    *
+   * @param takeId of the answer with the records, or empty. Returns need it: a request may be
+   *     repeated when another worker has the records with the same count
    * @return the parts that have failed, once all others are committed
    * @throws StreamException if the request is invalid or not allowed; none has counted then
    */
   public static Future<List<RefusedRange>> acknowledge(
-      SessionLoop loop, ClientAccess client, String group, List<AcknowledgeItem> items) {
-    return new AcknowledgeCall(
-            QueueAccess.of(loop, client, group),
+      SessionLoop loop,
+      ClientAccess client,
+      String group,
+      AcknowledgeFailure request,
+      String takeId) {
+    QueueAccess access = QueueAccess.of(loop, client, group);
+    AcknowledgeCall call =
+        new AcknowledgeCall(
+            takeId.isEmpty() ? access : access.as(takeId),
             new HeldRecords(),
-            items,
-            name -> client.requireTopic(Operation.READ, name))
-        .send();
+            request.getItems(),
+            request.getReason(),
+            name -> client.requireTopic(Operation.READ, name));
+    if (call.hasReturns() && takeId.isEmpty()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "an item of type return needs the takeId of the answer that had its records");
+    }
+    call.returnOnlyOwnRecords();
+    return call.send();
   }
 
   /** Takes records; completes with the answer, which is in the heap. */
@@ -142,6 +158,7 @@ public final class QueueTake {
         options.maxRecords(),
         loop.limits().fetchMaxBytes(),
         (int) Math.min(QueueFetcher.WAIT_MS, leftMs()),
+        Hand.EMPTY,
         outcome -> {
           deliveries.addAll(outcome.deliveries());
           if (deliveries.isEmpty() && leftMs() > 0) {
@@ -189,7 +206,8 @@ public final class QueueTake {
     if (json.writerIndex() == start && obstacle.isPresent()) {
       throw obstacle.get();
     }
-    ByteBufUtil.writeAscii(json, "],\"lockMs\":" + lockMs + "}");
+    ByteBufUtil.writeAscii(
+        json, "],\"lockMs\":" + lockMs + ",\"takeId\":\"" + access.worker().memberId() + "\"}");
     access.client().quotas().use(QuotaKey.CONSUMER_BYTE_RATE, json.readableBytes());
     answer.complete(json);
   }

@@ -30,6 +30,7 @@ public final class SessionStreams {
   private final Map<Integer, OpenStream> open = new LinkedHashMap<>();
   private final Map<Integer, Future<Void>> ending = new HashMap<>();
   private int first;
+  private boolean keepsLocks;
 
   /** The id of the next stream, if the client has asked for its records by their schema. */
   private @Nullable Integer nextDecoded;
@@ -227,8 +228,27 @@ public final class SessionStreams {
         });
   }
 
+  /** Lets workers keep their locks when the connection ends: they may still be at work. */
+  public void keepLocks() {
+    keepsLocks = true;
+  }
+
+  boolean keepsLocks() {
+    return keepsLocks;
+  }
+
+  /** Tells the streams of workers that the client's program runs. */
+  public void onClientAlive() {
+    for (OpenStream stream : List.copyOf(open.values())) {
+      if (stream instanceof QueueStream queue) {
+        queue.onClientAlive();
+      }
+    }
+  }
+
   /** Commits and ends all memberships; completes when that is done. */
   Future<Void> leaveGroups() {
+    keepLocks();
     return Future.join(open.values().stream().map(OpenStream::leaveGroup).toList())
         .transform(done -> Future.succeededFuture());
   }

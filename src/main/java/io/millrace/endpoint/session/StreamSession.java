@@ -416,6 +416,7 @@ public final class StreamSession implements FrameHandler {
   public void close(CloseCode code, String reason) {
     if (phase != Phase.CLOSED) {
       LOG.debug("closing {} with {}: {}", peer, code, reason);
+      streams.keepLocks();
       onClosed();
       transport.close(code, reason);
     }

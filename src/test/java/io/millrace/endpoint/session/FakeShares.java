@@ -7,28 +7,64 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.ShareStatus;
 import io.vertx.core.Future;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Leaders of queues that answer only when the test says so. */
+/** Leaders of queues that answer a fetch of records only when the test says so. */
 final class FakeShares implements ShareClient {
   final List<ShareRequest> requests = new ArrayList<>();
+
+  /** How the next requests fail that take no records. */
+  final ArrayDeque<ErrorCode> failures = new ArrayDeque<>();
+
+  /** The fetch that waits; null if none does. */
+  ShareRequest fetch;
+
   private Consumer<List<ShareResult>> unanswered;
 
   @Override
   public Pending exchange(ShareRequest request, Consumer<List<ShareResult>> whenDone) {
     requests.add(request);
-    unanswered = whenDone;
+    if (request.limits().maxRecords() > 0) {
+      fetch = request;
+      unanswered = whenDone;
+    } else if (failures.isEmpty()) {
+      ShareResult.Acknowledged done =
+          new ShareResult.Acknowledged(ErrorCode.NONE, "", List.of(), 30_000);
+      whenDone.accept(
+          Collections.nCopies(
+              request.entries().size(), new ShareResult(done, ShareResult.Fetched.NOTHING)));
+    } else {
+      whenDone.accept(failed(request, failures.remove()));
+    }
     return null;
   }
 
-  /** Fails the last request in all of its partitions. */
+  /** Fails the fetch in all of its partitions. */
   void fail(ErrorCode error) {
-    unanswered.accept(
-        requests.get(requests.size() - 1).entries().stream()
-            .map(entry -> ShareResult.failed(entry, error, error.sentence()))
-            .toList());
+    end(failed(fetch, error));
+  }
+
+  /** Answers the fetch with this in its first partition, and nothing in the others. */
+  void answer(ShareResult.Fetched first) {
+    List<ShareResult> results =
+        new ArrayList<>(Collections.nCopies(fetch.entries().size(), ShareResult.NOTHING));
+    results.set(0, new ShareResult(ShareResult.Acknowledged.NOTHING, first));
+    end(results);
+  }
+
+  private void end(List<ShareResult> results) {
+    fetch = null;
+    unanswered.accept(results);
+  }
+
+  private static List<ShareResult> failed(ShareRequest request, ErrorCode error) {
+    return request.entries().stream()
+        .map(entry -> ShareResult.failed(entry, error, error.sentence()))
+        .toList();
   }
 
   @Override

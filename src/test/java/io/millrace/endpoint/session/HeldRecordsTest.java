@@ -16,7 +16,8 @@ class HeldRecordsTest {
   private final HeldRecords held = new HeldRecords();
 
   private static Acknowledgement of(long first, long last, int deliveryCount) {
-    return new Acknowledgement(first, last, AcknowledgeType.RELEASE, deliveryCount, 0);
+    return new Acknowledgement(
+        first, last, AcknowledgeType.RELEASE, deliveryCount, Acknowledgement.BACKOFF);
   }
 
   @Test
@@ -30,7 +31,8 @@ class HeldRecordsTest {
     held.end(PARTITION, of(0, 100, 2));
 
     // then
-    assertThat(held.releases().get(PARTITION)).containsExactly(of(10, 11, 1), of(15, 19, 1));
+    assertThat(held.acknowledgeAll(AcknowledgeType.RELEASE).get(PARTITION))
+        .containsExactly(of(10, 11, 1), of(15, 19, 1));
     assertThat(held.records()).isEqualTo(7);
     assertThat(held.bytes()).isEqualTo(700);
   }
@@ -44,7 +46,8 @@ class HeldRecordsTest {
     held.add(PARTITION, List.of(new AcquiredRecords(2, 5, 2)), 40, 90);
 
     // then
-    assertThat(held.releases().get(PARTITION)).containsExactly(of(0, 1, 1), of(2, 5, 2));
+    assertThat(held.acknowledgeAll(AcknowledgeType.RELEASE).get(PARTITION))
+        .containsExactly(of(0, 1, 1), of(2, 5, 2));
     assertThat(held.bytes()).isEqualTo(240);
   }
 

@@ -7,6 +7,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.Worker;
 import io.millrace.protocol.stream.WireFormat;
 import java.util.List;
@@ -31,7 +32,7 @@ class QueueFetcherTest {
   }
 
   private void fetchAgainAndAgain() {
-    fetcher.fetch(1, 1_024, QueueFetcher.WAIT_MS, outcome -> fetchAgainAndAgain());
+    fetcher.fetch(1, 1_024, QueueFetcher.WAIT_MS, Hand.EMPTY, outcome -> fetchAgainAndAgain());
   }
 
   @Test

@@ -25,11 +25,13 @@ final class ConnectionHandlers {
   /** Answers a ping with a pong. */
   static void ping(StreamSession session, Ping message, ByteBuf frame, ClientAccess access) {
     session.send(new Pong(message.getNonce()));
+    session.streams().onClientAlive();
   }
 
-  /** Accepts a pong. Nothing to do: every received message counts as activity of the client. */
+  /** Accepts a pong, which unlike that of a WebSocket comes from the client's program. */
   static void pong(StreamSession session, Pong message, ByteBuf frame, ClientAccess access) {
     session.onSignOfLife();
+    session.streams().onClientAlive();
   }
 
   /** Negotiates the newest protocol version that both sides support. */
@@ -66,6 +68,9 @@ final class ConnectionHandlers {
   private static void welcome(StreamSession session, Hello message, int version) {
     SessionLoop loop = session.loop();
     session.toOpen(message.getClientId(), message.getFeatures());
+    if (message.getFeatures().contains(Features.KEEP_LOCKS)) {
+      session.streams().keepLocks();
+    }
     List<String> features =
         new ArrayList<>(
             List.of(
@@ -95,6 +100,9 @@ final class ConnectionHandlers {
                 Features.AUTH));
     if (loop.image().supports(Feature.QUEUES)) {
       features.add(Features.QUEUES);
+    }
+    if (loop.image().supports(Feature.QUEUE_ATTEMPTS)) {
+      features.add(Features.QUEUE_ATTEMPTS);
     }
     session.send(
         new Welcome(

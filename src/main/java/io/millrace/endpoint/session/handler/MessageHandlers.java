@@ -28,6 +28,7 @@ import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.MessageType;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.Acknowledge;
+import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
 import io.millrace.protocol.stream.message.AlterSettings;
@@ -73,6 +74,7 @@ import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.GetPosition;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.InitProducer;
+import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
 import io.millrace.protocol.stream.message.ListOffsets;
@@ -179,6 +181,8 @@ public final class MessageHandlers implements MessageDispatcher {
         Needs.to(READ, GROUP).and(READ, TOPIC),
         SubscriptionHandlers::subscribeQueue);
     add(Acknowledge.class, Needs.PRINCIPAL, SubscriptionHandlers::acknowledge);
+    add(AcknowledgeFailure.class, Needs.PRINCIPAL, SubscriptionHandlers::acknowledgeFailure);
+    add(LeaveQueue.class, Needs.PRINCIPAL, SubscriptionHandlers::leaveQueue);
     addCluster();
     addAccess();
   }

@@ -10,11 +10,13 @@ import io.millrace.endpoint.session.StreamSubscription;
 import io.millrace.filter.Query;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.protocol.stream.message.Acknowledge;
+import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.protocol.stream.message.GetPosition;
+import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.Pause;
 import io.millrace.protocol.stream.message.PositionReply;
 import io.millrace.protocol.stream.message.Released;
@@ -67,7 +69,24 @@ final class SubscriptionHandlers {
   /** Reports the outcome of records of a queue. */
   static void acknowledge(
       StreamSession session, Acknowledge message, ByteBuf frame, ClientAccess access) {
-    session.streams().queue(message.getStreamId()).acknowledge(message, frame.readableBytes());
+    session.streams().queue(message.getStreamId()).acknowledge(message, "", frame.readableBytes());
+  }
+
+  /** Reports the outcome of records of a queue, with the reason of their failure. */
+  static void acknowledgeFailure(
+      StreamSession session, AcknowledgeFailure message, ByteBuf frame, ClientAccess access) {
+    Acknowledge plain =
+        new Acknowledge(message.getRequestId(), message.getStreamId(), message.getItems());
+    session
+        .streams()
+        .queue(message.getStreamId())
+        .acknowledge(plain, message.getReason(), frame.readableBytes());
+  }
+
+  /** Closes the stream of a worker, and returns its records. */
+  static void leaveQueue(
+      StreamSession session, LeaveQueue message, ByteBuf frame, ClientAccess access) {
+    session.streams().queue(message.getStreamId()).leave();
   }
 
   /** Closes a stream. */
