@@ -24,8 +24,20 @@ final class LinkOptions {
   @Option(
       names = "--groups",
       paramLabel = "PATTERN",
-      description = "The groups whose offsets are copied (default: all).")
+      description = "The groups and queues whose offsets are copied (default: all).")
   private @Nullable String groups;
+
+  @Option(
+      names = "--topics-exclude",
+      paramLabel = "PATTERN",
+      description = "The topics to leave out, such as 'tmp.*,scratch'.")
+  private @Nullable String excludedTopics;
+
+  @Option(
+      names = "--groups-exclude",
+      paramLabel = "PATTERN",
+      description = "The groups and queues to leave out, such as 'console-consumer-.*'.")
+  private @Nullable String excludedGroups;
 
   @Option(
       names = "--prefix",
@@ -76,6 +88,8 @@ final class LinkOptions {
     put(settings, LinkSettings.BOOTSTRAP_SERVERS, from);
     put(settings, LinkSettings.TOPICS, topics);
     put(settings, LinkSettings.GROUPS, groups);
+    put(settings, LinkSettings.TOPICS_EXCLUDE, excludedTopics);
+    put(settings, LinkSettings.GROUPS_EXCLUDE, excludedGroups);
     put(settings, LinkSettings.PREFIX, prefix);
     put(settings, LinkSettings.CLIENT_CONFIG, clientConfig);
     put(settings, LinkSettings.INSECURE_ALLOW, insecure);

@@ -13,23 +13,21 @@ import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The choice of a link among its source's topics, and what their mirrors need. */
 public final class MirrorTopics {
   /** The topics in which brokers and MirrorMaker 2 keep their own state. */
   private static final NamePattern INTERNAL =
-      NamePattern.of(
-          "__.*|_redpanda\\..*|mm2-.*\\.internal|.*\\.checkpoints\\.internal|(.*\\.)?heartbeats");
-
-  /** A comma outside a repetition; no topic's name has one. */
-  private static final Pattern LIST_COMMA = Pattern.compile(",(?!\\d*}) *");
+      NamePattern.of("__.*|_redpanda\\..*|mm2-.*\\.internal|.*\\.checkpoints\\.internal");
 
   private final LinkImage link;
   private final NamePattern names;
+  private final NamePattern excluded;
+  private final List<String> listed;
   private final int maxRequestBytes;
 
   /**
@@ -37,17 +35,18 @@ public final class MirrorTopics {
    */
   public MirrorTopics(LinkImage link, int maxRequestBytes) {
     this.link = link;
-    this.names =
-        NamePattern.of(
-            LIST_COMMA.matcher(link.settings().get(LinkSettings.TOPICS)).replaceAll("|"));
+    this.names = NamePattern.of(LinkSettings.anyOf(link.settings().get(LinkSettings.TOPICS)));
+    this.excluded =
+        NamePattern.of(LinkSettings.anyOf(link.settings().get(LinkSettings.TOPICS_EXCLUDE)));
+    this.listed = List.of(names.text().replace("\\.", ".").split("\\|", -1));
     this.maxRequestBytes = maxRequestBytes;
   }
 
   /** If the link lists its topics by name, those that none of these matches. */
   public List<String> namedButNotIn(Set<String> shown) {
-    List<String> parts = List.of(names.text().split("\\|", -1));
-    return parts.stream().allMatch(TopicName::isValid)
-        ? parts.stream()
+    return listed.stream().allMatch(TopicName::isValid)
+        ? listed.stream()
+            .filter(this::isWanted)
             .filter(
                 part ->
                     !shown.contains(part)
@@ -58,9 +57,29 @@ public final class MirrorTopics {
 
   /** Whether a topic of this name gets a mirror; an internal one only if it is named literally. */
   public boolean isWanted(String name) {
-    return name.equals(InternalTopics.SCHEMAS.value())
-        ? link.settings().get(LinkSettings.SCHEMAS)
-        : names.matches(name) && (!INTERNAL.matches(name) || names.text().equals(name));
+    return whyLeftOut(name).isEmpty();
+  }
+
+  /** The reason why a topic of this name gets no mirror; empty if it gets one. */
+  public Optional<String> whyLeftOut(String name) {
+    if (name.equals(InternalTopics.SCHEMAS.value())) {
+      return link.settings().get(LinkSettings.SCHEMAS)
+          ? Optional.empty()
+          : Optional.of("the link has schemas=false");
+    } else if (!names.matches(name)) {
+      return Optional.of("it does not match the link's topics");
+    } else if (excluded.matches(name)) {
+      return Optional.of("it matches topics.exclude");
+    }
+    return isInternal(name) && !listed.contains(name)
+        ? Optional.of(
+            "its name is that of an internal topic; to copy it, list it by name in --topics")
+        : Optional.empty();
+  }
+
+  /** Whether a name is like those under which brokers and MirrorMaker 2 keep their own state. */
+  public static boolean isInternal(String name) {
+    return INTERNAL.matches(name);
   }
 
   /**

@@ -29,6 +29,9 @@ public interface Source {
   /** The committed offsets that these groups have in these topics. */
   CompletionStage<Groups> groups(Predicate<String> groups, Set<String> topics);
 
+  /** The share groups of these names that have begun to read one of these topics. */
+  CompletionStage<Queues> queues(Predicate<String> queues, Set<String> topics);
+
   /** The high watermarks of all partitions of these topics. */
   CompletionStage<Map<TopicPartition, Long>> endOffsets(Set<String> topics);
 
@@ -70,4 +73,21 @@ public interface Source {
    */
   record Groups(
       Map<String, List<GroupRequest.OffsetCommit>> offsets, Set<String> active, String problem) {}
+
+  /**
+   * The queues of a source, by name.
+   *
+   * @param problem why some, or their settings, may be missing; empty if nothing is
+   */
+  record Queues(Map<String, Queue> queues, String problem) {}
+
+  /**
+   * A queue of a source.
+   *
+   * @param startOffsets the first unfinished offset of each partition
+   * @param settings those that are set for it or its brokers, and known here
+   * @param isActive whether it has members
+   */
+  record Queue(
+      Map<TopicPartition, Long> startOffsets, Map<String, String> settings, boolean isActive) {}
 }

@@ -107,10 +107,25 @@ final class LinkRules {
     if (link.source().isEmpty()) {
       throw invalid("a link needs bootstrap.servers, the HOST:PORT of the source's Kafka listener");
     }
-    for (Setting<String> pattern : List.of(LinkSettings.TOPICS, LinkSettings.GROUPS)) {
-      GroupError error = NamePattern.check(link.settings().get(pattern), MAX_PATTERN_INSTRUCTIONS);
+    for (Setting<String> pattern :
+        List.of(
+            LinkSettings.TOPICS,
+            LinkSettings.GROUPS,
+            LinkSettings.TOPICS_EXCLUDE,
+            LinkSettings.GROUPS_EXCLUDE)) {
+      String text = link.settings().get(pattern);
+      GroupError error =
+          NamePattern.check(
+              pattern == LinkSettings.GROUPS ? text : LinkSettings.anyOf(text),
+              MAX_PATTERN_INSTRUCTIONS);
       if (error.isError()) {
         throw invalid("%s: %s; '.*' stands for any text".formatted(pattern, error.reason()));
+      }
+    }
+    for (Setting<String> excluded :
+        List.of(LinkSettings.TOPICS_EXCLUDE, LinkSettings.GROUPS_EXCLUDE)) {
+      if (link.settings().given().containsKey(excluded.name())) {
+        state.cluster().require(Feature.SAFE_REMOVAL, "set " + excluded.name());
       }
     }
     if (link.overrides().containsKey(TopicSettings.SCHEMA_REGISTRY.name())) {

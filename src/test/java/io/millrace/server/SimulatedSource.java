@@ -116,6 +116,11 @@ final class SimulatedSource {
     }
 
     @Override
+    public CompletionStage<Queues> queues(Predicate<String> queues, Set<String> topics) {
+      return CompletableFuture.completedFuture(new Queues(Map.of(), ""));
+    }
+
+    @Override
     public CompletionStage<List<Acl>> acls() {
       return ask(List::of);
     }

@@ -47,11 +47,13 @@ final class SourceCluster implements Source, Runnable {
   private boolean isClosed; // Guarded by the inbox.
 
   /**
+   * @param firstUsed the addresses with which the link's file was first used
    * @param node the settings of this node
    */
   SourceCluster(
       String name,
       SettingValues settings,
+      List<String> firstUsed,
       SettingValues node,
       MemoryBudget memory,
       TimeSource time) {
@@ -61,15 +63,9 @@ final class SourceCluster implements Source, Runnable {
     int maxReplyBytes =
         (int)
             Math.min(memory.limitBytes() / 2, node.get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
-    this.network =
-        new SourceNetwork(
-            "millrace-link-" + name, () -> SourceLogin.open(settings, directory), maxReplyBytes);
-    this.metadata =
-        new SourceMetadata(
-            network,
-            settings.get(LinkSettings.BOOTSTRAP_SERVERS).stream()
-                .map(SourceAddress::parse)
-                .toList());
+    SourceLogin login = new SourceLogin(settings, directory, firstUsed);
+    this.network = new SourceNetwork("millrace-link-" + name, login::open, maxReplyBytes);
+    this.metadata = new SourceMetadata(network, login::addresses);
     long rate = settings.get(LinkSettings.RATE_BYTES_PER_SECOND);
     this.fetcher =
         new SourceFetcher(
@@ -164,6 +160,15 @@ final class SourceCluster implements Source, Runnable {
                 .thenCompose(
                     known ->
                         new SourceGroups(network, groups, topics).read(known.brokers().values())));
+  }
+
+  @Override
+  public CompletionStage<Queues> queues(Predicate<String> queues, Set<String> topics) {
+    return ask(
+        () ->
+            metadata
+                .of(topics)
+                .thenCompose(known -> new SourceQueues(network, queues, known).read()));
   }
 
   @Override

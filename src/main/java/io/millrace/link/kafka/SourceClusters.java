@@ -57,7 +57,8 @@ public final class SourceClusters {
     }
     closeOutdated();
     if (link == null) {
-      SourceCluster closed = new SourceCluster(name, LinkSettings.of(Map.of()), node, memory, time);
+      SourceCluster closed =
+          new SourceCluster(name, LinkSettings.of(Map.of()), List.of(), node, memory, time);
       closed.close();
       return closed;
     }
@@ -65,7 +66,13 @@ public final class SourceClusters {
   }
 
   private SourceCluster start(LinkImage link) {
-    SourceCluster source = new SourceCluster(link.name(), link.settings(), node, memory, time);
+    List<String> firstUsed =
+        images
+            .get()
+            .linkFiles()
+            .getOrDefault(link.clientFile(), link.settings().get(LinkSettings.BOOTSTRAP_SERVERS));
+    SourceCluster source =
+        new SourceCluster(link.name(), link.settings(), firstUsed, node, memory, time);
     threads.accept(link.name(), source);
     return source;
   }

@@ -12,8 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -28,22 +31,90 @@ import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
  * The TLS and SASL settings of a link, from its file on this node. The file is that of any Kafka
- * client; only its {@code security.}, {@code ssl.} and {@code sasl.} settings count.
+ * client; only its {@code security.}, {@code ssl.} and {@code sasl.} settings count, and its {@code
+ * bootstrap.servers} say where its credentials may go.
+ *
+ * <p>Threading: the link's thread.
  */
 final class SourceLogin {
   private static final int MAX_BYTES = 1 << 20;
 
-  private SourceLogin() {}
+  private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+
+  private final SettingValues link;
+  private final Path file;
+  private final List<String> firstUsed;
+  private List<SourceAddress> allowed = List.of();
+
+  /**
+   * @param firstUsed the addresses that stand in for those of a file that names none
+   */
+  SourceLogin(SettingValues link, Path directory, List<String> firstUsed) {
+    this.link = link;
+    this.file = directory.resolve(link.get(LinkSettings.CLIENT_CONFIG)).toAbsolutePath();
+    this.firstUsed = firstUsed;
+  }
+
+  /**
+   * The link's addresses that its file is for. Blocking.
+   *
+   * @throws SourceException if there is none
+   */
+  List<SourceAddress> addresses() {
+    if (allowed.isEmpty()) {
+      allowed = allowedBy(read());
+    }
+    return allowed;
+  }
+
+  private List<SourceAddress> allowedBy(Map<String, String> given) {
+    boolean hasCredentials =
+        given
+                .getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "")
+                .toUpperCase(Locale.ROOT)
+                .contains("SASL")
+            || given.keySet().stream()
+                .anyMatch(
+                    name -> name.startsWith("ssl.keystore.") || name.startsWith("ssl.engine."));
+    List<String> named =
+        Stream.of(given.getOrDefault(SERVERS, "").split(",", -1))
+            .map(each -> each.strip().replaceFirst("^\\w+://", ""))
+            .filter(each -> !each.isEmpty())
+            .toList();
+    List<String> bound = named.isEmpty() ? firstUsed : named;
+    List<String> wanted = link.get(LinkSettings.BOOTSTRAP_SERVERS);
+    List<SourceAddress> usable =
+        wanted.stream()
+            .filter(each -> !hasCredentials || bound.stream().anyMatch(each::equalsIgnoreCase))
+            .map(SourceAddress::parse)
+            .toList();
+    if (usable.isEmpty()) {
+      throw refused(
+          "the credentials in %s are not for %s, but for %s; if they may go there, add that address to bootstrap.servers in the file, on every node"
+              .formatted(
+                  file,
+                  String.join(",", wanted),
+                  named.isEmpty()
+                      ? String.join(",", bound) + ", where they were first used"
+                      : "the addresses that it names"));
+    }
+    return usable;
+  }
 
   /**
    * Reads the file, and prepares connections by it. Blocking.
    *
    * @throws SourceException if it cannot be used; the sentence quotes no value of it
    */
-  static ChannelBuilder open(SettingValues link, Path directory) {
-    String name = link.get(LinkSettings.CLIENT_CONFIG);
-    Path file = directory.resolve(name).toAbsolutePath();
-    Map<String, String> given = name.isEmpty() ? Map.of() : read(file);
+  ChannelBuilder open() {
+    Map<String, String> given = read();
+    List<SourceAddress> before = allowed;
+    allowed = allowedBy(given);
+    if (!allowed.containsAll(before)) {
+      // Requests for the former addresses are waiting.
+      throw refused(file + " names other addresses now; the link connects anew");
+    }
+    given.remove(SERVERS);
     try {
       AbstractConfig config = new AbstractConfig(AdminClientConfig.configDef(), given, false);
       SecurityProtocol protocol =
@@ -59,7 +130,10 @@ final class SourceLogin {
     }
   }
 
-  private static Map<String, String> read(Path file) {
+  private Map<String, String> read() {
+    if (link.get(LinkSettings.CLIENT_CONFIG).isEmpty()) {
+      return new HashMap<>();
+    }
     Properties all = new Properties();
     try (InputStream in = Files.newInputStream(file)) {
       all.load(new StringReader(text(in.readNBytes(MAX_BYTES))));
@@ -70,7 +144,7 @@ final class SourceLogin {
     }
     Map<String, String> given = new HashMap<>();
     for (String name : all.stringPropertyNames()) {
-      if (name.matches("(security|ssl|sasl)\\..*")) {
+      if (name.equals(SERVERS) || name.matches("(security|ssl|sasl)\\..*")) {
         given.put(name, all.getProperty(name));
       }
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -30,8 +31,9 @@ final class SourceMetadata {
   private static final int MAX_TRIES = 30;
 
   private final SourceNetwork network;
-  private final List<SourceAddress> bootstrap;
-  private List<SourceAddress> candidates;
+  private final Supplier<List<SourceAddress>> bootstrap;
+  private List<SourceAddress> allowed = List.of();
+  private List<SourceAddress> candidates = List.of();
 
   /**
    * One answer.
@@ -81,10 +83,12 @@ final class SourceMetadata {
    */
   record Topic(Errors error, String id, List<MetadataResponsePartition> partitions) {}
 
-  SourceMetadata(SourceNetwork network, List<SourceAddress> bootstrap) {
+  /**
+   * @param bootstrap throws a SourceException if the link may use none of its addresses
+   */
+  SourceMetadata(SourceNetwork network, Supplier<List<SourceAddress>> bootstrap) {
     this.network = network;
     this.bootstrap = bootstrap;
-    this.candidates = bootstrap;
   }
 
   /** The failure for an error code of the source about something. */
@@ -95,11 +99,24 @@ final class SourceMetadata {
   }
 
   CompletableFuture<Snapshot> ofAll() {
-    return ask(MetadataRequest.Builder.allTopics(), candidates);
+    return ask(MetadataRequest.Builder.allTopics());
   }
 
   CompletableFuture<Snapshot> of(Collection<String> topics) {
-    return ask(new MetadataRequest.Builder(List.copyOf(topics), false), candidates);
+    return ask(new MetadataRequest.Builder(List.copyOf(topics), false));
+  }
+
+  private CompletableFuture<Snapshot> ask(MetadataRequest.Builder request) {
+    try {
+      List<SourceAddress> now = bootstrap.get();
+      if (!now.equals(allowed)) {
+        allowed = now;
+        candidates = now;
+      }
+    } catch (SourceException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return ask(request, candidates);
   }
 
   private CompletableFuture<Snapshot> ask(
@@ -140,7 +157,7 @@ final class SourceMetadata {
       topics.put(topic.name(), new Topic(Errors.forCode(topic.errorCode()), id, partitions));
     }
     candidates =
-        Stream.of(List.of(from), bootstrap, brokers.values())
+        Stream.of(List.of(from), allowed, brokers.values())
             .flatMap(Collection::stream)
             .distinct()
             .limit(MAX_TRIES)

@@ -14,6 +14,9 @@ public final class LinkSettings {
   private static final int MAX_ADDRESSES = 20;
   private static final int MAX_PATTERN_LENGTH = 4_000;
 
+  /** A comma outside a repetition. */
+  private static final Pattern LIST_COMMA = Pattern.compile("(?<!\\\\),(?!\\d*}) *");
+
   public static final Setting<List<String>> BOOTSTRAP_SERVERS =
       Setting.list("bootstrap.servers", List.of())
           .restricted(
@@ -21,9 +24,15 @@ public final class LinkSettings {
               all -> all.size() <= MAX_ADDRESSES && all.stream().allMatch(LinkSettings::isAddress))
           .doc("Addresses of the source's Kafka listeners.");
   public static final Setting<String> TOPICS =
-      pattern("topics").doc("The topics to copy: an RE2 pattern for whole names.");
+      pattern("topics", ".*").doc("The topics to copy: an RE2 pattern for whole names.");
   public static final Setting<String> GROUPS =
-      pattern("groups").doc("The groups whose offsets are copied: an RE2 pattern for whole names.");
+      pattern("groups", ".*")
+          .doc("The groups whose offsets are copied: an RE2 pattern for whole names.");
+  public static final Setting<String> TOPICS_EXCLUDE =
+      pattern("topics.exclude", "").doc("The topics to leave out: RE2 patterns, comma-separated.");
+  public static final Setting<String> GROUPS_EXCLUDE =
+      pattern("groups.exclude", "")
+          .doc("The groups and queues to leave out: RE2 patterns, comma-separated.");
   public static final Setting<String> PREFIX =
       Setting.text("prefix", "")
           .restricted("up to 64 of A-Z a-z 0-9 . _ -", text -> text.matches("[A-Za-z0-9._-]{0,64}"))
@@ -65,8 +74,13 @@ public final class LinkSettings {
     return DEFAULTS.onlyWith(given);
   }
 
-  private static Setting<String> pattern(String name) {
-    return Setting.text(name, ".*")
+  /** The one pattern that stands for a comma-separated list of them. */
+  public static String anyOf(String patterns) {
+    return LIST_COMMA.matcher(patterns).replaceAll("|");
+  }
+
+  private static Setting<String> pattern(String name, String defaultValue) {
+    return Setting.text(name, defaultValue)
         .restricted(
             "at most " + MAX_PATTERN_LENGTH + " characters",
             text -> text.length() <= MAX_PATTERN_LENGTH);

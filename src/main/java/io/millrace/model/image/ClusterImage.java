@@ -48,6 +48,7 @@ public final class ClusterImage {
   private final QuotaImage quotas;
   private final StoredSettings storedSettings;
   private final Map<String, LinkImage> links;
+  private final Map<String, List<String>> linkFiles;
   private final TierImage tiers;
 
   /** The parts of an image that is being made; at first those of the empty one. */
@@ -66,6 +67,7 @@ public final class ClusterImage {
     QuotaImage quotas = QuotaImage.EMPTY;
     StoredSettings storedSettings = StoredSettings.NONE;
     Map<String, LinkImage> links = Map.of();
+    Map<String, List<String>> linkFiles = Map.of();
     TierImage tiers = TierImage.EMPTY;
   }
 
@@ -84,6 +86,7 @@ public final class ClusterImage {
     quotas = parts.quotas;
     storedSettings = parts.storedSettings;
     links = parts.links;
+    linkFiles = parts.linkFiles;
     tiers = parts.tiers;
   }
 
@@ -103,6 +106,7 @@ public final class ClusterImage {
     parts.quotas = quotas;
     parts.storedSettings = storedSettings;
     parts.links = links;
+    parts.linkFiles = linkFiles;
     parts.tiers = tiers;
     change.accept(parts);
     return new ClusterImage(parts);
@@ -287,6 +291,11 @@ public final class ClusterImage {
     return links;
   }
 
+  /** The addresses with which each {@link LinkImage#clientFile} was first used. */
+  public Map<String, List<String>> linkFiles() {
+    return linkFiles;
+  }
+
   /**
    * @throws StreamException NOT_FOUND if there is no such link
    */
@@ -457,6 +466,12 @@ public final class ClusterImage {
       next.put(group.groupId(), group);
     }
     return with(parts -> parts.groups = Collections.unmodifiableMap(next));
+  }
+
+  public ClusterImage withLinkFile(String file, List<String> addresses) {
+    Map<String, List<String>> next = new TreeMap<>(linkFiles);
+    next.put(file, addresses);
+    return with(parts -> parts.linkFiles = Collections.unmodifiableMap(next));
   }
 
   /** A copy with this link in place of an earlier one of the name; null removes that. */

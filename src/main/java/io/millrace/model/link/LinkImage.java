@@ -7,6 +7,7 @@ import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -43,6 +44,16 @@ public record LinkImage(
 
   public LinkImage in(MirrorState next) {
     return new LinkImage(name, next, settings, overrides);
+  }
+
+  /**
+   * The name of its client file, in one spelling for all that some file system takes for the same.
+   */
+  public String clientFile() {
+    return settings
+        .get(LinkSettings.CLIENT_CONFIG)
+        .toLowerCase(Locale.ROOT)
+        .replaceFirst("\\.+$", "");
   }
 
   /** The source's addresses, as they were given. */

@@ -1,52 +1,34 @@
 package io.millrace.verticle.link;
 
 import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.link.MirrorGroups;
 import io.millrace.link.Source;
-import io.millrace.model.ErrorCode;
 import io.millrace.model.OffsetResult;
-import io.millrace.model.StreamException;
-import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
-import io.millrace.model.group.GroupError;
-import io.millrace.model.group.GroupReply;
-import io.millrace.model.group.GroupReply.CommittedOffset;
-import io.millrace.model.group.GroupRequest;
-import io.millrace.model.group.GroupRequest.OffsetCommit;
-import io.millrace.model.group.NamePattern;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorState;
+import io.millrace.verticle.link.CopyRound.End;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The copying of groups' offsets in one link's mirrors. An offset is at most the end here, or its
- * consumer would start over. A group with members here is left alone, and one that has read further
- * here than at the source is not moved back.
+ * The copying of the groups and queues that read one link's mirrors. One with members here is left
+ * alone, and one that has read further here than at the source is not moved back.
  *
  * <p>Threading: the verticle's context.
  */
 final class OffsetCopier {
-  /** Offsets that stand are committed again before they expire. */
-  private static final long REFRESH_NANOS = TimeUnit.HOURS.toNanos(1);
-
-  private static final GroupRequest.Member NOBODY = new GroupRequest.Member("", Optional.empty());
-  private static final Set<ErrorCode> HAS_MEMBERS =
-      Set.of(
-          ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.ILLEGAL_GENERATION, ErrorCode.STALE_MEMBER_EPOCH);
-
   /**
    * The quiet times of a promotion that a reader is waited for, since it commits only now and then.
    */
@@ -57,19 +39,14 @@ final class OffsetCopier {
   private final LinkEnvironment node;
   private final SourceReaders readers;
 
-  /** The groups that have members here, with the mirrors in which they are behind their source. */
-  private final Map<String, Set<TopicName>> held = new TreeMap<>();
-
-  private final Map<String, Copied> copied = new HashMap<>();
-
-  private record Copied(List<OffsetCommit> offsets, long atNanos) {}
-
-  /** The end of a mirror's partition; -1 if its leader does not tell it. */
-  private record End(TopicPartition partition, long offset) {}
+  private final GroupCopier groupCopier;
+  private final QueueCopier queueCopier;
+  private CopyRound last = new CopyRound(Map.of());
 
   /**
    * The result of a round.
    *
+   * @param groups the number of groups and queues that were copied whole
    * @param problem why some offsets may not be copied; empty if all are
    */
   record Result(int groups, String problem) {}
@@ -77,17 +54,24 @@ final class OffsetCopier {
   OffsetCopier(LinkEnvironment node) {
     this.node = node;
     this.readers = new SourceReaders(node.time());
+    this.groupCopier = new GroupCopier(node);
+    this.queueCopier = new QueueCopier(node);
   }
 
   /** The groups whose offsets the last round could not copy, since they have members here. */
   Set<String> held() {
-    return held.keySet();
+    return last.held().keySet();
+  }
+
+  /** The groups and queues that the last round did not copy whole, each with a sentence. */
+  Map<String, String> notCopied() {
+    return last.notCopied();
   }
 
   /** The reason why a group would not continue here where it was; empty if there is none. */
   Optional<String> obstacle(LinkImage link, TopicImage mirror) {
     long quietMs = link.settings().get(LinkSettings.PROMOTION_QUIET_MS);
-    return held.entrySet().stream()
+    return last.held().entrySet().stream()
         .filter(group -> group.getValue().contains(mirror.name()))
         .findFirst()
         .map(
@@ -103,17 +87,22 @@ final class OffsetCopier {
 
   Future<Result> copy(LinkImage link) {
     List<TopicImage> mirrors = node.mirrorsOf(link.name(), MirrorState::copies);
-    held.clear();
     if (mirrors.isEmpty()) {
+      last = new CopyRound(Map.of());
       return Future.succeededFuture(new Result(0, ""));
     }
-    NamePattern names = NamePattern.of(link.settings().get(LinkSettings.GROUPS));
+    MirrorGroups choice = new MirrorGroups(link);
     Set<String> topics =
         mirrors.stream()
             .map(topic -> topic.mirror().orElseThrow().source().value())
             .collect(Collectors.toSet());
-    return node.ask(link.name(), source -> source.groups(names::matches, topics))
-        .compose(groups -> ends(mirrors).compose(ends -> commit(groups, ends)));
+    Future<Source.Groups> groups =
+        node.ask(link.name(), source -> source.groups(choice::isWanted, topics));
+    Future<Source.Queues> queues =
+        node.ask(link.name(), source -> source.queues(choice::isWanted, topics));
+    return Future.join(groups, queues)
+        .compose(told -> ends(mirrors))
+        .compose(ends -> store(new CopyRound(ends), link, groups.result(), queues.result()));
   }
 
   /** The ends here, by the partitions of the source. */
@@ -138,147 +127,52 @@ final class OffsetCopier {
                 for (int i = 0; i < topic.partitions().size(); i++) {
                   ends.put(
                       new TopicPartition(topic.mirror().orElseThrow().source(), i),
-                      new End(new TopicPartition(topic.name(), i), results.next().offset()));
+                      new End(
+                          new TopicPartition(topic.name(), i),
+                          topic.partitionId(i),
+                          results.next().offset()));
                 }
               }
               return ends;
             });
   }
 
-  private Future<Result> commit(Source.Groups groups, Map<TopicPartition, End> ends) {
-    readers.onGroups(groups);
+  private Future<Result> store(
+      CopyRound round, LinkImage link, Source.Groups groups, Source.Queues queues) {
+    readers.onRead(groups, queues);
+    round.onProblem(groups.problem());
+    round.onProblem(queues.problem());
     if (groups.problem().isEmpty()) {
-      copied.keySet().retainAll(groups.offsets().keySet());
+      groupCopier.retain(groups.offsets().keySet());
     }
-    List<String> problems =
-        new ArrayList<>(groups.problem().isEmpty() ? List.of() : List.of(groups.problem()));
-    Map<String, List<OffsetCommit>> due = new LinkedHashMap<>();
-    Set<String> failed = new HashSet<>();
+    if (queues.problem().isEmpty()) {
+      queueCopier.retain(queues.queues().keySet());
+    }
+    Map<String, Supplier<Future<Void>>> copies = new TreeMap<>();
     groups
         .offsets()
+        .forEach((name, offsets) -> copies.put(name, () -> groupCopier.copy(round, name, offsets)));
+    queues
+        .queues()
         .forEach(
-            (group, offsets) -> {
-              List<OffsetCommit> wanted = here(offsets, ends, problems);
-              Copied last = copied.get(group);
-              if (!wanted.isEmpty()
-                  && (last == null
-                      || !last.offsets().equals(wanted)
-                      || node.time().monotonicNanos() - last.atNanos() > REFRESH_NANOS)) {
-                due.put(group, wanted);
-              }
-            });
+            (name, queue) ->
+                copies.put(
+                    name,
+                    () -> queueCopier.copy(round, link, name, queue, queues.problem().isEmpty())));
     return node.sideBySide(
-            due.keySet().iterator(),
+            copies.entrySet().iterator(),
             GROUPS_AT_A_TIME,
-            group ->
-                commit(group, due.getOrDefault(group, List.of()))
-                    .onFailure(failure -> failed.add(group))
+            each ->
+                each.getValue()
+                    .get()
                     .onFailure(
                         failure ->
-                            problems.add(
-                                "the offsets of group '%s' are not copied: %s"
-                                    .formatted(group, failure.getMessage())))
+                            round.onFailed(each.getKey(), String.valueOf(failure.getMessage())))
                     .otherwiseEmpty())
         .map(
-            done ->
-                new Result(
-                    groups.offsets().size() - held.size() - failed.size(),
-                    problems.isEmpty() ? "" : problems.get(0)));
-  }
-
-  private static List<OffsetCommit> here(
-      List<OffsetCommit> offsets, Map<TopicPartition, End> ends, List<String> problems) {
-    List<OffsetCommit> wanted = new ArrayList<>();
-    for (OffsetCommit theirs : offsets) {
-      End end = ends.get(theirs.partition());
-      if (end != null && end.offset() >= 0) {
-        boolean isCopied = theirs.offset() <= end.offset();
-        wanted.add(
-            new OffsetCommit(
-                end.partition(),
-                Math.min(theirs.offset(), end.offset()),
-                isCopied ? theirs.leaderEpoch() : -1,
-                theirs.metadata()));
-      } else if (end != null && problems.isEmpty()) {
-        problems.add(
-            "offsets in %s are not copied, since its leader here does not answer"
-                .formatted(end.partition()));
-      }
-    }
-    return wanted;
-  }
-
-  private Future<Void> commit(String group, List<OffsetCommit> wanted) {
-    List<TopicPartition> partitions = wanted.stream().map(OffsetCommit::partition).toList();
-    return node.groups()
-        .findCoordinator(group)
-        .compose(
-            found ->
-                ask(
-                    new GroupRequest.FetchOffsets(
-                        group, null, GroupRequest.NO_GENERATION, partitions, false)))
-        .compose(present -> commit(group, wanted, present.offsets()));
-  }
-
-  private Future<Void> commit(
-      String group, List<OffsetCommit> wanted, List<CommittedOffset> present) {
-    List<OffsetCommit> due = notBack(group, wanted, present);
-    return ask(new GroupRequest.CommitOffsets(group, NOBODY, GroupRequest.NO_GENERATION, due))
-        .<Void>map(
-            reply -> {
-              reply.partitions().forEach(result -> require(result.error()));
-              copied.put(group, new Copied(wanted, node.time().monotonicNanos()));
-              return null;
-            })
-        .recover(
-            failure -> {
-              if (!HAS_MEMBERS.contains(StreamException.of(failure).code())) {
-                return Future.failedFuture(failure);
-              }
-              Map<TopicPartition, Long> own = byPartition(present);
-              due.stream()
-                  .filter(each -> own.getOrDefault(each.partition(), -1L) < each.offset())
-                  .forEach(
-                      each ->
-                          held.computeIfAbsent(group, first -> new HashSet<>())
-                              .add(each.partition().topic()));
-              return Future.succeededFuture();
+            done -> {
+              last = round;
+              return new Result(copies.size() - round.notCopied().size(), round.problem());
             });
-  }
-
-  private static Map<TopicPartition, Long> byPartition(List<CommittedOffset> offsets) {
-    Map<TopicPartition, Long> own = new HashMap<>();
-    offsets.forEach(each -> own.put(each.partition(), each.offset()));
-    return own;
-  }
-
-  /** An offset moves back only if it is the one that was copied last. */
-  private List<OffsetCommit> notBack(
-      String group, List<OffsetCommit> wanted, List<CommittedOffset> present) {
-    Map<TopicPartition, Long> own = byPartition(present);
-    copied
-        .getOrDefault(group, new Copied(List.of(), 0))
-        .offsets()
-        .forEach(last -> own.remove(last.partition(), last.offset()));
-    return wanted.stream()
-        .filter(each -> own.getOrDefault(each.partition(), -1L) <= each.offset())
-        .toList();
-  }
-
-  private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
-    return node.groups()
-        .ask(request, node.deadlineNanos())
-        .answer()
-        .map(
-            reply -> {
-              require(reply.error());
-              return reply;
-            });
-  }
-
-  private static void require(GroupError error) {
-    if (error.isError()) {
-      throw new StreamException(error.code(), error.reason());
-    }
   }
 }

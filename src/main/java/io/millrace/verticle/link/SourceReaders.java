@@ -31,10 +31,24 @@ final class SourceReaders {
     this.time = time;
   }
 
-  void onGroups(Source.Groups groups) {
+  void onRead(Source.Groups groups, Source.Queues queues) {
+    Map<String, List<OffsetCommit>> active = new HashMap<>(groups.offsets());
+    active.keySet().retainAll(groups.active());
+    queues
+        .queues()
+        .forEach(
+            (name, queue) -> {
+              if (queue.isActive()) {
+                active.put(
+                    name,
+                    queue.startOffsets().entrySet().stream()
+                        .map(each -> new OffsetCommit(each.getKey(), each.getValue(), -1, ""))
+                        .toList());
+              }
+            });
     Map<Reader, Progress> next = new HashMap<>();
-    for (String group : groups.active()) {
-      groups.offsets().getOrDefault(group, List.of()).stream()
+    for (String group : active.keySet()) {
+      active.getOrDefault(group, List.of()).stream()
           .collect(
               Collectors.groupingBy(
                   offset -> new Reader(group, offset.partition().topic()), Collectors.toSet()))

@@ -1,0 +1,120 @@
+package io.millrace.endpoint.kafka;
+
+import static io.millrace.endpoint.kafka.KafkaBroker.await;
+import static io.millrace.endpoint.kafka.KafkaCluster.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The copies of groups and queues, across a restart of the cluster that makes them. */
+class LinkGroupsIT {
+  private static final ConfigResource WORKERS =
+      new ConfigResource(ConfigResource.Type.GROUP, "workers");
+  private static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
+
+  @TempDir Path folder;
+
+  @Test
+  void shouldCopyQueuesAndFollowARewindDuringARestart() {
+    try (KafkaBroker source = broker("east");
+        LinkSite east = site(source)) {
+      // given
+      east.create("jobs", 1, Map.of());
+      east.write("jobs", "a", "b", "c");
+      east.commit("billing", "jobs", 3);
+      east.commit("trial", "jobs", 1);
+      startQueueAt(east, 2);
+      await(east.admin().createPartitions(Map.of("jobs", NewPartitions.increaseTo(2))).all());
+      setOfQueue(east, "share.order", "key");
+      setOfQueue(east, DEAD_LETTERS, "failed");
+      try (KafkaBroker target = broker("west");
+          LinkSite west = site(target)) {
+        west.link("old", east, "--prefix e. --groups-exclude tr.*,other");
+        west.awaitCommitted("billing", "e.jobs", 3);
+        awaitQueueAt(west, 0, 2);
+        awaitQueueAt(west, 1, 0);
+      }
+
+      // when
+      east.commit("billing", "jobs", 1);
+      startQueueAt(east, 1);
+
+      // then
+      try (KafkaBroker target = broker("west");
+          LinkSite west = site(target)) {
+        west.awaitCommitted("billing", "e.jobs", 1);
+        awaitQueueAt(west, 0, 1);
+        awaitOfQueue(west, "share.order", "key");
+        awaitOfQueue(west, DEAD_LETTERS, "e.failed");
+        assertThat(await(west.admin().listGroups().all()))
+            .extracting(GroupListing::groupId)
+            .containsExactlyInAnyOrder("billing", "workers");
+      }
+    }
+  }
+
+  private KafkaBroker broker(String name) {
+    return new KafkaBroker(
+        folder.resolve(name), "tcp.port", "0", "offsets.topic.num.partitions", "1");
+  }
+
+  private static LinkSite site(KafkaBroker broker) {
+    return new LinkSite(broker.client(), broker.tcpPort());
+  }
+
+  private static void startQueueAt(LinkSite site, long offset) {
+    await(
+        site.admin()
+            .alterShareGroupOffsets("workers", Map.of(new TopicPartition("jobs", 0), offset))
+            .all());
+  }
+
+  private static void setOfQueue(LinkSite site, String name, String value) {
+    await(
+        site.admin()
+            .incrementalAlterConfigs(
+                Map.of(
+                    WORKERS,
+                    List.of(
+                        new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET))))
+            .all());
+  }
+
+  private static void awaitOfQueue(LinkSite site, String name, String value) {
+    until(
+        name + " is " + value,
+        () ->
+            value.equals(
+                await(site.admin().describeConfigs(List.of(WORKERS)).all())
+                    .get(WORKERS)
+                    .get(name)
+                    .value()));
+  }
+
+  private static void awaitQueueAt(LinkSite site, int partition, long offset) {
+    until(
+        "the queue starts at " + offset,
+        () ->
+            Optional.ofNullable(
+                    await(
+                            site.admin()
+                                .listShareGroupOffsets(
+                                    Map.of("workers", new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo("workers"))
+                        .get(new TopicPartition("e.jobs", partition)))
+                .filter(found -> found.startOffset() == offset)
+                .isPresent());
+  }
+}
