@@ -1,12 +1,10 @@
 package io.millrace.share;
 
+import io.millrace.model.share.DueTime;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ScannedRecord(long offset, long keyHash, long dueMs) {
   static final long NO_KEY = 0;
-  static final long INVALID_DUE = -1;
+  static final long INVALID_DUE = DueTime.INVALID;
 
-  private static final int MAX_DUE_CHARS = 64;
   private static final long FNV_BASIS = 0xCBF29CE484222325L;
   private static final long FNV_PRIME = 0x100000001B3L;
 
@@ -33,7 +30,7 @@ record ScannedRecord(long offset, long keyHash, long dueMs) {
         long dueMs = 0;
         for (RecordHeader header : reader.headers()) {
           if (header.key().equals(QueueHeaders.DELIVER_AT)) {
-            dueMs = dueMs(header.value());
+            dueMs = DueTime.parseMs(header.value());
           }
         }
         records.add(new ScannedRecord(reader.offset(), hash(reader.key()), dueMs));
@@ -52,27 +49,5 @@ record ScannedRecord(long offset, long keyHash, long dueMs) {
       hash = (hash ^ (key.get(at) & 0xFF)) * FNV_PRIME;
     }
     return Long.rotateLeft(hash, Integer.SIZE) | 1;
-  }
-
-  /**
-   * Reads milliseconds since 1970, as text or as the 8 bytes of a serialized long, or a time of ISO
-   * 8601 with its offset.
-   */
-  static long dueMs(@Nullable ByteBuffer value) {
-    if (value == null || value.remaining() > MAX_DUE_CHARS) {
-      return INVALID_DUE;
-    } else if (value.remaining() == Long.BYTES && value.getShort(value.position()) == 0) {
-      return value.getLong(value.position());
-    }
-    String text = StandardCharsets.UTF_8.decode(value.duplicate()).toString().strip();
-    try {
-      long dueMs =
-          text.indexOf(':') < 0
-              ? Long.parseLong(text)
-              : OffsetDateTime.parse(text).toInstant().toEpochMilli();
-      return dueMs < 0 || dueMs > RunCodec.MAX_DUE_MS ? INVALID_DUE : dueMs;
-    } catch (NumberFormatException | DateTimeParseException | ArithmeticException e) {
-      return INVALID_DUE;
-    }
   }
 }

@@ -85,10 +85,13 @@ final class StateLoad {
     }
   }
 
-  /** A partition that was added is read whole: its records are newer than the queue. */
+  /**
+   * A partition that was added is read whole: its records are newer than the queue. They wait even
+   * before a worker asks.
+   */
   private void begin(boolean isAdded) {
     ShareLimits fetching = listener.fetching();
-    if (fetching == null) {
+    if (fetching == null && !isAdded) {
       listener.onNotLoaded(
           new StreamException(
               ErrorCode.NOT_FOUND,
@@ -100,7 +103,9 @@ final class StateLoad {
     Optional<Duration> age = ShareSettings.age(config.start());
     if (!succeeded(end.error(), end.reason())) {
       return;
-    } else if (isAdded || fetching.startsAtEarliest() || config.start().equals("earliest")) {
+    } else if (isAdded
+        || (fetching != null && fetching.startsAtEarliest())
+        || config.start().equals("earliest")) {
       create(end.logStartOffset());
     } else if (age.isEmpty()) {
       create(end.offset());

@@ -245,13 +245,16 @@ class QueueWorkersIT {
       restarted.post("/v1/topics/t", "{\"partitions\":1}");
       write(restarted, "t", "a", "b");
       try (BlockingQueueWorker worker = worker(restarted, "t", "via", "websocket")) {
-        poll(worker, 2).get(0).accept();
+        List<QueueRecord> running = poll(worker, 2);
+        running.get(0).accept();
         worker.flush();
 
         // when
         restarted.restart();
 
-        // then
+        // then: the lock still holds
+        running.get(1).release();
+        worker.flush();
         assertThat(shown(poll(worker, 1))).containsExactly("b2");
       }
     }
@@ -331,6 +334,84 @@ class QueueWorkersIT {
         .containsAllEntriesOf(Map.of("first", "1", "last", "2", "name", "INVALID_RECORD_STATE"));
     assertThat(take("http", "'maxRecords':5")).containsExactly("b2", "c1");
     assertThat(take("http", "'waitMs':50")).isEmpty();
+  }
+
+  @Test
+  void shouldReturnOverHttpOnlyWhatThatTakeHolds() throws Exception {
+    // given
+    topic("return", 1, "a");
+    String takeId =
+        broker
+            .post(
+                "/v1/queues/return/take",
+                "{\"topics\":[\"return\"],\"fromEarliest\":true,\"waitMs\":20000}")
+            .getString("takeId");
+    String body =
+        "{'takeId':'%s','items':[{'topic':'return','partition':0,'first':0,'deliveryCount':1,'type':'return'}]}"
+            .formatted(takeId)
+            .replace('\'', '"');
+
+    // when
+    JsonObject first = broker.post("/v1/queues/return/acknowledge", body);
+    List<String> again = take("return", "'waitMs':20000");
+    JsonObject repeated = broker.post("/v1/queues/return/acknowledge", body);
+
+    // then
+    assertThat(first.getJsonArray("refused")).isEmpty();
+    assertThat(again).containsExactly("a1");
+    assertThat(repeated.getJsonArray("refused").getJsonObject(0).getMap())
+        .containsAllEntriesOf(
+            Map.of("type", "return", "deliveryCount", 1, "name", "INVALID_RECORD_STATE"));
+  }
+
+  @Test
+  void shouldPutTheReasonOfAWorkerOnTheDeadLetter() throws Exception {
+    // given
+    topic("reason", 1, "a");
+    command("queue", "set", "reason", "--dead-letter-topic", "reason.dead").succeeded();
+    take("reason", "'waitMs':20000");
+
+    // when
+    broker.post(
+        "/v1/queues/reason/acknowledge",
+        "{'reason':'no such mailbox','items':[{'topic':'reason','partition':0,'first':0,'deliveryCount':1,'type':'reject'}]}"
+            .replace('\'', '"'));
+
+    // then
+    JsonObject letters =
+        broker.post(
+            "/v1/queues/letters/take",
+            "{\"topics\":[\"reason.dead\"],\"fromEarliest\":true,\"waitMs\":20000}");
+    assertThat(letters.encode()).contains("a worker rejected the record: no such mailbox");
+  }
+
+  @Test
+  void shouldCountAJobInAnAddedPartitionFromItsDueTime() throws Exception {
+    // given
+    topic("added", 1);
+    command("queue", "set", "added", "share.schedule.enable=true").succeeded();
+    take("added", "'waitMs':0");
+    broker.send("PATCH", "/v1/topics/added", "{\"partitions\":2}");
+    long hourMs = 3_600_000;
+    long dueMs = System.currentTimeMillis() - hourMs;
+
+    // when
+    broker.post(
+        "/v1/topics/added/records",
+        "{'partition':1,'value':'a','timestampMs':%s,'headers':[{'name':'deliver-at','value':'%s'}]}"
+            .formatted(dueMs - 24 * hourMs, dueMs)
+            .replace('\'', '"'));
+
+    // then
+    Await.until(
+        () -> {
+          JsonObject queue = broker.get("/v1/queues/added");
+          long behindMs = Long.parseLong(queue.getValue("behindMs", -1).toString());
+          Await.require(
+              queue.getValue("waiting").toString().equals("1") && behindMs / hourMs == 1,
+              queue.encode());
+          return true;
+        });
   }
 
   @Test
@@ -515,6 +596,7 @@ class QueueWorkersIT {
         "take | 'topics':['bad'],'waitMs':30001 | expected 0 to 30000",
         "acknowledge | 'first':-1,'deliveryCount':1 | begins at 0 or later",
         "acknowledge | 'first':0,'deliveryCount':0 | deliveryCount 0",
+        "acknowledge | 'first':0,'deliveryCount':1,'type':'return' | needs the takeId",
         "acknowledge | 'first':0 | deliveryCount is missing",
         "acknowledge | 'first':0,'last':10000,'deliveryCount':1 | more than 10000 records",
         "acknowledge | 'first':0,'deliveryCount':1,'type':'undelivered' | is not accept, release",
@@ -578,7 +660,7 @@ class QueueWorkersIT {
           }
         });
 
-    // then: beyond the limit of five deliveries
-    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a7");
+    // then: the deliveries that the server could not send have used no attempt
+    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a2");
   }
 }

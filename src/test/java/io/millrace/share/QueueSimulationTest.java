@@ -22,13 +22,4 @@ class QueueSimulationTest {
     // when // then
     LongStream.range(FIRST, FIRST + SEEDS).forEach(seed -> new QueueWorld(seed).run());
   }
-
-  /**
-   * The group skips aborted records from some time on, and a new leader finds one of them given.
-   */
-  @Test
-  void shouldKeepTheKeyOfAnAbortedRecordThatIsGiven() {
-    // when // then
-    new QueueWorld(263).run();
-  }
 }

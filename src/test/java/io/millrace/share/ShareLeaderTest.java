@@ -13,6 +13,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.Hand;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.model.share.ShareCounts;
 import io.millrace.model.share.ShareInspection;
@@ -32,6 +33,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShareLeaderTest {
   private static final int LOCK_MS = 1_000;
@@ -54,6 +58,8 @@ class ShareLeaderTest {
               deadLetters.add(letter);
             }
           });
+
+  private Hand hand = Hand.UNKNOWN;
 
   private void produce(int count, JobLog.Job job) {
     cluster.logs.get(0).append(Collections.nCopies(count, job), cluster.leaderEpoch());
@@ -79,7 +85,7 @@ class ShareLeaderTest {
         new ShareRequest(
             WORKER,
             List.of(new ShareRequest.Entry(PARTITION, acknowledgements, action)),
-            ShareLimits.of(maxRecords, 1 << 20),
+            new ShareLimits(maxRecords, 1 << 20, false, Integer.MAX_VALUE, false, hand),
             0,
             0,
             cluster.time.monotonicNanos() + TimeUnit.MINUTES.toNanos(1));
@@ -206,6 +212,160 @@ class ShareLeaderTest {
     // then
     assertThat(offsetsOf(take(10))).containsExactly(2L);
     assertThat(offsetsOf(take(10))).containsExactly(0L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNKNOWN, 3, false", "EMPTY, 1, true", "HOLDING, 0, true"})
+  void shouldGiveALastAttemptAloneExceptByKafkasRules(Hand held, int count, boolean isTold) {
+    // given
+    cluster.configure(Map.of("share.delivery.count.limit", "1"));
+    produce(3, JobLog.Job.PLAIN);
+    hand = held;
+
+    // when
+    ShareResult.Fetched fetched = send(List.of(), 10).get().fetched();
+
+    // then
+    assertThat(offsetsOf(fetched.acquired())).hasSize(count);
+    assertThat(fetched.isLastAttempt()).isEqualTo(isTold);
+  }
+
+  @Test
+  void shouldSpareNeighboursWhenTheLimitIsLoweredDuringTheirLock() {
+    // given
+    hand = Hand.EMPTY;
+    produce(3, JobLog.Job.PLAIN);
+    take(3);
+
+    // when
+    cluster.configure(Map.of("share.delivery.count.limit", "1"));
+    cluster.time.pass(2 * LOCK_MS);
+
+    // then
+    assertThat(take(3)).containsExactly(new AcquiredRecords(0, 0, 2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 3"})
+  void shouldRepeatOnceALastAttemptWhoseLeaderDiedUnlessTheLimitIsOne(int limit, int expected) {
+    // given
+    cluster.configure(Map.of("share.delivery.count.limit", Integer.toString(limit)));
+    produce(1, JobLog.Job.PLAIN);
+
+    // when
+    int deliveries = 0;
+    for (int round = 0; round < 5; round++) {
+      deliveries += take(1).size();
+      cluster.kill(cluster.leader());
+      status();
+      cluster.time.pass(2 * LOCK_MS + QueueCluster.GRACE_MS);
+    }
+
+    // then
+    assertThat(deliveries).isEqualTo(expected);
+  }
+
+  @Test
+  void shouldTakeBackOnlyOnceWhatAReplacedLeaderDidNotSend() {
+    // given
+    hand = Hand.EMPTY;
+    produce(40, new JobLog.Job(null, null, 100));
+    leader().slowThreads(500);
+    Supplier<ShareResult> fetch = send(List.of(), 1);
+    cluster.time.pass(100);
+    cluster.elect(1, 0, 0);
+    List<AcquiredRecords> unsent = fetch.get().fetched().acquired();
+
+    // when
+    acknowledge(unsent, AcknowledgeType.UNSENT);
+
+    // then
+    assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, 1));
+    assertThat(acknowledge(unsent, AcknowledgeType.UNSENT).refused()).hasSize(1);
+  }
+
+  @Test
+  void shouldBackOffAfterALockThatEndsUnanswered() {
+    // given
+    cluster.configure(Map.of("share.retry.backoff.ms", "5000"));
+    produce(1, JobLog.Job.PLAIN);
+    take(1);
+
+    // when
+    cluster.time.pass(2 * LOCK_MS);
+
+    // then
+    assertThat(take(1)).isEmpty();
+    cluster.time.pass(5_000);
+    assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, 2));
+  }
+
+  @Test
+  void shouldKeepTheKeyOfAnAbortedRecordThatIsGiven() {
+    // given
+    cluster.configure(Map.of("share.order", "key"));
+    JobLog.Job job = new JobLog.Job("k", null, 1);
+    cluster.logs.get(0).begin(List.of(job), true, cluster.leaderEpoch());
+    cluster.logs.get(0).endTransactions(cluster.leaderEpoch());
+    produce(1, job);
+    List<AcquiredRecords> aborted = take(10);
+
+    // when
+    cluster.configure(Map.of("share.isolation.level", "read_committed"));
+    cluster.kill(cluster.leader());
+
+    // then
+    assertThat(take(10)).isEmpty();
+    acknowledge(aborted, ACCEPT);
+    assertThat(offsetsOf(take(10))).containsExactly(2L);
+  }
+
+  private JobLog.Job dueIn(String key, long ms) {
+    return new JobLog.Job(key, Long.toString(cluster.time.wallClockMs() + ms), 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2", "100000"})
+  void shouldKeepTheOrderOfTheLogAmongTheDueRecordsOfAKey(String window) {
+    // given
+    cluster.configure(
+        Map.of("share.order", "key", "share.schedule.enable", "true", "share.key.window", window));
+    produce(1, new JobLog.Job("k", null, 1));
+    produce(3, dueIn("k", 500));
+    produce(300, dueIn(null, 86_400_000));
+    produce(1, dueIn("k", 400));
+    produce(2, new JobLog.Job("k", null, 1));
+    List<AcquiredRecords> taken = take(10);
+
+    // when
+    cluster.time.pass(600);
+    List<Long> order = new ArrayList<>();
+    for (; !taken.isEmpty(); taken = take(1)) {
+      offsetsOf(taken).forEach(order::add);
+      acknowledge(taken, ACCEPT);
+    }
+
+    // then
+    assertThat(order).containsExactly(0L, 1L, 2L, 3L, 304L, 305L, 306L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldHoldBackWaitingRecordsWhenSchedulesBegin(boolean isUnloaded) {
+    // given
+    produce(5, dueIn(null, 10_000));
+    acknowledge(take(1), ACCEPT);
+    if (isUnloaded) {
+      cluster.kill(cluster.leader());
+    }
+
+    // when
+    cluster.configure(Map.of("share.schedule.enable", "true"));
+
+    // then
+    assertThat(take(10)).isEmpty();
+    cluster.time.pass(10_000);
+    assertThat(offsetsOf(take(10))).hasSize(4);
   }
 
   @Test

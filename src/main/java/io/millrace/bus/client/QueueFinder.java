@@ -7,6 +7,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.FirstRecord;
 import io.millrace.model.group.ShareOffset;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.ShareStatus;
@@ -38,21 +39,28 @@ public final class QueueFinder {
     this.time = time;
   }
 
-  /** The partitions with stored progress by topic and number, without those of deleted topics. */
+  /**
+   * All partitions of the topics with stored progress, by topic and number; none of deleted topics.
+   */
   public Map<TopicPartition, PartitionId> named(List<ShareOffset> stored) {
     Map<TopicPartition, PartitionId> named = new TreeMap<>(ProgressFinder.BY_NAME);
-    for (ShareOffset each : stored) {
-      PartitionId id = each.partition();
-      metadata
-          .image()
-          .topic(id.topicId())
-          .ifPresent(topic -> named.put(new TopicPartition(topic.name(), id.partition()), id));
+    List<TopicImage> topics =
+        stored.stream()
+            .map(each -> each.partition().topicId())
+            .distinct()
+            .flatMap(id -> metadata.image().topic(id).stream())
+            .toList();
+    for (TopicImage topic : topics) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        named.put(new TopicPartition(topic.name(), i), topic.partitionId(i));
+      }
     }
     return named;
   }
 
   /**
-   * Asks the leaders; never fails.
+   * Asks the leaders; never fails. Of several partitions, those in which the queue has not begun
+   * are left out.
    *
    * @param timed the number of partitions, those where most waits, in which the age is looked up;
    *     each costs the read of a batch
@@ -76,6 +84,10 @@ public final class QueueFinder {
                     .map(
                         ages ->
                             IntStream.range(0, names.size())
+                                .filter(
+                                    i ->
+                                        names.size() == 1
+                                            || statuses.get(i).error() != ErrorCode.NOT_FOUND)
                                 .mapToObj(
                                     i -> new QueuePartition(names.get(i), statuses.get(i), ages[i]))
                                 .toList()));
@@ -105,7 +117,8 @@ public final class QueueFinder {
                     new RecordTimes.Start(
                         asked.get(i).partition(),
                         statuses.get(i).waitingOffset(),
-                        Isolation.UNCOMMITTED))
+                        Isolation.UNCOMMITTED,
+                        time.wallClockMs()))
             .toList();
     return new RecordTimes(partitions, metadata.image(), deadlineNanos)
         .find(starts)

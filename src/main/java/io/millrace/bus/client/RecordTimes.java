@@ -6,11 +6,15 @@ import io.millrace.model.Isolation;
 import io.millrace.model.Lists;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
 import io.millrace.model.group.FirstRecord;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.share.DueTime;
+import io.millrace.model.share.QueueHeaders;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
+import io.millrace.record.RecordReader;
 import io.millrace.record.RecordSlice;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -38,6 +42,9 @@ public final class RecordTimes {
   /** The size of each read of a search: a batch, the one after a marker, then aborted batches. */
   private static final List<Integer> READ_BYTES = List.of(1, 1, 64 << 10, 1 << 20);
 
+  /** The bytes of a batch that are parsed on the event loop to find a due time. */
+  private static final int MAX_PARSED_BYTES = 2 << 20;
+
   private final PartitionClient partitions;
   private final ClusterImage image;
   private final long deadlineNanos;
@@ -46,8 +53,14 @@ public final class RecordTimes {
    * The start of a search.
    *
    * @param isolation COMMITTED only once all nodes know transactions
+   * @param dueUntilMs a due time of the record between its timestamp and this counts as its time; 0
+   *     to read none
    */
-  public record Start(PartitionId partition, long offset, Isolation isolation) {}
+  public record Start(PartitionId partition, long offset, Isolation isolation, long dueUntilMs) {
+    public Start(PartitionId partition, long offset, Isolation isolation) {
+      this(partition, offset, isolation, 0);
+    }
+  }
 
   /**
    * The result of a search.
@@ -93,7 +106,12 @@ public final class RecordTimes {
                     && first.offset() > start.offset()
                     && first.offset() < found.get(i).endOffset()) {
                   open.add(i);
-                  further.add(new Start(start.partition(), first.offset(), start.isolation()));
+                  further.add(
+                      new Start(
+                          start.partition(),
+                          first.offset(),
+                          start.isolation(),
+                          start.dueUntilMs()));
                 }
               }
               if (open.isEmpty() || round + 1 == READ_BYTES.size()) {
@@ -192,6 +210,28 @@ public final class RecordTimes {
     return done.future();
   }
 
+  /** The due time of the first record; {@link Long#MIN_VALUE} if it has none that counts. */
+  private static long dueMs(Start start, RecordSlice slice) throws IOException {
+    if (start.dueUntilMs() == 0 || slice.sizeBytes() > MAX_PARSED_BYTES) {
+      return Long.MIN_VALUE;
+    }
+    try (RecordReader reader = RecordReader.of(slice.readAll(), 0, MAX_PARSED_BYTES)) {
+      while (reader.advance()) {
+        if (reader.offset() >= start.offset()) {
+          return reader.headers().stream()
+              .filter(header -> header.key().equals(QueueHeaders.DELIVER_AT))
+              .map(header -> DueTime.parseMs(header.value()))
+              .reduce((earlier, last) -> last)
+              .filter(dueMs -> dueMs <= start.dueUntilMs())
+              .orElse(Long.MIN_VALUE);
+        }
+      }
+    } catch (StreamException e) {
+      LOG.debug("cannot read the due time of a record, so its timestamp counts", e);
+    }
+    return Long.MIN_VALUE;
+  }
+
   /** Looks at the batches of a result, and releases them. */
   private static FirstRecord take(Start start, ReadResult result) {
     FirstRecord none = new FirstRecord(start.offset(), FirstRecord.UNKNOWN_MS);
@@ -207,7 +247,8 @@ public final class RecordTimes {
       OptionalLong timestampMs = BatchHeader.firstTimestampMs(visible);
       return timestampMs.isEmpty()
           ? new FirstRecord(slice.nextOffset(), FirstRecord.UNKNOWN_MS)
-          : new FirstRecord(start.offset(), timestampMs.getAsLong());
+          : new FirstRecord(
+              start.offset(), Math.max(timestampMs.getAsLong(), dueMs(start, visible)));
     } catch (IOException e) {
       // Whoever reads the partition is told what is wrong with it.
       LOG.debug("cannot read the timestamp of a record", e);

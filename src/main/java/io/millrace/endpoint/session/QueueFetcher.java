@@ -132,6 +132,11 @@ final class QueueFetcher {
     return List.copyOf(topics.keySet());
   }
 
+  /** The topics that still exist. */
+  List<TopicImage> topics() {
+    return List.copyOf(topics.values());
+  }
+
   /** One of its topics; null if it has none of this name. */
   @Nullable TopicImage topic(String name) {
     return topics.get(name);

@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Ping;
+import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.vertx.core.Future;
@@ -93,7 +94,14 @@ public final class QueueStream implements OpenStream {
   private void open() {
     if (ended == null) {
       isOpen = true;
-      session.send(new Subscribed(id, List.of()));
+      session.send(
+          new Subscribed(
+              id,
+              fetcher.topics().stream()
+                  .map(
+                      topic ->
+                          new Position(topic.name().value(), topic.id().toString(), -1, -1L, -1))
+                  .toList()));
       pump();
     }
   }
