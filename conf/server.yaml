@@ -365,7 +365,13 @@
 
 # ---- The Kafka protocol ----
 
-# host:port that Kafka clients are told to connect to; empty for the address that each client used. [string, any text]
+# The ports for Kafka clients, as NAME://host:port with commas; replaces kafka.host, kafka.port and kafka.tls.enable. [string, any text]
+#listeners: ""
+
+# The protocol of each of listeners, as NAME:PROTOCOL with commas: PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL. [string, any text]
+#listener.security.protocol.map: ""
+
+# NAME://host:port that the Kafka clients of each listener are told to connect to; empty for the address that each client used. [string, any text]
 #advertised.listeners: ""
 
 # The replica that Kafka consumers read from (KIP-392): empty for the leader, org.apache.kafka.common.replica.RackAwareReplicaSelector. [string, any text]

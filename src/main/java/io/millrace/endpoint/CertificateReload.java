@@ -66,19 +66,21 @@ public final class CertificateReload<T> {
   /**
    * The renewal of the certificates of clients' connections.
    *
+   * @param title the listener's name in logs and metrics
    * @param addresses a started instance for each address
    */
   public static CertificateReload<ServerSSLOptions> of(
       SettingValues settings,
       Listener listener,
+      String title,
       List<? extends ListenerVerticle> addresses,
       Metrics metrics) {
-    CertificateMeters meters = new CertificateMeters(metrics, listener.title(), TimeSource.SYSTEM);
+    CertificateMeters meters = new CertificateMeters(metrics, title, TimeSource.SYSTEM);
     String setting = ListenerSettings.TLS_CERTIFICATE_FILE.name();
     CertificateExpiry expiry = new CertificateExpiry(setting, TimeSource.SYSTEM);
     TlsEngine engine = ListenerTls.engine(settings, listener.tlsEnable());
     return new CertificateReload<>(
-        listener.title(),
+        title,
         () -> {
           NetServerOptions options = new NetServerOptions();
           ListenerTls.apply(settings, listener.tlsEnable(), engine, options);

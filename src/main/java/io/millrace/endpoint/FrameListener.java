@@ -4,6 +4,7 @@ import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ServerSettings;
+import io.millrace.model.config.SettingValues;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.internal.ContextInternal;
@@ -42,13 +43,14 @@ public abstract class FrameListener extends ListenerVerticle {
   /**
    * Creates a listener. Reads the TLS files, so do not call it on an event loop.
    *
+   * @param socket the settings of its address and TLS
    * @throws StreamException INVALID_CONFIG or POLICY_VIOLATION if the settings do not allow to
    *     listen
    */
-  protected FrameListener(Listener listener, ListenerServices services) {
+  protected FrameListener(Listener listener, ListenerServices services, SettingValues socket) {
     this.listener = listener;
     this.services = services;
-    this.options = configured(listener, services.settings(), new NetServerOptions());
+    this.options = configured(listener, socket, new NetServerOptions());
     this.incomingRequests =
         new IncomingRequests(services.memory().incoming(), services.settings(), services.time());
     this.refused =

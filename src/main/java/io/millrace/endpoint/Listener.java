@@ -54,10 +54,12 @@ public enum Listener {
   /**
    * The address to listen on. If the port is 0, all servers of this listener share the port that
    * the first of them binds.
+   *
+   * @param index tells the listeners of one kind apart, from 0
    */
-  public SocketAddress address(String host, int port) {
+  public SocketAddress address(String host, int port, int index) {
     return port == 0
-        ? SocketAddress.sharedRandomPort(freePortId, host)
+        ? SocketAddress.sharedRandomPort(freePortId + index * values().length, host)
         : SocketAddress.inetSocketAddress(port, host);
   }
 }

@@ -58,7 +58,7 @@ public abstract class ListenerVerticle extends VerticleBase {
   protected final SocketAddress address(Listener listener, SettingValues settings) {
     return chosen != null
         ? chosen
-        : listener.address(settings.get(listener.host()), settings.get(listener.port()));
+        : listener.address(settings.get(listener.host()), settings.get(listener.port()), 0);
   }
 
   /**

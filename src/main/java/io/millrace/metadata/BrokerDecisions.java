@@ -10,6 +10,7 @@ import io.millrace.model.control.IsrChange;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.control.VerifiedReplica;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeRemoval;
@@ -78,6 +79,15 @@ public final class BrokerDecisions {
       recovery.onRunning(registration.nodeId());
     }
     return decision;
+  }
+
+  /**
+   * Replaces the endpoints of a registration; refused with STALE_BROKER_EPOCH for an earlier one.
+   */
+  public Decision<BrokerImage> nameListeners(
+      NodeId node, long incarnation, List<BrokerEndpoint> endpoints) {
+    return controller.decide(
+        RegistrationRules.nameListeners(controller.latest(), node, incarnation, endpoints));
   }
 
   /** Unfences a broker, which may then lead partitions; refused with STALE_BROKER_EPOCH. */

@@ -118,7 +118,8 @@ public sealed interface MetadataRecord {
 
   /**
    * A broker registered; its incarnation starts at 1 and grows by one each time. Brokers that only
-   * have a node id so far have no endpoint and are fenced.
+   * have a node id so far have no endpoint and are fenced. A registration is repeated with other
+   * endpoints when its broker names its listeners.
    */
   record BrokerRegistered(BrokerImage broker) implements MetadataRecord {
     @Override

@@ -99,8 +99,13 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   public Boolean on(BrokerRegistered record) {
     BrokerImage broker = record.broker();
     long before = cluster.lastRegistration(broker.id()).map(BrokerImage::incarnation).orElse(0L);
+    boolean namesListeners =
+        cluster
+            .broker(broker.id())
+            .filter(known -> !known.equals(broker) && known.at(broker.endpoints()).equals(broker))
+            .isPresent();
     check(
-        broker.incarnation() > before,
+        broker.incarnation() > before || namesListeners,
         "broker "
             + broker.id()
             + " registers with incarnation "

@@ -7,6 +7,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.BrokerRegistration;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.ProcessIncarnation;
@@ -54,6 +55,23 @@ final class RegistrationRules {
             registration.unclean() || replaced,
             replaced));
     return new Grant<>(records, next -> next.cluster().broker(broker.id()).orElseThrow());
+  }
+
+  /** Replaces the endpoints of a registration, and changes nothing else. */
+  static RuleResult<BrokerImage> nameListeners(
+      MetadataState state, NodeId node, long incarnation, List<BrokerEndpoint> endpoints) {
+    if (!state.cluster().supports(Feature.NAMED_LISTENERS)) {
+      return new Deny<>(
+          ErrorCode.UNSUPPORTED_VERSION, "listeners have names once all brokers are upgraded");
+    }
+    BrokerImage known = state.cluster().broker(node).orElse(null);
+    if (known == null || known.incarnation() != incarnation) {
+      return new Deny<>(
+          ErrorCode.STALE_BROKER_EPOCH, "broker " + node + " has no incarnation " + incarnation);
+    }
+    BrokerImage named = known.at(endpoints);
+    return new Grant<>(
+        named.equals(known) ? List.of() : List.of(new BrokerRegistered(named)), next -> named);
   }
 
   private static BrokerImage begun(Optional<BrokerImage> before, BrokerRegistration registration) {

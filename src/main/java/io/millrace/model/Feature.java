@@ -47,6 +47,10 @@ public enum Feature {
 
   /** Topics keep their history in an object store, from which a cluster can be restored. */
   TIERED_STORAGE(7),
+  /** Brokers register several listeners for Kafka's clients, by their names. */
+  NAMED_LISTENERS(8),
+  /** The expiry of transactional ids changes while the cluster runs. */
+  LIVE_ID_EXPIRY(8),
 
   /** Tickets may limit the keys that are written, and the fields that are read. */
   TICKET_WRITES_AND_FIELDS(8),

@@ -7,6 +7,8 @@ import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerVerticle;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.config.KafkaListener;
+import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Future;
@@ -16,6 +18,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,8 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private static final int FREE_PORT_ATTEMPTS = 20;
 
   private final Listener listener;
+  private final String kafkaName;
+  private final int index;
   private final VertxStep loops;
   private final SettingValues settings;
   private final Supplier<E> factory;
@@ -45,15 +50,45 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private volatile int boundPort = NO_LISTENER;
 
   EndpointStep(Listener listener, VertxStep loops, SettingValues settings, Supplier<E> factory) {
+    this(listener, "", 0, loops, settings, factory);
+  }
+
+  private EndpointStep(
+      Listener listener,
+      String kafkaName,
+      int index,
+      VertxStep loops,
+      SettingValues settings,
+      Supplier<E> factory) {
+    this.kafkaName = kafkaName;
+    this.index = index;
     this.listener = listener;
     this.loops = loops;
     this.settings = settings;
     this.factory = factory;
   }
 
+  /** A step for each of {@link KafkaListeners#of}, in that order. */
+  static <E extends ListenerVerticle> List<EndpointStep<E>> ofKafka(
+      VertxStep loops, SettingValues settings, Function<KafkaListener, E> factory) {
+    List<EndpointStep<E>> steps = new ArrayList<>();
+    for (KafkaListener each : KafkaListeners.of(settings)) {
+      steps.add(
+          new EndpointStep<>(
+              Listener.KAFKA,
+              each.name(),
+              steps.size(),
+              loops,
+              each.socketSettings(settings),
+              () -> factory.apply(each)));
+    }
+    return steps;
+  }
+
+  /** The first Kafka listener is always {@code kafka}, which scripts read in the ready line. */
   @Override
   public String name() {
-    return listener.title();
+    return index == 0 ? listener.title() : listener.title() + ":" + kafkaName;
   }
 
   @Override
@@ -87,7 +122,7 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
       E last = null;
       for (int i = 0; i < loops.loops(); i++) {
         last = factory.get();
-        last.bindTo(listener.address(host, known));
+        last.bindTo(listener.address(host, known, index));
         deploy(last);
       }
       if (last != null) {
@@ -98,7 +133,8 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
     boundPort = known;
     if (settings.get(listener.tlsEnable())) {
       certificateTimer =
-          CertificateReload.of(settings, listener, addresses, loops.metrics()).start(loops.vertx());
+          CertificateReload.of(settings, listener, name(), addresses, loops.metrics())
+              .start(loops.vertx());
     }
   }
 
@@ -131,12 +167,13 @@ final class EndpointStep<E extends ListenerVerticle> implements StartStep {
   private StreamException inUse(IOException cause) {
     return new StreamException(
         ErrorCode.INVALID_CONFIG,
-        "cannot listen on %s (%s): stop whatever uses the port, or set %s and %s"
+        "cannot listen on %s (%s): stop whatever uses the port, or set %s"
             .formatted(
                 new HostPort(settings.get(listener.host()), settings.get(listener.port())),
                 cause.getMessage(),
-                listener.host(),
-                listener.port()),
+                kafkaName.isEmpty()
+                    ? listener.host() + " and " + listener.port()
+                    : "another address for " + kafkaName + " in listeners"),
         cause);
   }
 

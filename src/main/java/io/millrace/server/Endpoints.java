@@ -28,6 +28,7 @@ import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.KafkaListener;
 import io.millrace.model.config.SchemaSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
@@ -152,7 +153,7 @@ final class Endpoints {
             searches));
   }
 
-  KafkaEndpoint kafka() {
+  KafkaEndpoint kafka(KafkaListener listener) {
     return new KafkaEndpoint(
         new KafkaServices(
             listenerServices(),
@@ -167,7 +168,8 @@ final class Endpoints {
             readers,
             KafkaGroupRecords::new,
             logLevels::all,
-            this::nodeId));
+            this::nodeId),
+        listener);
   }
 
   private ListenerServices listenerServices() {

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.model.access.ScramMechanism;
 import io.millrace.model.access.ScramVerifier;
 import io.millrace.model.access.User;
+import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SettingValues;
 import java.io.IOException;
@@ -33,7 +34,13 @@ final class FirstAdministrator {
   FirstAdministrator(Path dataDirectory, SettingValues settings) {
     this.file = dataDirectory.resolve("admin.properties").toAbsolutePath();
     this.fresh = dataDirectory.resolve("admin.properties.new");
-    this.kafkaTls = settings.get(ListenerSettings.KAFKA_TLS_ENABLE);
+    this.kafkaTls =
+        KafkaListeners.of(settings).stream()
+            .filter(listener -> listener.protocol().requiresLogin())
+            .findFirst()
+            .orElseGet(() -> KafkaListeners.first(settings))
+            .protocol()
+            .hasTls();
     this.tcpTls = settings.get(ListenerSettings.TCP_TLS_ENABLE);
   }
 

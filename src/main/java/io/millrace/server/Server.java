@@ -34,6 +34,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
@@ -62,6 +63,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +97,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private final Endpoints endpoints;
   private final EndpointStep<TcpEndpoint> tcp;
   private final EndpointStep<HttpEndpoint> http;
-  private final EndpointStep<KafkaEndpoint> kafka;
+  private final List<EndpointStep<KafkaEndpoint>> kafka;
   private final EndpointStep<HttpEndpoint> schemaRegistry;
   private final LatestSchemas schemas = new LatestSchemas();
   private final EventLog events = new EventLog(TimeSource.SYSTEM);
@@ -163,13 +165,11 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             logLevels,
             links::acls,
             restores(),
-            () ->
-                AdvertisedEndpoints.ofSingleNode(
-                    settings, port(Listener.KAFKA), port(Listener.HTTP)));
+            this::ownListeners);
     this.tcp = new EndpointStep<>(Listener.TCP, loops, settings, endpoints::tcp);
     this.http =
         new EndpointStep<>(Listener.HTTP, loops, settings, () -> endpoints.http(Listener.HTTP));
-    this.kafka = new EndpointStep<>(Listener.KAFKA, loops, settings, endpoints::kafka);
+    this.kafka = EndpointStep.ofKafka(loops, settings, endpoints::kafka);
     this.schemaRegistry =
         new EndpointStep<>(
             Listener.SCHEMA_REGISTRY,
@@ -177,6 +177,10 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             settings,
             () -> endpoints.http(Listener.SCHEMA_REGISTRY));
     this.sequence = new StartSequence(steps(joining, shards, limits));
+  }
+
+  private List<BrokerEndpoint> ownListeners() {
+    return AdvertisedEndpoints.ofSingleNode(settings, i -> kafka.get(i).port(), http.port());
   }
 
   private NodeRestores restores() {
@@ -187,30 +191,30 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   private List<StartStep> steps(JoinStep joining, ShardsStep shards, BusLimits limits) {
     Supplier<NodeEnvironment> node = () -> environment(settings, shards, limits);
     RestoreStep restores = new RestoreStep(loops, data, this::image);
-    return List.of(
-        data,
-        journal,
-        loops,
-        joining,
-        metadataLog,
-        store,
-        shards,
-        metadata,
-        new GatewayStep(loops, metadataLog, shards, metadata, limits),
-        CoordinatorStep.ofGroups(loops, node, this::onRebalance, memory),
-        CoordinatorStep.ofTransactions(loops, node, memory),
-        CoordinatorStep.ofShares(loops, node, memory),
-        CoordinatorStep.ofSchemas(loops, node, schemas, memory),
-        access,
-        restores,
-        new NodeReportStep(loops, metadataLog, () -> reports(shards, restores)),
-        links,
-        backup,
-        tcp,
-        http,
-        kafka,
-        schemaRegistry,
-        new LeadershipTransferStep(settings, metadata));
+    List<StartStep> first =
+        List.of(
+            data,
+            journal,
+            loops,
+            joining,
+            metadataLog,
+            store,
+            shards,
+            metadata,
+            new GatewayStep(loops, metadataLog, shards, metadata, limits),
+            CoordinatorStep.ofGroups(loops, node, this::onRebalance, memory),
+            CoordinatorStep.ofTransactions(loops, node, memory),
+            CoordinatorStep.ofShares(loops, node, memory),
+            CoordinatorStep.ofSchemas(loops, node, schemas, memory),
+            access,
+            restores,
+            new NodeReportStep(loops, metadataLog, () -> reports(shards, restores)),
+            links,
+            backup,
+            tcp,
+            http);
+    List<StartStep> last = List.of(schemaRegistry, new LeadershipTransferStep(settings, metadata));
+    return Stream.of(first, kafka, last).<StartStep>flatMap(List::stream).toList();
   }
 
   private NodeEnvironment environment(SettingValues settings, ShardsStep shards, BusLimits limits) {
@@ -260,7 +264,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     return switch (listener) {
       case TCP -> tcp.port();
       case HTTP -> http.port();
-      case KAFKA -> kafka.port();
+      case KAFKA -> kafka.get(0).port();
       case SCHEMA_REGISTRY -> schemaRegistry.port();
     };
   }
@@ -412,7 +416,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         + ", "
         + http.listensOn()
         + ", "
-        + kafka.listensOn()
+        + String.join(", ", kafka.stream().map(EndpointStep::listensOn).toList())
         + ", data "
         + data.directory().path()
         + " ("

@@ -7,6 +7,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.http.AllowedNames;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ClusterSettings;
+import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.ListenerSettings.TlsClientAuth;
@@ -37,13 +38,7 @@ final class SettingsCheck {
   /** A sentence for each contradiction; empty if the broker may start. */
   static List<String> problems(SettingValues settings) {
     List<String> problems = new ArrayList<>();
-    for (Listener listener : Listener.values()) {
-      exposure(settings, listener, problems);
-    }
-    if (problems.isEmpty()) { // Otherwise the remedy is named already.
-      clientAuthentication(settings, problems);
-    }
-    tlsFiles(settings, problems);
+    read(() -> listeners(settings, problems), problems);
     cluster(settings, problems);
     objectStore(settings, problems);
     if (settings.get(ServerSettings.DATA_DIR).isBlank()) {
@@ -72,6 +67,25 @@ final class SettingsCheck {
     return problems;
   }
 
+  private static void listeners(SettingValues settings, List<String> problems) {
+    problems.addAll(new KafkaListenerCheck(settings).problems());
+    for (Listener listener : Listener.values()) {
+      exposure(settings, listener, problems);
+    }
+    if (problems.isEmpty()) { // Otherwise the remedy is named already.
+      clientAuthentication(settings, problems);
+    }
+    tlsFiles(settings, problems);
+  }
+
+  /** Whether any listener that is on has TLS. */
+  static boolean hasTls(SettingValues settings) {
+    return KafkaListeners.of(settings).stream()
+            .anyMatch(each -> each.isNamed() && each.protocol().hasTls())
+        || Stream.of(Listener.values())
+            .anyMatch(each -> isListening(settings, each) && settings.get(each.tlsEnable()));
+  }
+
   private static void read(Runnable reading, List<String> problems) {
     try {
       reading.run();
@@ -82,7 +96,12 @@ final class SettingsCheck {
 
   /** A sentence for each setting that is valid but probably unintended. */
   static List<String> warnings(SettingValues settings) {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings;
+    try {
+      warnings = new KafkaListenerCheck(settings).warnings();
+    } catch (StreamException e) {
+      return List.of(); // The malformed setting is among the problems.
+    }
     for (Listener listener : Listener.values()) {
       if (isOpen(settings, listener) && settings.get(ListenerSettings.INSECURE_ALLOW)) {
         warnings.add(
@@ -128,13 +147,14 @@ final class SettingsCheck {
   }
 
   /** False for every name but localhost: what a name resolves to can change. */
-  private static boolean isLoopback(String host) {
+  static boolean isLoopback(String host) {
     InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
     return literal == null ? host.equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
   }
 
   private static boolean isListening(SettingValues settings, Listener listener) {
-    return settings.get(listener.port()) >= 0;
+    boolean isReplaced = listener == Listener.KAFKA && KafkaListeners.first(settings).isNamed();
+    return !isReplaced && settings.get(listener.port()) >= 0;
   }
 
   /** Whether other machines can reach the listener without TLS and client authentication. */
@@ -163,11 +183,7 @@ final class SettingsCheck {
   }
 
   private static void clientAuthentication(SettingValues settings, List<String> problems) {
-    boolean anyTls =
-        Stream.of(Listener.values())
-            .anyMatch(
-                listener -> isListening(settings, listener) && settings.get(listener.tlsEnable()));
-    if (asksForCertificates(settings) && !anyTls) {
+    if (asksForCertificates(settings) && !hasTls(settings)) {
       problems.add(
           clientAuth(settings)
               + ", but no listener has TLS, so no client is asked for a"
@@ -212,7 +228,7 @@ final class SettingsCheck {
   private static void tlsFiles(SettingValues settings, List<String> problems) {
     boolean anyTls =
         Stream.of(Listener.values()).anyMatch(listener -> settings.get(listener.tlsEnable()));
-    if (!anyTls) {
+    if (!anyTls && !hasTls(settings)) {
       return;
     }
     required(settings, ListenerSettings.TLS_CERTIFICATE_FILE, "TLS is enabled", problems);

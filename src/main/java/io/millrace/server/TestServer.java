@@ -5,6 +5,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.LoggerSettings.LogLevel;
 import io.millrace.model.config.ServerSettings;
@@ -87,7 +88,7 @@ public final class TestServer {
     LOG.info(server.readyLine());
     String scheme = settings.get(Listener.HTTP.tlsEnable()) ? "https://" : "http://";
     return List.of(
-        address(settings, Listener.KAFKA),
+        address(KafkaListeners.first(settings).socketSettings(settings), Listener.KAFKA),
         address(settings, Listener.TCP),
         scheme + address(settings, Listener.HTTP),
         Path.of(settings.get(ServerSettings.DATA_DIR)).toAbsolutePath().toString());

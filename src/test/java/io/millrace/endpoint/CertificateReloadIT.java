@@ -73,7 +73,8 @@ class CertificateReloadIT {
                 "tls.key.file",
                 put("server", "key"))) {
       CertificateReload<?> reload =
-          CertificateReload.of(server.settings, Listener.HTTP, List.of(server.deployed), metrics);
+          CertificateReload.of(
+              server.settings, Listener.HTTP, "http", List.of(server.deployed), metrics);
       String before = owner(server);
 
       // when

@@ -65,6 +65,8 @@ class RowsTest {
               Feature.SCHEMA_VALIDATION_SETTING,
               Feature.BROKER_SETTINGS,
               Feature.SETTING_HINTS,
+              Feature.NAMED_LISTENERS,
+              Feature.LIVE_ID_EXPIRY,
               Listener.SCHEMA_REGISTRY));
 
   @Test

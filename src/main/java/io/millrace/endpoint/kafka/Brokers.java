@@ -4,7 +4,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
-import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import java.util.ArrayList;
@@ -13,14 +12,16 @@ import java.util.Optional;
 
 /**
  * The brokers as a Kafka client sees them. The client gets the address that it connected to for
- * this broker, and the registered addresses for the others.
+ * this broker, and the registered addresses of the same listener for the others.
  */
 public final class Brokers {
   private final ClusterImage image;
   private final int self;
   private final ClientAddress connectedTo;
+  private final ListenerView view;
 
-  Brokers(ClusterImage image, int self, ClientAddress connectedTo) {
+  Brokers(ClusterImage image, int self, ClientAddress connectedTo, ListenerView view) {
+    this.view = view;
     this.image = image;
     this.self = self;
     this.connectedTo = connectedTo;
@@ -28,7 +29,7 @@ public final class Brokers {
 
   public static Brokers of(KafkaCall call) {
     KafkaLoop loop = call.connection().loop();
-    return new Brokers(loop.image(), loop.nodeId(), call.connection().address());
+    return new Brokers(loop.image(), loop.nodeId(), call.connection().address(), loop.view());
   }
 
   /** The node ids as Kafka's messages represent them. */
@@ -72,15 +73,12 @@ public final class Brokers {
                     broker.id().value(), address, broker.rack().orElse(null), broker.fenced()));
   }
 
-  /** The address of a broker; empty if it has no listener for Kafka clients. */
+  /** The address of a broker; empty if it lacks the client's listener. */
   public Optional<ClientAddress> address(NodeId node) {
     if (node.value() == self) {
       return Optional.of(connectedTo);
     }
-    return image
-        .broker(node)
-        .flatMap(broker -> broker.endpoint(BrokerListener.KAFKA))
-        .map(Brokers::address);
+    return image.broker(node).flatMap(view::of).map(Brokers::address);
   }
 
   private static ClientAddress address(BrokerEndpoint endpoint) {
@@ -122,11 +120,19 @@ public final class Brokers {
                     node.value(), known.leaderEpoch(), image.broker(node).flatMap(this::broker)));
   }
 
-  /** The replicas on brokers that are not running. */
+  /** Whether a broker lacks the client's listener; false for -1, no broker. */
+  public boolean lacksListener(int node) {
+    return node >= 0 && address(new NodeId(node)).isEmpty();
+  }
+
+  /** The replicas on brokers that are not running, or lack the client's listener. */
   public List<Integer> offline(List<Integer> replicas) {
     return replicas.stream()
         .filter(node -> node != self)
-        .filter(node -> image.broker(new NodeId(node)).map(BrokerImage::fenced).orElse(true))
+        .filter(
+            node ->
+                image.broker(new NodeId(node)).map(BrokerImage::fenced).orElse(true)
+                    || lacksListener(node))
         .toList();
   }
 }

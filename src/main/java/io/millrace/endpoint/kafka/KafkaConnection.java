@@ -149,7 +149,7 @@ public final class KafkaConnection implements FrameHandler {
 
   /** Whether the client must log in before it can do anything else. */
   boolean mustLogIn() {
-    return loop.limits().loginRequired() && login.isAnonymous();
+    return login.isAnonymous() && loop.requiresLogin();
   }
 
   @Override

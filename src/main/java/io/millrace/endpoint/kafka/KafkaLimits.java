@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The limits of one connection.
  *
+ * @param isEnforced whether {@code security.mode} is {@code enforce}
  * @param maxHandshakeBytes size of a request before the client has logged in, if it must
  * @param maxInFlightRequests requests without a response
  * @param handshakeNanos time for the first request or, if clients must log in, the log-in
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * @param maxReauthMs time until a client must log in again; 0 for never
  */
 record KafkaLimits(
-    boolean loginRequired,
+    boolean isEnforced,
     int maxHandshakeBytes,
     int maxRequestBytes,
     int maxInFlightRequests,

@@ -17,8 +17,11 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordConverter;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.access.Acl;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
+import io.millrace.model.config.KafkaListener;
+import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.ServerSettings;
@@ -30,20 +33,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * All Kafka connections of one event loop and what they share.
+ * All Kafka connections of one listener on one event loop, and what they share.
  *
  * <p>Threading: made and used on one event loop.
  */
 public final class KafkaLoop {
   private final KafkaServices services;
-  private final Optional<ClientAddress> advertised;
+  private final KafkaListener listener;
+  private final ListenerView view;
   private final NodeSettings settings;
   private final KafkaLimits limits;
   private final RequestDecoder decoder;
@@ -64,11 +67,12 @@ public final class KafkaLoop {
    * @param handlers creates the handlers, once the rest of the loop is ready
    */
   public KafkaLoop(
-      KafkaServices services,
-      Optional<ClientAddress> advertised,
-      Function<KafkaLoop, SupportedApis> handlers) {
+      KafkaServices services, KafkaListener listener, Function<KafkaLoop, SupportedApis> handlers) {
     this.services = services;
-    this.advertised = advertised;
+    this.listener = listener;
+    this.view =
+        new ListenerView(
+            listener.name(), listener.equals(KafkaListeners.first(services.listener().settings())));
     this.metadata = services.metadata().get();
     this.settings =
         NodeSettings.of(
@@ -102,8 +106,10 @@ public final class KafkaLoop {
 
   public KafkaConnection open(
       FrameSocket socket, String peer, ClientAddress connectedTo, Identity identity) {
+    KafkaListener.Address told = listener.advertisedOr(connectedTo.host(), connectedTo.port());
     KafkaConnection connection =
-        new KafkaConnection(this, socket, peer, advertised.orElse(connectedTo), identity);
+        new KafkaConnection(
+            this, socket, peer, new ClientAddress(told.host(), told.port()), identity);
     connections.add(connection);
     return connection;
   }
@@ -137,6 +143,21 @@ public final class KafkaLoop {
   /** The loggers of this node with their levels, ordered by name. */
   public Map<String, LoggerSettings.LogLevel> loggers() {
     return services.loggers().get();
+  }
+
+  public KafkaListener listener() {
+    return listener;
+  }
+
+  public ListenerView view() {
+    return view;
+  }
+
+  /** Whether the listener's protocol demands a log-in, or the whole cluster does. */
+  boolean requiresLogin() {
+    return limits.isEnforced()
+        && (listener.protocol().requiresLogin()
+            || image().access().acls().contains(Acl.LOGIN_REQUIRED));
   }
 
   KafkaLimits limits() {

@@ -3,7 +3,6 @@ package io.millrace.endpoint.kafka;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.image.BrokerImage;
-import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import java.util.Optional;
@@ -11,16 +10,18 @@ import java.util.OptionalInt;
 
 /**
  * The selection of the replica that a consumer should read from (KIP-392): an in-sync replica in
- * the consumer's rack, on a running broker with a listener for Kafka clients. Only the leader
- * selects one, and none if the leader itself is in that rack.
+ * the consumer's rack, on a running broker with the consumer's listener. Only the leader selects
+ * one, and none if the leader itself is in that rack.
  *
  * <p>Threading: any.
  */
 public final class ReplicaSelector {
   private final boolean rackAware;
   private final int self;
+  private final ListenerView view;
 
-  public ReplicaSelector(String selectorClass, int self) {
+  public ReplicaSelector(String selectorClass, int self, ListenerView view) {
+    this.view = view;
     this.rackAware = selectorClass.equals(KafkaSettings.RACK_AWARE_SELECTOR);
     this.self = self;
   }
@@ -43,10 +44,8 @@ public final class ReplicaSelector {
         .findFirst();
   }
 
-  private static boolean isReachable(String rack, Optional<BrokerImage> broker) {
-    return isIn(rack, broker)
-        && !broker.get().fenced()
-        && broker.get().endpoint(BrokerListener.KAFKA).isPresent();
+  private boolean isReachable(String rack, Optional<BrokerImage> broker) {
+    return isIn(rack, broker) && !broker.get().fenced() && view.of(broker.get()).isPresent();
   }
 
   private static boolean isIn(String rack, Optional<BrokerImage> broker) {

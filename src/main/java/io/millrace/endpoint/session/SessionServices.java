@@ -98,7 +98,11 @@ public record SessionServices(
     boolean isSingle = broker.endpoints().isEmpty() && broker.id().value() == nodeId.getAsInt();
     Map<String, String> addresses = new TreeMap<>();
     for (BrokerEndpoint endpoint : isSingle ? ownListeners.get() : broker.endpoints()) {
-      addresses.put(endpoint.listener().name().toLowerCase(Locale.ROOT), endpoint.address());
+      String kind = endpoint.listener().name().toLowerCase(Locale.ROOT);
+      addresses.putIfAbsent(kind, endpoint.address());
+      if (!endpoint.name().isEmpty()) {
+        addresses.put(kind + ":" + endpoint.name(), endpoint.address());
+      }
     }
     return addresses;
   }

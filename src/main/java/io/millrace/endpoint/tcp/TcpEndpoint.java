@@ -48,7 +48,7 @@ public final class TcpEndpoint extends FrameListener {
    *     not allow to listen
    */
   public TcpEndpoint(ListenerServices services, Supplier<SessionServices> sessionServices) {
-    super(Listener.TCP, services);
+    super(Listener.TCP, services, services.settings());
     this.sessionServices = sessionServices;
     this.logins = services.logins();
     this.meters = new RequestMeters(services.metrics(), Listener.TCP);

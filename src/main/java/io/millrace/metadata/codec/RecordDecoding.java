@@ -53,7 +53,6 @@ import io.millrace.model.access.User;
 import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
-import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.NodeRetention;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
@@ -166,10 +165,7 @@ final class RecordDecoding {
             record.getDraining(),
             Optional.ofNullable(record.getRack()),
             record.getEndpoints().stream()
-                .map(
-                    at ->
-                        new BrokerEndpoint(
-                            BrokerListener.valueOf(at.getListener()), at.getHost(), at.getPort()))
+                .map(at -> BrokerEndpoint.labelled(at.getListener(), at.getHost(), at.getPort()))
                 .toList(),
             record.getSupportedVersion(),
             new ProcessIncarnation(record.getStart(), record.getLifeId())));

@@ -71,7 +71,7 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
         broker.draining(),
         broker.rack().orElse(null),
         broker.endpoints().stream()
-            .map(at -> new EndpointState(at.listener().name(), at.host(), at.port()))
+            .map(at -> new EndpointState(at.label(), at.host(), at.port()))
             .toList(),
         broker.supportedVersion(),
         broker.life().start(),

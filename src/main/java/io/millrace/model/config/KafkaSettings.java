@@ -8,11 +8,21 @@ public final class KafkaSettings {
   public static final String RACK_AWARE_SELECTOR =
       "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
+  public static final Setting<String> LISTENERS =
+      Setting.text("listeners", "")
+          .doc(
+              "The ports for Kafka clients, as NAME://host:port with commas; replaces"
+                  + " kafka.host, kafka.port and kafka.tls.enable.");
+  public static final Setting<String> LISTENER_SECURITY_PROTOCOL_MAP =
+      Setting.text("listener.security.protocol.map", "")
+          .doc(
+              "The protocol of each of listeners, as NAME:PROTOCOL with commas: PLAINTEXT,"
+                  + " SSL, SASL_PLAINTEXT or SASL_SSL.");
   public static final Setting<String> ADVERTISED_LISTENERS =
       Setting.text("advertised.listeners", "")
           .doc(
-              "host:port that Kafka clients are told to connect to; empty for the address that each"
-                  + " client used.");
+              "NAME://host:port that the Kafka clients of each listener are told to connect"
+                  + " to; empty for the address that each client used.");
   public static final Setting<String> REPLICA_SELECTOR_CLASS =
       Setting.text("replica.selector.class", "")
           .doc(

@@ -5,6 +5,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.link.LinkChange;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,16 @@ public sealed interface ControllerCommand {
   /** Registers a broker that starts; answered by {@link ControllerResult.Registered}. */
   record RegisterBroker(String clusterId, BrokerRegistration registration)
       implements ControllerCommand {}
+
+  /**
+   * Gives a registration all endpoints of its broker; answered by {@link ControllerResult.Done}.
+   */
+  record NameListeners(NodeId nodeId, long incarnation, List<BrokerEndpoint> endpoints)
+      implements ControllerCommand {
+    public NameListeners {
+      endpoints = List.copyOf(endpoints);
+    }
+  }
 
   /** The heartbeat of a broker; answered by {@link ControllerResult.BrokerHeartbeat}. */
   record BrokerHeartbeat(HeartbeatRequest request) implements ControllerCommand {}

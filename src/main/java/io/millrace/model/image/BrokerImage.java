@@ -65,4 +65,10 @@ public record BrokerImage(
         supportedVersion,
         life);
   }
+
+  /** The same registration with these endpoints. */
+  public BrokerImage at(List<BrokerEndpoint> next) {
+    return new BrokerImage(
+        id, directoryId, incarnation, fenced, draining, rack, next, supportedVersion, life);
+  }
 }

@@ -13,6 +13,7 @@ import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.HeartbeatReply;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TopicImage;
@@ -59,6 +60,7 @@ final class BrokerLifecycle {
   private Runnable onRegistered = () -> {};
   private volatile long incarnation = NOT_REGISTERED;
   private boolean registering;
+  private boolean naming;
   private boolean registeredBefore;
   private ClusterImage appliedImage = ClusterImage.empty();
   private boolean wantsToStop;
@@ -164,6 +166,34 @@ final class BrokerLifecycle {
       readPositions(leaderless(image)); // Unasked, so that it leads as soon as it is unfenced.
       applied.tryComplete();
     }
+    nameListeners();
+  }
+
+  /** Whether the cluster could know this node's listeners by their names, and does not. */
+  private boolean lacksListenerNames() {
+    return appliedImage.supports(Feature.NAMED_LISTENERS)
+        && isRegisteredIn(appliedImage)
+        && hasNames(registration.endpoints())
+        && !hasNames(appliedImage.broker(registration.nodeId()).orElseThrow().endpoints());
+  }
+
+  private static boolean hasNames(List<BrokerEndpoint> endpoints) {
+    return endpoints.stream().anyMatch(endpoint -> !endpoint.name().isEmpty());
+  }
+
+  /** Names follow the registration, since only then does a node know the cluster's version. */
+  private void nameListeners() {
+    if (naming || !lacksListenerNames()) {
+      return;
+    }
+    naming = true;
+    controller
+        .send(
+            new ControllerCommand.NameListeners(
+                registration.nodeId(), incarnation, registration.endpoints()),
+            REGISTER_TIMEOUT_MS)
+        .onComplete(done -> naming = false)
+        .onFailure(error -> LOG.warn("cannot register the listeners yet: {}", error.getMessage()));
   }
 
   private List<PartitionId> leaderless(ClusterImage image) {
@@ -193,6 +223,7 @@ final class BrokerLifecycle {
     if (incarnation == NOT_REGISTERED) {
       register();
     } else {
+      nameListeners();
       sendHeartbeat();
     }
   }
@@ -208,7 +239,7 @@ final class BrokerLifecycle {
             node,
             registration.directoryId(),
             registration.rack(),
-            registration.endpoints(),
+            BrokerEndpoint.unnamed(registration.endpoints()),
             registration.supportedVersion(),
             registration.unclean() && !registeredBefore,
             registration.life());
@@ -259,13 +290,21 @@ final class BrokerLifecycle {
         .onFailure(error -> onHeartbeatFailed(error, life));
   }
 
+  /** A node begins to lead only when the clients of all its listeners can be told its address. */
+  private boolean isReady() {
+    return isRegisteredIn(appliedImage)
+        && !isHeld
+        && !(lacksListenerNames()
+            && appliedImage.broker(registration.nodeId()).orElseThrow().fenced());
+  }
+
   private ControllerCommand heartbeat(long life) {
     boolean isKnownToAll = appliedImage.supports(Feature.SAFE_OPERATIONS);
     HeartbeatRequest report =
         new HeartbeatRequest(
             registration.nodeId(),
             life,
-            isRegisteredIn(appliedImage) && !isHeld,
+            isReady(),
             wantsToStop,
             isKnownToAll ? positionsToReport : plainPositions(),
             appliedImage.supports(Feature.ACCESS_CONTROL) ? appliedImage.version() : 0,

@@ -96,6 +96,10 @@ final class ControllerService {
       checkCluster(register.clusterId());
       return decide(c -> c.brokers().register(register.registration()))
           .map(broker -> new ControllerResult.Registered(broker.incarnation(), version()));
+    } else if (command instanceof ControllerCommand.NameListeners name) {
+      return decide(
+              c -> c.brokers().nameListeners(name.nodeId(), name.incarnation(), name.endpoints()))
+          .map(broker -> new ControllerResult.Done(1, version()));
     } else if (command instanceof ControllerCommand.AllocateNodeId allocate) {
       checkCluster(allocate.clusterId());
       return decide(c -> c.brokers().allocateNodeId(allocate.directoryId(), allocate.wanted()))

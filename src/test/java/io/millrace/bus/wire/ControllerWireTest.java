@@ -74,6 +74,8 @@ class ControllerWireTest {
   private static Stream<ControllerCommand> ofBrokers() {
     return Stream.of(
         new ControllerCommand.AllocateNodeId("cluster", "disk", -1),
+        new ControllerCommand.NameListeners(
+            NODE, 5, List.of(new BrokerEndpoint(BrokerListener.KAFKA, "a", 9092, "HOST"))),
         new ControllerCommand.RegisterBroker(
             "cluster",
             new BrokerRegistration(

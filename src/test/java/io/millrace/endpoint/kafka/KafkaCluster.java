@@ -107,11 +107,11 @@ final class KafkaCluster implements AutoCloseable {
   }
 
   /** Starts a stopped broker again where it was, as often as it takes, like a supervisor. */
-  void start(int node) {
+  void start(int node, String... keyValues) {
     until(
         "node " + node + " is back",
         () -> {
-          brokers.get(node - 1).reopen();
+          brokers.get(node - 1).reopen(keyValues);
           return true;
         });
   }

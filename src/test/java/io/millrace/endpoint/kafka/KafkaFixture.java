@@ -7,11 +7,11 @@ import io.millrace.endpoint.kafka.listener.KafkaEndpoint;
 import io.millrace.group.codec.KafkaGroupRecords;
 import io.millrace.model.Metrics;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.image.TopicImage;
 import io.millrace.testing.SettingPairs;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -46,14 +46,17 @@ final class KafkaFixture extends EndpointFixture {
             KafkaGroupRecords::new,
             Map::of,
             () -> 0);
-    endpoint = new KafkaEndpoint(services);
+    endpoint = new KafkaEndpoint(services, KafkaListeners.first(services.listener().settings()));
     deploy(endpoint);
     topic = await(metadata.createTopic(new TopicName("t"), 3, Map.of(), false));
   }
 
   /** The handlers of all supported APIs. */
   Collection<ApiHandler<?>> apis() {
-    return new KafkaLoop(services, Optional.empty(), ApiHandlers::of).apis().all();
+    return new KafkaLoop(
+            services, KafkaListeners.first(services.listener().settings()), ApiHandlers::of)
+        .apis()
+        .all();
   }
 
   int port() {

@@ -26,6 +26,9 @@ class FeatureTest {
     "QUEUES, 7",
     "KEY_INDEX, 7",
     "TIERED_STORAGE, 7",
+    "NAMED_LISTENERS, 8",
+    "LIVE_ID_EXPIRY, 8",
+    "QUEUE_ATTEMPTS, 8",
     "TICKET_WRITES_AND_FIELDS, 8",
     "DELETED_KEYS, 8",
     "SAFE_REMOVAL, 8"

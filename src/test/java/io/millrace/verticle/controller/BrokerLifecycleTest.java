@@ -16,6 +16,7 @@ import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.HeartbeatReply;
 import io.millrace.model.control.HeartbeatRequest;
 import io.millrace.model.control.ReplicaPosition;
+import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.ProcessIncarnation;
@@ -44,20 +45,50 @@ class BrokerLifecycleTest {
   private long nowMs = 10_000;
   private final MonotonicTime time = () -> nowMs * 1_000_000;
   private final BrokerLease lease = new BrokerLease(time);
-  private final BrokerLifecycle life =
-      new BrokerLifecycle(
-          "cluster",
-          new BrokerRegistration(NODE, "disk", Optional.empty(), List.of(), 2, true, LIFE),
-          (ask, timeoutMs) -> {
-            asked.add(ask);
-            answers.add(Promise.promise());
-            return answers.get(answers.size() - 1).future();
-          },
-          lease,
-          wanted -> Future.succeededFuture(positions),
-          time,
-          3_000,
-          false);
+  private final BrokerLifecycle life = lifecycle(List.of());
+
+  private BrokerLifecycle lifecycle(List<BrokerEndpoint> endpoints) {
+    return new BrokerLifecycle(
+        "cluster",
+        new BrokerRegistration(NODE, "disk", Optional.empty(), endpoints, 2, true, LIFE),
+        (ask, timeoutMs) -> {
+          asked.add(ask);
+          answers.add(Promise.promise());
+          return answers.get(answers.size() - 1).future();
+        },
+        lease,
+        wanted -> Future.succeededFuture(positions),
+        time,
+        3_000,
+        false);
+  }
+
+  @Test
+  void shouldNameItsListenersOnceAllBrokersCanReadThemAndLeadOnlyThen() {
+    // given
+    List<BrokerEndpoint> named =
+        List.of(
+            BrokerEndpoint.labelled("KAFKA:IN", "a", 1),
+            BrokerEndpoint.labelled("KAFKA:OUT", "b", 2));
+    BrokerLifecycle broker = lifecycle(named);
+    broker.onHeartbeatDue();
+    answer(new ControllerResult.Registered(1, 3));
+    broker.onImageApplied(image(5, 1).withMetadataVersion(7));
+    broker.onHeartbeatDue();
+
+    // when
+    broker.onImageApplied(image(6, 1).withMetadataVersion(8));
+    answers.get(2).fail(new StreamException(ErrorCode.THROTTLED));
+    broker.onHeartbeatDue();
+
+    // then
+    assertThat(registration(0).endpoints())
+        .containsExactly(BrokerEndpoint.labelled("KAFKA", "a", 1));
+    assertThat(((ControllerCommand.BrokerStatus) asked.get(1)).request().isReady()).isTrue();
+    assertThat(asked.subList(2, 4))
+        .containsOnly(new ControllerCommand.NameListeners(NODE, 1, named));
+    assertThat(((ControllerCommand.BrokerStatus) asked.get(4)).request().isReady()).isFalse();
+  }
 
   @Test
   void shouldStayFencedWhileItIsHeld() {

@@ -8,18 +8,15 @@ import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.kafka.ClientAddress;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.KafkaServices;
-import io.millrace.model.config.SettingValues;
-import io.millrace.model.image.BrokerEndpoint;
-import io.millrace.model.image.BrokerListener;
+import io.millrace.model.config.KafkaListener;
 import io.vertx.core.net.NetSocket;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener for Kafka clients on one event loop; all instances on a node share one port.
+ * A listener for Kafka clients on one event loop; all its instances on a node share one port.
  *
  * <p>Stopping: no more connections are accepted and no more requests taken, and each connection
  * closes when its requests are answered, or when {@code shutdown.timeout.ms} has passed.
@@ -28,7 +25,7 @@ public final class KafkaEndpoint extends FrameListener {
   private static final int TICK_MS = 100;
 
   private final KafkaServices services;
-  private final Optional<ClientAddress> advertised;
+  private final KafkaListener listener;
   private @Nullable KafkaLoop loop;
   private Readers.@Nullable Source readers;
 
@@ -38,25 +35,18 @@ public final class KafkaEndpoint extends FrameListener {
    * @throws io.millrace.model.StreamException INVALID_CONFIG or POLICY_VIOLATION if the settings do
    *     not allow to listen
    */
-  public KafkaEndpoint(KafkaServices services) {
-    super(Listener.KAFKA, services.listener());
+  public KafkaEndpoint(KafkaServices services, KafkaListener listener) {
+    super(
+        Listener.KAFKA,
+        services.listener(),
+        listener.socketSettings(services.listener().settings()));
     this.services = services;
-    this.advertised = ClientAddress.advertised(services.listener().settings());
-  }
-
-  /**
-   * The address in {@code advertised.listeners}; empty if it is not set.
-   *
-   * @throws io.millrace.model.StreamException INVALID_CONFIG if it is not host:port
-   */
-  public static Optional<BrokerEndpoint> advertised(SettingValues settings) {
-    return ClientAddress.advertised(settings)
-        .map(address -> new BrokerEndpoint(BrokerListener.KAFKA, address.host(), address.port()));
+    this.listener = listener;
   }
 
   @Override
   protected void open() {
-    KafkaLoop opened = new KafkaLoop(services, advertised, ApiHandlers::of);
+    KafkaLoop opened = new KafkaLoop(services, listener, ApiHandlers::of);
     Readers.Source source =
         partitions -> {
           CompletableFuture<List<Readers.Reading>> found = new CompletableFuture<>();

@@ -32,7 +32,9 @@ final class SaslHandshakeHandler extends ApiHandler<SaslHandshakeRequestData> {
 
   private void begin(SaslHandshakeRequestData request, KafkaCall call) {
     KafkaConnection connection = call.connection();
-    List<String> mechanisms = Authenticator.mechanisms(connection.isConfidential());
+    // Who writes SASL_PLAINTEXT has chosen to send passwords without TLS, as with Kafka.
+    boolean isChosen = loop.listener().isNamed() && loop.listener().protocol().requiresLogin();
+    List<String> mechanisms = Authenticator.mechanisms(isChosen || connection.isConfidential());
     SaslHandshakeResponseData response = new SaslHandshakeResponseData().setMechanisms(mechanisms);
     if (mechanisms.contains(request.mechanism())) {
       connection.login().begin(loop.logins().begin(request.mechanism()), call.version() == 0);

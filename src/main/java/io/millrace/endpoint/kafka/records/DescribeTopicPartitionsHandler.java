@@ -113,7 +113,12 @@ final class DescribeTopicPartitionsHandler extends ApiHandler<DescribeTopicParti
     return new DescribeTopicPartitionsResponsePartition()
         .setErrorCode(error.code())
         .setPartitionIndex(partition.partition())
-        .setLeaderId(partition.leader().map(NodeId::value).orElse(NO_LEADER))
+        .setLeaderId(
+            partition
+                .leader()
+                .map(NodeId::value)
+                .filter(id -> !brokers.lacksListener(id))
+                .orElse(NO_LEADER))
         .setLeaderEpoch(partition.leaderEpoch())
         .setReplicaNodes(replicas)
         .setOfflineReplicas(brokers.offline(replicas))

@@ -48,7 +48,7 @@ final class FetchHandler extends ApiHandler<FetchRequestData> {
     this.maxBytes = loop.settings().get(KafkaSettings.FETCH_MAX_BYTES);
     this.selector =
         new ReplicaSelector(
-            loop.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS), loop.nodeId());
+            loop.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS), loop.nodeId(), loop.view());
     this.maxCopiedBytes =
         (int)
             Math.min(maxBytes, loop.settings().get(ListenerSettings.CONNECTION_OUTSTANDING_BYTES));

@@ -44,6 +44,7 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
   private static final int NULL_MEANS_ALL_VERSION = 1;
   private static final int NULLABLE_NAME_VERSION = 12;
   private static final int NO_LEADER = -1;
+  private static final int LISTENER_ERROR_VERSION = 6;
 
   /**
    * The time limit for creating topics in one request; clients ask again for the rest. It is well
@@ -181,6 +182,13 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
     for (MetadataResponseTopic topic : topics) {
       for (MetadataResponsePartition partition : topic.partitions()) {
         partition.setOfflineReplicas(known.offline(partition.replicaNodes()));
+        if (known.lacksListener(partition.leaderId())) {
+          Errors error =
+              call.version() >= LISTENER_ERROR_VERSION
+                  ? Errors.LISTENER_NOT_FOUND
+                  : Errors.LEADER_NOT_AVAILABLE;
+          partition.setLeaderId(NO_LEADER).setErrorCode(error.code());
+        }
       }
     }
     return new MetadataResponseData()

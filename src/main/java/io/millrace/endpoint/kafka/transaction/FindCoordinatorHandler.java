@@ -97,7 +97,7 @@ final class FindCoordinatorHandler extends ApiHandler<FindCoordinatorRequestData
                 failed(
                     key,
                     Errors.COORDINATOR_NOT_AVAILABLE,
-                    "broker " + node + " has no listener for Kafka clients at the moment"));
+                    "broker " + node + " lacks this client's listener at the moment"));
   }
 
   private static Coordinator failed(String key, Errors error, String reason) {
