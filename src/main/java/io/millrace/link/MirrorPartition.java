@@ -41,7 +41,7 @@ public final class MirrorPartition {
   private static final long BREAK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Half of the rise of the leader epoch when a mirror ends, and far more than elections cause. */
-  private static final int PROMOTION_EPOCHS = 32_768;
+  public static final int PROMOTION_EPOCHS = 32_768;
 
   private final Partition partition;
   private final PartitionLog log;
@@ -60,6 +60,7 @@ public final class MirrorPartition {
   /** The unproved end of the last epoch here at a source that was promoted since. */
   private long promotedAt = NONE;
 
+  private boolean tellsCopiedEnd;
   private boolean hasFetched;
   private long filledEnd = NONE;
   private long sourceStart;
@@ -215,8 +216,9 @@ public final class MirrorPartition {
                 theirs.endOffset(),
                 log.endOfEpoch(theirs.leaderEpoch() < 0 ? last : theirs.leaderEpoch()).endOffset());
     checkedEpoch = reply.leaderEpoch();
+    tellsCopiedEnd = reply.tellsCopiedEnd();
     // A source that has forgotten an epoch tells the start of its log in place of the end.
-    boolean mayBeStart = theirs.endOffset() >= Math.min(sourceStart, log.endOffset() + 1);
+    boolean mayBeStart = provesNothing(theirs.endOffset(), sourceStart);
     promotedAt =
         mayBeStart && !hasFetched && checkedEpoch - last >= PROMOTION_EPOCHS
             ? theirs.endOffset()
@@ -227,13 +229,20 @@ public final class MirrorPartition {
     return true;
   }
 
+  /**
+   * Whether the end of an epoch at the source may only be the start of its log or first segment.
+   */
+  private boolean provesNothing(long epochEnd, long start) {
+    return epochEnd >= Math.min(start, log.endOffset() + (tellsCopiedEnd ? 1 : 0));
+  }
+
   /** Stops if following the source's start could delete records that the source never had. */
   private void requireComparable(long start) {
     if (!mayEndWithRecord()) {
       return;
     } else if (doubtedFrom != NONE && doubtedFrom < start) {
       throw notAtSource();
-    } else if (start >= log.endOffset() && (promotedAt >= start || promotedAt > log.endOffset())) {
+    } else if (start >= log.endOffset() && provesNothing(promotedAt, start)) {
       throw MirrorWriter.stop(
           "offsets %s to %s here cannot be compared: the source starts at %s, and does not tell how far it had copied before its promotion; only this cluster may have them"
               .formatted(partition.tier().startOffset(), log.endOffset() - 1, start));
@@ -270,7 +279,7 @@ public final class MirrorPartition {
     }
     sourceStart = logStartOffset;
     requireComparable(sourceStart);
-    if (promotedAt != NONE && promotedAt < sourceStart) {
+    if (promotedAt != NONE && promotedAt < sourceStart && mayEndWithRecord()) {
       checkedEpoch = SourceRequest.UNCHECKED; // The same end again cannot be a former start.
     }
     if (sourceStart >= log.endOffset()) {

@@ -20,10 +20,13 @@ public sealed interface SourceReply {
    * @param leaderEpoch the source's present one
    * @param end -1 in both parts if the source keeps no epochs
    * @param logStartOffset 0 if it was not asked for
+   * @param tellsCopiedEnd whether the source was promoted, and is known to end a deleted epoch
+   *     where its copying ended and not at its first segment
    */
-  record EpochEnded(int leaderEpoch, EpochEnd end, long logStartOffset) implements SourceReply {
+  record EpochEnded(int leaderEpoch, EpochEnd end, long logStartOffset, boolean tellsCopiedEnd)
+      implements SourceReply {
     public EpochEnded(int leaderEpoch, EpochEnd end) {
-      this(leaderEpoch, end, 0);
+      this(leaderEpoch, end, 0, false);
     }
   }
 

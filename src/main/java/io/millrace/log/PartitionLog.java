@@ -126,6 +126,12 @@ public interface PartitionLog {
   void expireProducers();
 
   /**
+   * Forgets what producers wrote below an offset, except open transactions. The log may know it
+   * again after it is opened or truncated.
+   */
+  void forgetProducersBefore(long offset);
+
+  /**
    * Closes the files that are open for appends if all data is flushed; the next append opens them
    * again, which may fail temporarily.
    */

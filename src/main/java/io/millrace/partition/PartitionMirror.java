@@ -5,7 +5,9 @@ import io.millrace.log.LogTask;
 import io.millrace.log.PartitionLog;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
+import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.LogDescription.ActiveProducer;
 import io.millrace.model.Removal.Trim;
 import io.millrace.model.TimeSource;
@@ -34,6 +36,7 @@ public final class PartitionMirror {
   private final TimeSource time;
   private @Nullable MirrorImage image;
   private int closedInEpoch = -1;
+  private boolean needsMarker;
 
   PartitionMirror(Partition partition, TimeSource time) {
     this.partition = partition;
@@ -41,7 +44,8 @@ public final class PartitionMirror {
   }
 
   /** Takes the topic's origin, before the partition follows the same image. */
-  public void follow(Optional<MirrorImage> origin) {
+  public void follow(Optional<MirrorImage> origin, int metadataVersion) {
+    needsMarker = !Feature.SAFE_REMOVAL.isIn(metadataVersion);
     image = origin.orElse(null);
   }
 
@@ -141,7 +145,8 @@ public final class PartitionMirror {
 
   /**
    * Makes the log of an ended mirror forget the source's producers, and aborts their transactions.
-   * The log shows how far an earlier leader has come with that.
+   * Producer ids begin at 0 in every cluster, and followers do not tell the two kinds apart, so
+   * each new leader forgets again.
    *
    * @return the failure, after which it is tried again with the next batch; null if it is done
    */
@@ -156,9 +161,12 @@ public final class PartitionMirror {
       return null;
     }
     PartitionLog log = partition.log();
-    long copiedEnd = log.endOfEpoch(ending.firstEpoch() - 1).endOffset();
+    EpochEnd copied = log.endOfEpoch(ending.firstEpoch() - 1);
+    long copiedEnd = copied.endOffset();
     List<ByteBuffer> markers = new ArrayList<>();
-    if (log.endOffset() > 0 && partition.tier().latestEpoch() < ending.firstEpoch()) {
+    if (needsMarker
+        && log.endOffset() > 0
+        && partition.tier().latestEpoch() < ending.firstEpoch()) {
       markers.add(PromotionMarker.toBatch(time.wallClockMs()));
     }
     for (ActiveProducer producer : openTransactions()) {
@@ -175,6 +183,10 @@ public final class PartitionMirror {
         return BatchResult.failed(refused.error(), refused.reason());
       }
     }
+    log.forgetProducersBefore(
+        copied.leaderEpoch() < 0
+            ? endOfDeletedEpoch(ending.firstEpoch() - 1, copiedEnd)
+            : copiedEnd);
     closedInEpoch = epoch;
     return null;
   }

@@ -13,7 +13,8 @@ import java.util.List;
  *  value  version (2) = 0
  * </pre>
  *
- * <p>Kafka's clients skip a control record of an unknown type, if its key has this form.
+ * <p>Some clients take it for a record, or commit past unread records because of it. So it is only
+ * written while nodes of metadata version 7, which need it, may come to lead.
  */
 public final class PromotionMarker {
   /** The coordinator epoch of a marker that aborts a transaction of another cluster's producer. */

@@ -12,7 +12,6 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
-import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
@@ -106,14 +105,14 @@ final class LinkStep implements StartStep {
   /** The ACLs of a link's source that its mirrors need; completes on the calling context. */
   Future<List<Acl>> acls(LinkImage link, List<TopicName> topics) {
     return Future.fromCompletionStage(
-            mirrors.source(link.name()).acls(), loops.vertx().getOrCreateContext())
+            MirrorAcls.read(mirrors.source(link.name()), link, topics),
+            loops.vertx().getOrCreateContext())
         .recover(
             failure ->
                 Future.failedFuture(
                     new StreamException(
                         ErrorCode.POLICY_VIOLATION,
-                        SourceException.of(failure).toReply().reason())))
-        .map(all -> MirrorAcls.of(all, topics, link.settings().get(LinkSettings.PREFIX)));
+                        SourceException.of(failure).toReply().reason())));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.millrace.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
+import io.millrace.model.Feature;
 import io.millrace.model.Removal;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorImage;
@@ -40,6 +41,9 @@ final class GoingBackWorld {
     write(history, random.nextBoolean() ? 0 : 1 + random.nextInt(4));
     oldSite.catchUp(history::answer);
     boolean isEndKnown = random.nextInt(3) > 0;
+    if (!isEndKnown && random.nextBoolean()) {
+      newSite.metadataVersion = Feature.LINKS.version();
+    }
     newSite.failOver(List.of(new MirrorImage.PartitionEnd(isEndKnown ? copiedEnd : -1, -1, -1)));
     goOn(1 + random.nextInt(20));
     oldSite.linkBack();

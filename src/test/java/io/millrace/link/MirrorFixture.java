@@ -12,6 +12,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.EpochEnd;
+import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -55,6 +56,7 @@ final class MirrorFixture {
   SegmentedLog log;
   Partition partition;
   MirrorPartition mirror;
+  int metadataVersion = Feature.latestVersion();
 
   MirrorFixture(Map<String, String> settings, Set<String> overridden) {
     this.settings = TopicSettings.of(settings);
@@ -105,7 +107,7 @@ final class MirrorFixture {
 
   private void lead() {
     leaderEpoch++;
-    partition.mirror().follow(Optional.of(image));
+    partition.mirror().follow(Optional.of(image), metadataVersion);
     partition.follow(
         new PartitionImage(
             0, Optional.of(SELF), leaderEpoch, leaderEpoch, List.of(SELF), List.of(SELF)),
@@ -152,8 +154,12 @@ final class MirrorFixture {
   /** Answers as the source of another mirror, with one batch at a time. */
   SourceReply answer(SourceRequest request) {
     if (request.checkedEpoch() != leaderEpoch) {
-      OffsetResult end = partition.reader().endOfEpoch(Math.max(0, request.lastEpoch()));
-      return new SourceReply.EpochEnded(leaderEpoch, new EpochEnd(end.leaderEpoch(), end.offset()));
+      int asked = Math.max(0, request.lastEpoch());
+      OffsetResult end = partition.reader().endOfEpoch(asked);
+      boolean tells = Feature.SAFE_REMOVAL.isIn(metadataVersion);
+      long offset = tells ? end.offset() : log.endOfEpoch(asked).endOffset();
+      return new SourceReply.EpochEnded(
+          leaderEpoch, new EpochEnd(end.leaderEpoch(), offset), 0, tells);
     } else if (request.offset() < log.startOffset() || request.offset() > log.endOffset()) {
       return new SourceReply.OutOfRange(log.startOffset());
     }

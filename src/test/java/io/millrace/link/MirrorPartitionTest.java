@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.Batches;
 import io.millrace.log.compaction.CompactionDriver;
+import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorImage;
@@ -103,9 +104,9 @@ class MirrorPartitionTest {
     fixture.failOver();
 
     // then
-    assertThat(fixture.append(keyed(0, 0)).baseOffset()).isEqualTo(2);
+    assertThat(fixture.append(keyed(0, 0)).baseOffset()).isEqualTo(1);
     fixture.restart();
-    assertThat(fixture.append(keyed(0, 0)).baseOffset()).as("a true duplicate").isEqualTo(2);
+    assertThat(fixture.append(keyed(0, 0)).baseOffset()).as("a true duplicate").isEqualTo(1);
   }
 
   @Test
@@ -241,5 +242,64 @@ class MirrorPartitionTest {
     assertThat(status.behindMs(fixture.time.wallClockMs())).isEqualTo(7_000);
     fixture.step(source::answer);
     assertThat(fixture.mirror.status().behindMs(fixture.time.wallClockMs())).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, 2", "8, 1"})
+  void shouldWriteAMarkerOnlyForNodesThatNeedIt(int metadataVersion, long end) {
+    // given
+    fixture.metadataVersion = metadataVersion;
+    source.append(keyed(0, 0));
+    fixture.catchUp(source::answer);
+
+    // when
+    fixture.failOver();
+
+    // then
+    assertThat(fixture.log.endOffset()).isEqualTo(end);
+  }
+
+  @Test
+  void shouldTellItsOwnProducerFromTheSourcesOfTheSameIdUnderANewLeader() throws IOException {
+    // given
+    source.append(keyed(0, 0));
+    source.append(keyed(0, 1));
+    source.append(new TransactionMarker(0, (short) 0, true, 50).toBatch(1));
+    fixture.catchUp(source::answer);
+    fixture.failOver();
+    fixture.append(keyed(0, 0));
+
+    // when
+    fixture.rebuild();
+
+    // then
+    assertThat(fixture.append(keyed(0, 0)).baseOffset()).as("a true duplicate").isEqualTo(3);
+    assertThat(fixture.append(keyed(0, 1)).baseOffset()).isEqualTo(4);
+    assertThat(fixture.log.describe().producers().get(0).coordinatorEpoch()).isEqualTo(-1);
+  }
+
+  @Test
+  void shouldKeepItsRecordsIfTheFirstSegmentOfAnOlderReleaseBeginsAtTheirEnd() {
+    // given
+    source.append(TestBatches.of(150));
+    fixture.catchUp(source::answer);
+    fixture.linkBack();
+    int epoch = MirrorFixture.FIRST_OWN_EPOCH;
+
+    // when
+    fixture.catchUp(
+        request -> {
+          if (request.checkedEpoch() != epoch) {
+            return new SourceReply.EpochEnded(epoch, new EpochEnd(0, 150));
+          }
+          return request.offset() < 160
+              ? new SourceReply.OutOfRange(160)
+              : new SourceReply.Fetched(ByteBuffer.allocate(0), 160, 160, LagCause.NONE);
+        });
+
+    // then
+    assertThat(fixture.log.startOffset()).isZero();
+    assertThat(fixture.mirror.status().reason())
+        .contains("offsets 0 to 149 here cannot be compared");
   }
 }

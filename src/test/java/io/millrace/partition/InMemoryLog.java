@@ -277,6 +277,9 @@ public final class InMemoryLog implements PartitionLog {
   public void expireProducers() {}
 
   @Override
+  public void forgetProducersBefore(long offset) {}
+
+  @Override
   public void closeIdleFiles() {
     idleCloses++;
   }

@@ -7,10 +7,8 @@ import io.millrace.link.SourceRequest;
 import io.millrace.model.link.LagCause;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -25,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourceFetcher {
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final SourceNetwork network;
   private final SourceMetadata metadata;
   private final BrokerFetches.Limits limits;
   private final Map<SourceAddress, BrokerFetches> brokers = new HashMap<>();
   private final List<Ask> unrouted = new ArrayList<>();
-  private final Set<String> topics = new HashSet<>();
+
+  /** The time of the last request for each topic; metadata is asked for those in use. */
+  private final Map<String, Long> topics = new HashMap<>();
+
   private SourceMetadata.@Nullable Snapshot known;
   private boolean isStale;
   private boolean isRefreshing;
@@ -55,10 +57,11 @@ final class SourceFetcher {
     Ask ask = new Ask(request, listener, limits.time().monotonicNanos());
     SourceMetadata.Snapshot snapshot = known;
     String topic = request.partition().topic().value();
+    topics.put(topic, ask.askedNanos());
     if (snapshot != null && snapshot.topics().containsKey(topic)) {
       route(ask, snapshot);
     } else {
-      topics.add(topic);
+
       unrouted.add(ask);
     }
   }
@@ -79,11 +82,14 @@ final class SourceFetcher {
   private void refresh() {
     List<Ask> asks = List.copyOf(unrouted);
     unrouted.clear();
+    long nowNanos = limits.time().monotonicNanos();
+    topics.values().removeIf(askedNanos -> nowNanos - askedNanos > UNUSED_NANOS);
+    asks.forEach(ask -> topics.put(ask.request().partition().topic().value(), nowNanos));
     isStale = false;
     isRefreshing = true;
     CompletableFuture<?> unused =
         metadata
-            .of(topics)
+            .of(topics.keySet())
             .whenComplete(
                 (snapshot, failure) -> {
                   isRefreshing = false;

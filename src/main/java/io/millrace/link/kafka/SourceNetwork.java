@@ -22,6 +22,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.network.Selector;
@@ -39,7 +40,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the link's thread, but for {@link #wakeup}.
  */
 final class SourceNetwork {
+  /** The longest silence of a broker that owes a reply. */
   private static final int TIMEOUT_MS = 10_000;
+
+  /** The longest time for a reply whose bytes keep arriving: 4 MiB at about 1 kB a second. */
+  private static final int SLOW_REPLY_MS = 3_600_000;
+
   private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final long REOPEN_MS = 2_000;
   private static final long IDLE_MS = 540_000;
@@ -52,6 +58,7 @@ final class SourceNetwork {
   private final String clientId;
   private final Supplier<ChannelBuilder> login;
   private final int maxReplyBytes;
+  private final Time time;
   private final Map<Key, Connection> connections = new HashMap<>();
   private final IdentityHashMap<CompletableFuture<Reply>, Boolean> unanswered =
       new IdentityHashMap<>();
@@ -67,13 +74,18 @@ final class SourceNetwork {
 
   private record Call(AbstractRequest.Builder<?> request, CompletableFuture<Reply> reply) {}
 
-  private record Client(NetworkClient network, Metrics metrics, SourceGuard guard) {}
+  private record Client(
+      NetworkClient network, Selector selector, Metrics metrics, SourceGuard guard) {}
 
   private static final class Connection {
     final SourceAddress address;
     final Node node;
     final ArrayDeque<Call> unsent = new ArrayDeque<>();
     long waitsSinceMs;
+    long heardMs;
+    int inFlight;
+    int heardBytes;
+    boolean isSilent;
 
     Connection(SourceAddress address, int id) {
       this.address = address;
@@ -85,6 +97,11 @@ final class SourceNetwork {
    * @param login throws a SourceException if the link's file cannot be used
    */
   SourceNetwork(String clientId, Supplier<ChannelBuilder> login, int maxReplyBytes) {
+    this(clientId, login, maxReplyBytes, Time.SYSTEM);
+  }
+
+  SourceNetwork(String clientId, Supplier<ChannelBuilder> login, int maxReplyBytes, Time time) {
+    this.time = time;
     this.clientId = clientId;
     this.login = login;
     this.maxReplyBytes = maxReplyBytes;
@@ -129,7 +146,10 @@ final class SourceNetwork {
       }
       open.guard().forgetReplies();
       List<ClientResponse> replies =
-          open.network().poll(wakeups.drainPermits() > 0 ? 0 : waitMs, Time.SYSTEM.milliseconds());
+          open.network().poll(wakeups.drainPermits() > 0 ? 0 : waitMs, time.milliseconds());
+      for (Connection connection : connections.values()) {
+        endIfSilent(open, connection);
+      }
       if (replies.isEmpty() && open.guard().hasBegunReply()) {
         LockSupport.parkNanos(GATHER_NANOS);
       }
@@ -158,7 +178,7 @@ final class SourceNetwork {
             NetworkReceive.UNLIMITED,
             IDLE_MS,
             metrics,
-            Time.SYSTEM,
+            time,
             "link",
             Map.of(),
             false,
@@ -181,7 +201,7 @@ final class SourceNetwork {
             TIMEOUT_MS,
             CONNECT_TIMEOUT_MS,
             CONNECT_TIMEOUT_MS,
-            Time.SYSTEM,
+            time,
             true,
             new ApiVersions(),
             null,
@@ -192,24 +212,48 @@ final class SourceNetwork {
             MetadataRecoveryStrategy.NONE,
             BootstrapConfiguration.DISABLED,
             false);
-    Client opened = new Client(network, metrics, guard);
+    Client opened = new Client(network, selector, metrics, guard);
     client = opened;
     return opened;
+  }
+
+  /**
+   * Disconnects from a broker that sends nothing. The library's limit would also end a slow reply.
+   */
+  private void endIfSilent(Client open, Connection connection) {
+    if (connection.inFlight == 0) {
+      return;
+    }
+    KafkaChannel channel = open.selector().channel(connection.node.idString());
+    NetworkReceive reply = channel == null ? null : channel.currentReceive();
+    int bytes = reply == null ? 0 : reply.bytesRead();
+    if (bytes != connection.heardBytes
+        || open.network().throttleDelayMs(connection.node, time.milliseconds()) > 0) {
+      connection.heardBytes = bytes;
+      connection.heardMs = nowMs();
+    } else if (nowMs() - connection.heardMs > TIMEOUT_MS) {
+      connection.isSilent = true;
+      open.network().disconnect(connection.node.idString());
+    }
   }
 
   /** Returns how long the poll may wait for this connection's sake. */
   private long sendUnsent(Client open, Connection connection) {
     NetworkClient network = open.network();
-    long clockMs = Time.SYSTEM.milliseconds();
+    long clockMs = time.milliseconds();
     while (!connection.unsent.isEmpty() && network.ready(connection.node, clockMs)) {
       Call call = connection.unsent.remove();
+      if (connection.inFlight++ == 0) {
+        connection.heardMs = nowMs();
+        connection.isSilent = false;
+      }
       network.send(
           network.newClientRequest(
               connection.node.idString(),
               call.request(),
               clockMs,
               true,
-              TIMEOUT_MS,
+              SLOW_REPLY_MS,
               response -> onResponse(open, connection, call, response)),
           clockMs);
     }
@@ -235,6 +279,8 @@ final class SourceNetwork {
   }
 
   private void onResponse(Client open, Connection connection, Call call, ClientResponse response) {
+    connection.inFlight--;
+    connection.heardMs = nowMs();
     if (response.hasResponse()) {
       unanswered.remove(call.reply());
       call.reply()
@@ -250,7 +296,11 @@ final class SourceNetwork {
     } else {
       fail(
           call.reply(),
-          lost(open, connection, response.authenticationException(), response.wasTimedOut()));
+          lost(
+              open,
+              connection,
+              response.authenticationException(),
+              response.wasTimedOut() || connection.isSilent));
     }
   }
 
@@ -313,7 +363,7 @@ final class SourceNetwork {
     }
   }
 
-  private static long nowMs() {
-    return Time.SYSTEM.hiResClockMs();
+  private long nowMs() {
+    return time.hiResClockMs();
   }
 }

@@ -1,14 +1,17 @@
 package io.millrace.link.kafka;
 
+import io.millrace.link.MirrorPartition;
 import io.millrace.link.SourceException;
 import io.millrace.link.SourceReply;
 import io.millrace.link.SourceRequest;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.link.LagCause;
+import io.millrace.model.link.MirrorImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -95,8 +98,23 @@ final class SourceOffsets {
               EpochEndOffset end = reply.data().topics().iterator().next().partitions().get(0);
               require(end.errorCode(), request.partition());
               return new SourceReply.EpochEnded(
-                  leaderEpoch, new EpochEnd(end.leaderEpoch(), end.endOffset()), start);
-            });
+                  leaderEpoch, new EpochEnd(end.leaderEpoch(), end.endOffset()), start, false);
+            })
+        .thenCombine(
+            tellsCopiedEnd(network, leader, request, leaderEpoch),
+            (ended, tells) ->
+                new SourceReply.EpochEnded(
+                    leaderEpoch, ended.end(), ended.logStartOffset(), tells));
+  }
+
+  private static CompletableFuture<Boolean> tellsCopiedEnd(
+      SourceNetwork network, SourceAddress leader, SourceRequest request, int leaderEpoch) {
+    ConfigResource topic =
+        new ConfigResource(ConfigResource.Type.TOPIC, request.partition().topic().value());
+    return leaderEpoch - request.lastEpoch() < MirrorPartition.PROMOTION_EPOCHS
+        ? CompletableFuture.completedFuture(false)
+        : SourceSettings.find(network, leader, topic, List.of(MirrorImage.FIRST_EPOCH_SETTING))
+            .thenApply(found -> !found.isEmpty());
   }
 
   private static void require(short errorCode, TopicPartition partition) {

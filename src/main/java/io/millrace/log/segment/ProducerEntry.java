@@ -117,6 +117,19 @@ final class ProducerEntry {
     batches[count++] = batch;
   }
 
+  /**
+   * Forgets the batches and the marker below an offset, which another producer of this id wrote.
+   */
+  void forgetBefore(long offset) {
+    while (count > 0 && batches[0].baseOffset() < offset) {
+      System.arraycopy(batches, 1, batches, 0, --count);
+    }
+    if (lastMarkerOffset < offset) {
+      coordinatorEpoch = NO_COORDINATOR;
+      lastMarkerOffset = NONE;
+    }
+  }
+
   /** The heap memory of the entry, including its place in a map. */
   long memoryBytes() {
     return ProducerMemory.PRODUCER_BYTES + (long) count * ProducerMemory.BATCH_BYTES;

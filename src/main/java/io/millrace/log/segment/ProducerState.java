@@ -151,6 +151,19 @@ final class ProducerState {
     }
   }
 
+  /** Forgets the batches and markers below an offset, and the producers that have no others. */
+  void forgetBefore(long offset) {
+    boolean wasCounted = isCounted;
+    setCounted(false);
+    producers.values().forEach(entry -> entry.forgetBefore(offset));
+    producers
+        .values()
+        .removeIf(
+            entry ->
+                entry.count() == 0 && entry.lastMarkerOffset() < 0 && !entry.isInTransaction());
+    setCounted(wasCounted);
+  }
+
   /** The producers of open transactions are forgotten with the markers that follow. */
   private void forgetAllBesideTransactions() {
     Iterator<ProducerEntry> entries = producers.values().iterator();

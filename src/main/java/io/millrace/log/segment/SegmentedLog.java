@@ -231,6 +231,13 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
+  public void forgetProducersBefore(long offset) {
+    if (!closed && !truncation.isRunning()) {
+      state.producers().forgetBefore(offset);
+    }
+  }
+
+  @Override
   public void closeIdleFiles() {
     if (closed || truncation.isRunning() || !state.pending().isIdle()) {
       return;

@@ -38,6 +38,11 @@ public record MirrorImage(
 
   public static final String SOURCE_ID_SETTING = "mirror.source.topic.id";
 
+  /**
+   * The setting that only those releases have which tell where a promoted topic's copying ended.
+   */
+  public static final String FIRST_EPOCH_SETTING = "mirror.first.own.epoch";
+
   public MirrorImage {
     overridden = Set.copyOf(overridden);
     gaps = List.copyOf(gaps);

@@ -58,7 +58,7 @@ final class MirrorFetcher {
   }
 
   /**
-   * @param handBack runs a task on the shard's thread
+   * @param handBack runs a task on the shard's thread, in a later event
    */
   MirrorFetcher(
       ShardEnvironment environment,
@@ -130,6 +130,28 @@ final class MirrorFetcher {
   }
 
   private void proceed(Copy copy) {
+    isolated(copy, () -> askAgain(copy));
+  }
+
+  /**
+   * Runs a step of one partition. If it fails, that partition tries again later, and the others go
+   * on.
+   */
+  private void isolated(Copy copy, Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOGGER.error(
+          "a mirror will try again after an unexpected error: {}",
+          copy.hosted.partition().name(),
+          e);
+      if (copies.get(copy.hosted.partition().id()) == copy) {
+        await(copy, IDLE_NANOS);
+      }
+    }
+  }
+
+  private void askAgain(Copy copy) {
     if (!isLed(copy)) {
       return;
     }
@@ -142,10 +164,10 @@ final class MirrorFetcher {
     SourceRequest request = copy.isAsking ? null : copy.mirror.nextRequest().orElse(null);
     if (request != null) {
       waiting.remove(copy);
-      copy.isAsking = true;
       mirrors
           .source(copy.mirror.link())
           .fetch(request, (reply, release) -> onArrived(new Arrived(copy, reply, release)));
+      copy.isAsking = true;
     } else if (!copy.isAsking) {
       await(copy, copy.mirror.isCopying() ? 0 : IDLE_NANOS);
     }
@@ -191,12 +213,16 @@ final class MirrorFetcher {
       for (Arrived each : replies) {
         Copy copy = each.copy();
         copy.isAsking = false;
-        if (isLed(copy) && apply(copy, each.reply())) {
-          goingOn.add(copy);
-        } else if (isLed(copy)) {
-          await(copy, RETRY_NANOS);
-          report(copy);
-        }
+        isolated(
+            copy,
+            () -> {
+              if (isLed(copy) && apply(copy, each.reply())) {
+                goingOn.add(copy);
+              } else if (isLed(copy)) {
+                await(copy, RETRY_NANOS);
+                report(copy);
+              }
+            });
       }
       goingOn.forEach(this::proceed);
     } finally {

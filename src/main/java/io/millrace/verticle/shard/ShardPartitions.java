@@ -279,7 +279,7 @@ final class ShardPartitions {
         afterClosing(id, following, () -> open(id, name, partition, settings, following));
       } else if (hosted != null) {
         environment.logs().onTopic(id, topic);
-        hosted.partition().mirror().follow(topic.mirror());
+        hosted.partition().mirror().follow(topic.mirror(), latestImage().metadataVersion());
         hosted.partition().follow(partition, settings);
         listener.onFollowed(hosted, partition);
       } else if (!offline.follow(id, partition) || offline.hasLostRecords(id)) {
@@ -400,7 +400,10 @@ final class ShardPartitions {
       PartitionImage partition,
       SettingValues settings) {
     Partition opened = new Partition(id, name, partitionEnvironment, log, settings);
-    opened.mirror().follow(latestImage().topic(id.topicId()).flatMap(TopicImage::mirror));
+    ClusterImage now = latestImage();
+    opened
+        .mirror()
+        .follow(now.topic(id.topicId()).flatMap(TopicImage::mirror), now.metadataVersion());
     opened.tier().follow(latestImage());
     opened.follow(partition, settings);
     HostedPartition hosted =

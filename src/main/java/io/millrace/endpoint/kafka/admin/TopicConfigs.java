@@ -53,6 +53,11 @@ final class TopicConfigs {
               MirrorImage.SOURCE_ID_SETTING,
               mirror.sourceId(),
               "The id of the topic that it was copied from."));
+      all.add(
+          ofOrigin(
+              MirrorImage.FIRST_EPOCH_SETTING,
+              mirror.ending().map(ending -> String.valueOf(ending.firstEpoch())).orElse(""),
+              "The leader epoch in which it stopped being a mirror."));
     }
     return all;
   }
