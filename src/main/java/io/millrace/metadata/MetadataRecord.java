@@ -77,6 +77,8 @@ public sealed interface MetadataRecord {
 
     R on(LinkDeleted record);
 
+    R on(LinkFileBound record);
+
     R on(MirrorChanged record);
 
     R on(TierCommitted record);
@@ -335,6 +337,18 @@ public sealed interface MetadataRecord {
 
   /** A link was created, or changed as a whole. */
   record LinkChanged(LinkImage link) implements MetadataRecord {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.on(this);
+    }
+  }
+
+  /** A link's client file was first used, with these addresses. */
+  record LinkFileBound(String file, List<String> addresses) implements MetadataRecord {
+    public LinkFileBound {
+      addresses = List.copyOf(addresses);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.on(this);

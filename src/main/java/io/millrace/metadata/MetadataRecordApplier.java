@@ -307,6 +307,12 @@ final class MetadataRecordApplier implements MetadataRecord.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean on(MetadataRecord.LinkFileBound record) {
+    cluster = cluster.withLinkFile(record.file(), record.addresses());
+    return true;
+  }
+
+  @Override
   public Boolean on(LinkDeleted record) {
     check(cluster.mirrorsOf(record.name()).isEmpty(), "link " + record.name() + " has mirrors");
     cluster = cluster.withLink(record.name(), null);

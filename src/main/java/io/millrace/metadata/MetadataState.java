@@ -90,6 +90,10 @@ public record MetadataState(
       records.add(new BrokerRegistered(forgotten));
       records.add(new BrokerForgotten(forgotten.id()));
     }
+    cluster
+        .linkFiles()
+        .forEach(
+            (file, addresses) -> records.add(new MetadataRecord.LinkFileBound(file, addresses)));
     cluster.links().values().forEach(link -> records.add(new LinkChanged(link)));
     cluster.topics().forEach(topic -> addRecords(topic, records));
     addRecords(cluster.tiers(), records);

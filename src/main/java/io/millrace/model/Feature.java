@@ -57,6 +57,8 @@ public enum Feature {
 
   /** Key indexes tell deleted keys from absent ones, so that a key returns to its partition. */
   DELETED_KEYS(8),
+  /** Links exclude topics and groups, bind their files to addresses, and end without a marker. */
+  LINK_SAFEGUARDS(8),
   /** Workers return records without an attempt, get last attempts alone, and name failures. */
   QUEUE_ATTEMPTS(8),
 

@@ -45,7 +45,7 @@ public final class PartitionMirror {
 
   /** Takes the topic's origin, before the partition follows the same image. */
   public void follow(Optional<MirrorImage> origin, int metadataVersion) {
-    needsMarker = !Feature.SAFE_REMOVAL.isIn(metadataVersion);
+    needsMarker = !Feature.LINK_SAFEGUARDS.isIn(metadataVersion);
     image = origin.orElse(null);
   }
 

@@ -156,7 +156,7 @@ final class MirrorFixture {
     if (request.checkedEpoch() != leaderEpoch) {
       int asked = Math.max(0, request.lastEpoch());
       OffsetResult end = partition.reader().endOfEpoch(asked);
-      boolean tells = Feature.SAFE_REMOVAL.isIn(metadataVersion);
+      boolean tells = Feature.LINK_SAFEGUARDS.isIn(metadataVersion);
       long offset = tells ? end.offset() : log.endOfEpoch(asked).endOffset();
       return new SourceReply.EpochEnded(
           leaderEpoch, new EpochEnd(end.leaderEpoch(), offset), 0, tells);

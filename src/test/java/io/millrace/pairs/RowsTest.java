@@ -41,6 +41,7 @@ class RowsTest {
               TopicSettings.KEY_SUBJECT_NAME_STRATEGY,
               TopicSettings.VALUE_SUBJECT_NAME_STRATEGY,
               Feature.ADDRESS_RANGES,
+              Feature.LINK_SAFEGUARDS,
               Feature.TICKET_CONDITIONS,
               Feature.TICKET_WRITES_AND_FIELDS,
               Feature.GROUP_PRINCIPALS),

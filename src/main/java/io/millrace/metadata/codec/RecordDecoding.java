@@ -15,6 +15,7 @@ import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
 import io.millrace.metadata.record.LinkChanged;
 import io.millrace.metadata.record.LinkDeleted;
+import io.millrace.metadata.record.LinkFileBound;
 import io.millrace.metadata.record.MetadataVersionRaised;
 import io.millrace.metadata.record.MirrorChanged;
 import io.millrace.metadata.record.PartitionState;
@@ -104,6 +105,10 @@ final class RecordDecoding {
               new Kind<>(LinkChanged::new, LinkRecords::linkChanged),
               new Kind<>(
                   LinkDeleted::new, record -> new MetadataRecord.LinkDeleted(record.getName())),
+              new Kind<>(
+                  LinkFileBound::new,
+                  record ->
+                      new MetadataRecord.LinkFileBound(record.getFile(), record.getAddresses())),
               new Kind<>(MirrorChanged::new, LinkRecords::mirrorChanged),
               new Kind<>(TierCommitted::new, TierRecords::committed),
               new Kind<>(TierRemoved::new, TierRecords::removed),

@@ -15,6 +15,7 @@ import io.millrace.metadata.record.EndpointState;
 import io.millrace.metadata.record.GroupSettingsChanged;
 import io.millrace.metadata.record.KeyStored;
 import io.millrace.metadata.record.LinkDeleted;
+import io.millrace.metadata.record.LinkFileBound;
 import io.millrace.metadata.record.MetadataVersionRaised;
 import io.millrace.metadata.record.PartitionChange;
 import io.millrace.metadata.record.PartitionState;
@@ -223,6 +224,11 @@ final class RecordEncoding implements MetadataRecord.Visitor<SpecificRecordBase>
   @Override
   public SpecificRecordBase on(MetadataRecord.LinkChanged record) {
     return LinkRecords.encode(record.link());
+  }
+
+  @Override
+  public SpecificRecordBase on(MetadataRecord.LinkFileBound record) {
+    return new LinkFileBound(record.file(), record.addresses());
   }
 
   @Override

@@ -91,6 +91,7 @@ class MetadataRecordCodecTest {
         new MetadataRecord.BrokerSettingsChanged(Optional.of(NODE), Map.of("max.connections", "")),
         new MetadataRecord.LinkChanged(TestLinks.LINK),
         new MetadataRecord.LinkDeleted("east"),
+        new MetadataRecord.LinkFileBound("east.properties", List.of("east:9092")),
         new MetadataRecord.TierCommitted(
             new PartitionId(new TopicId(1, 2), 3), new TierPointer("f", 4, "m", 5, 6, 7, 8)),
         new MetadataRecord.TierRemoved(new TopicId(1, 2)),

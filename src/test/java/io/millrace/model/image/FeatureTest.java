@@ -31,6 +31,7 @@ class FeatureTest {
     "QUEUE_ATTEMPTS, 8",
     "TICKET_WRITES_AND_FIELDS, 8",
     "DELETED_KEYS, 8",
+    "LINK_SAFEGUARDS, 8",
     "SAFE_REMOVAL, 8"
   })
   void shouldBeginWithTheVersionThatOtherReleasesExpect(Feature feature, int version) {
