@@ -16,7 +16,10 @@ final class ExitCode {
   /** No broker answered at the given address. */
   static final int NO_BROKER = 4;
 
-  /** {@code cluster status --check} found that not all is well, or {@code can-stop} says no. */
+  /**
+   * {@code cluster status --check} found that not all is well, or {@code can-stop} says no, or
+   * {@code link promote} found a difference or missed records.
+   */
   static final int UNHEALTHY = 5;
 
   private ExitCode() {}

@@ -5,15 +5,16 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.LinkSettings;
+import io.millrace.model.link.LinkComparison;
+import io.millrace.model.link.LinkComparison.Verdict;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.LinkDescription.Mirror;
 import io.millrace.model.link.MirrorState;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -41,15 +42,15 @@ final class LinkCommand implements Runnable {
   @Spec private CommandSpec spec;
 
   /** A link, or some of its mirrors. */
-  private static final class Target {
+  static final class Target {
     @Parameters(paramLabel = "NAME", description = NAME)
-    private String name;
+    String name;
 
     @Option(
         names = "--topic",
         paramLabel = "TOPIC",
         description = "Only this mirror, by its name here; may be repeated.")
-    private List<String> topics = new ArrayList<>();
+    List<String> topics = new ArrayList<>();
 
     List<Mirror> mirrors(LinkDescription link) {
       return link.mirrors().stream()
@@ -123,7 +124,7 @@ final class LinkCommand implements Runnable {
   }
 
   /** Describes a link until it is as wanted, or the time is over. */
-  private static LinkDescription await(
+  static LinkDescription await(
       LinksAdmin links, String name, long seconds, Predicate<LinkDescription> isWanted)
       throws InterruptedException {
     long beganNanos = System.nanoTime();
@@ -221,70 +222,85 @@ final class LinkCommand implements Runnable {
   @Command(
       name = "promote",
       description =
-          "Wait until nothing is missing, then make the mirrors writable. Stop the producers first.",
+          "Compare both sides, wait until they are equal, then make the mirrors writable. Stop the producers first.",
       sortOptions = false)
   int promote(
       @Mixin ClientOptions client,
       @Mixin Target target,
-      @Option(
-              names = "--timeout",
-              paramLabel = "SECONDS",
-              description = "Call it off after this time (default: ${DEFAULT-VALUE}).",
-              defaultValue = "300")
-          long seconds)
+      @Mixin LinkPromotion.Options options,
+      @Mixin OutputOption output)
       throws InterruptedException {
-    try (AdminSession session = new AdminSession(client)) {
-      LinksAdmin links = session.admin().links();
-      AdminSession.await(links.switchTo(target.name, MirrorState.PROMOTING, target.topics));
-      Set<String> told = new HashSet<>();
-      LinkDescription link =
-          await(
-              links,
-              target.name,
-              seconds,
-              now -> {
-                String waitsFor = now.status().waitsFor();
-                if (!waitsFor.isEmpty() && told.add(waitsFor.replaceAll("\\d+", ""))) {
-                  spec.commandLine().getErr().println("waiting: " + Escapes.show(waitsFor));
-                }
-                return !target.has(now, MirrorState.PROMOTING::equals)
-                    || target.has(now, MirrorState.STOPPED::equals);
-              });
-      if (target.has(link, state -> !state.isEnded())) {
-        link = callOff(links, target, link);
-      }
-      print(
-          "promoted %s; nothing that the source had in it is missing"
-              .formatted(names(target.mirrors(link))));
-      printSwitch(session, link);
+    if (output.isJson() && !options.dryRun) {
+      throw new ParameterException(spec.commandLine(), "--output json needs --dry-run");
     }
-    return ExitCode.OK;
+    try (AdminSession session = new AdminSession(client)) {
+      LinkPromotion promotion =
+          new LinkPromotion(session.admin().links(), target, options, spec.commandLine().getErr());
+      if (!options.dryRun) {
+        return promote(session, target, promotion);
+      }
+      LinkComparison comparison = promotion.compare();
+      if (output.isJson()) {
+        print(new JsonObject(comparison.toJson()).encode());
+      } else {
+        print("compared " + target, comparison);
+      }
+      return exitCode(comparison);
+    }
   }
 
-  /** Returns only if the promotion has ended in the meantime. */
-  private static LinkDescription callOff(LinksAdmin links, Target target, LinkDescription last)
+  private int promote(AdminSession session, Target target, LinkPromotion promotion)
       throws InterruptedException {
-    List<String> promoting =
-        target.mirrors(last).stream()
-            .filter(mirror -> mirror.state() == MirrorState.PROMOTING)
-            .map(Mirror::topic)
-            .toList();
-    Future<Void> resumed =
-        target.has(last, MirrorState.PROMOTING::equals)
-            ? links.switchTo(
-                target.name, MirrorState.COPYING, target.topics.isEmpty() ? List.of() : promoting)
-            : Future.succeededFuture();
-    LinkDescription link =
-        AdminSession.await(resumed.transform(done -> links.describe(target.name)));
-    if (!target.has(link, state -> !state.isEnded())) {
-      return link;
+    Optional<LinkComparison> first = promotion.compareFirst();
+    if (first.isPresent() && first.get().count(Verdict.DIFFERENT) > 0) {
+      int others = first.get().count(Verdict.DIFFERENT) - 1;
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "not promoted: %s%s"
+              .formatted(
+                  Escapes.show(first.get().findings().get(0).text()),
+                  others == 0 ? "" : "; --dry-run shows %s more".formatted(others)));
     }
-    AdminSession.await(resumed);
-    String why = last.cause().isEmpty() ? last.status().waitsFor() : last.cause();
-    throw new StreamException(
-        ErrorCode.POLICY_VIOLATION,
-        "the promotion is called off, and the mirrors stay read-only"
-            + (why.isEmpty() ? "" : ": " + Escapes.show(why)));
+    LinkDescription link = promotion.promote();
+    List<Mirror> mirrors =
+        target.mirrors(link).stream()
+            .filter(mirror -> mirror.state() == MirrorState.PROMOTED)
+            .toList();
+    String promoted = "promoted " + (mirrors.isEmpty() ? "no topic" : names(mirrors));
+    Optional<LinkComparison> last = promotion.lastComparison();
+    boolean hasGaps =
+        mirrors.stream()
+            .flatMap(mirror -> mirror.gaps().stream())
+            .anyMatch(gap -> gap.fromOffset() > 0);
+    if (last.isPresent()) {
+      print(promoted, last.get());
+    } else {
+      print(
+          promoted
+              + (hasGaps ? ", with missed records" : "")
+              + "; the server has no comparison to show");
+      LinkText.notes(link).forEach(this::print);
+    }
+    first
+        .filter(made -> made.totalOffsets() > 0)
+        .ifPresent(
+            made ->
+                print(
+                    "note: before that, the records were compared over %s offsets"
+                        .formatted(made.totalOffsets())));
+    printSwitch(session, link);
+    return last.map(LinkCommand::exitCode).orElse(hasGaps ? ExitCode.UNHEALTHY : ExitCode.OK);
+  }
+
+  private void print(String outcome, LinkComparison comparison) {
+    print(outcome + "; " + ComparisonText.summary(comparison));
+    ComparisonText.lines(comparison).forEach(this::print);
+  }
+
+  private static int exitCode(LinkComparison comparison) {
+    return comparison.count(Verdict.DIFFERENT) + comparison.count(Verdict.MISSED) > 0
+        ? ExitCode.UNHEALTHY
+        : ExitCode.OK;
   }
 
   @Command(
@@ -304,13 +320,13 @@ final class LinkCommand implements Runnable {
               now -> !target.has(now, MirrorState.FAILING_OVER::equals));
       print("failed over " + target);
       LinkText.mirrors(target.mirrors(link)).forEach(this::print);
+      LinkText.notes(link).forEach(this::print);
       printSwitch(session, link);
     }
     return ExitCode.OK;
   }
 
   private void printSwitch(AdminSession session, LinkDescription link) throws InterruptedException {
-    LinkText.notes(link).forEach(this::print);
     if (link.status().syncedMs() >= 0) {
       print(
           link.status().groups() > 0
@@ -345,6 +361,8 @@ final class LinkCommand implements Runnable {
     print(
         "%s %s ACLs; users must be created anew, since passwords cannot be read"
             .formatted(dryRun ? "would add" : "added", acls.size()));
+    print(
+        "patterns are narrowed to the present mirrors and their groups; those for transactional ids are left out: add them with 'millrace acl add'");
     return ExitCode.OK;
   }
 

@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -96,7 +98,11 @@ final class LinkText {
     for (int i = 0; i < mirror.partitions().size(); i++) {
       PartitionEnd end = mirror.partitions().get(i).end();
       String partition = mirror.topic() + "-" + i;
-      if (end.lag() >= 0) {
+      if (end.lag() == 0) {
+        lines.add(
+            "%s lacks the source's records from offset %s on, if it gets any: none known when it was last heard, at %s"
+                .formatted(partition, end.endOffset(), time(end.heardMs())));
+      } else if (end.lag() > 0) {
         lines.add(
             "%s lacks the source's records from offset %s on, at least %s; the source was last heard at %s"
                 .formatted(partition, end.endOffset(), end.lag(), time(end.heardMs())));
@@ -139,6 +145,10 @@ final class LinkText {
                             mirror.partitions().stream()
                                 .map(partition -> known(partition.end().endOffset()))
                                 .collect(Collectors.joining(", ")))));
+    Set<String> unmirrored = new TreeSet<>(link.status().stillWritten());
+    link.mirrors().forEach(mirror -> unmirrored.remove(mirror.topic()));
+    unmirrored.forEach(
+        topic -> add(lines, topic + ": the source has records in this topic, which has no mirror"));
     return lines;
   }
 

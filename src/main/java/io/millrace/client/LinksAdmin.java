@@ -4,20 +4,25 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
+import io.millrace.model.link.ComparisonRequest;
+import io.millrace.model.link.LinkComparison;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.MirrorOrigin;
 import io.millrace.model.link.MirrorState;
 import io.millrace.protocol.stream.AclEntries;
 import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.LinkEntries;
+import io.millrace.protocol.stream.message.CompareLink;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.DeleteLink;
 import io.millrace.protocol.stream.message.DescribeLinks;
 import io.millrace.protocol.stream.message.DescribeMirror;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
+import io.millrace.protocol.stream.message.LinkCompared;
 import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.MirrorDescribed;
+import io.millrace.protocol.stream.message.PromoteLink;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.vertx.core.Future;
@@ -36,9 +41,11 @@ import org.apache.avro.specific.SpecificRecord;
  */
 public final class LinksAdmin {
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature comparisons;
 
   LinksAdmin(AdminRequests requests) {
     this.requests = requests.requiring(Features.LINKS, "links");
+    this.comparisons = requests.requiring(Features.LINK_COMPARISONS, "comparisons of links");
   }
 
   /** All links, ordered by name. */
@@ -122,6 +129,45 @@ public final class LinksAdmin {
   public Future<Void> switchTo(String name, MirrorState state, Collection<String> topics) {
     List<String> named = List.copyOf(topics);
     return change(id -> new SwitchLink(id, name, state.name(), named), true);
+  }
+
+  /** Whether the broker knows {@link #compare} and {@link #promote}. */
+  public Future<Boolean> canCompare() {
+    return comparisons.areSupported();
+  }
+
+  /**
+   * Begins a comparison of both sides, or asks for its state. The answer waits about a second for
+   * the result. Until it is done, ask again by its id within two minutes.
+   */
+  public Future<LinkComparison> compare(String name, ComparisonRequest request) {
+    return comparisons.ask(
+        id ->
+            new CompareLink(
+                id, name, request.id(), request.topics(), request.accepted(), request.records()),
+        true,
+        LinkCompared.class,
+        LinkEntries::toComparison);
+  }
+
+  /**
+   * Begins a promotion, whose end shows in the description.
+   *
+   * @param topics by their names here; empty for the whole link
+   * @param accepted the differences that do not hold it up, such as {@code group:billing}
+   * @param timeoutMs the time after which the server calls it off
+   */
+  public Future<Void> promote(
+      String name, Collection<String> topics, Collection<String> accepted, long timeoutMs) {
+    List<String> named = List.copyOf(topics);
+    List<String> differences = List.copyOf(accepted);
+    return comparisons
+        .ask(
+            id -> new PromoteLink(id, name, named, differences, timeoutMs),
+            true,
+            LinkChanged.class,
+            reply -> reply)
+        .mapEmpty();
   }
 
   /** Deletes a link; fails with POLICY_VIOLATION while it has mirrors. */

@@ -2,9 +2,9 @@ package io.millrace.diagnosis;
 
 import io.millrace.diagnosis.Problem.Evidence;
 import io.millrace.diagnosis.Problem.Kind;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
+import io.millrace.model.TopicName;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
@@ -52,7 +52,7 @@ public record LinkProblems(
         missed(topic, mirror).ifPresent(problems::add);
       }
       LinkStatus status = links.get().getOrDefault(link.name(), LinkStatus.UNKNOWN);
-      incomplete(link, status).ifPresent(problems::add);
+      waiting(link, status).or(() -> incomplete(link, status)).ifPresent(problems::add);
       if (!status.stillWritten().isEmpty()) {
         problems.add(stillWritten(link, status.stillWritten()));
       }
@@ -128,7 +128,7 @@ public record LinkProblems(
     List<Evidence> notes =
         new TreeMap<>(status.notes())
             .entrySet().stream()
-                .filter(note -> !note.getKey().equals(InternalTopics.SCHEMAS.value()))
+                .filter(note -> !note.getValue().startsWith(LinkStatus.LEFT_OUT))
                 .limit(MAX_NAMED)
                 .map(note -> new Evidence(note.getKey(), note.getValue()))
                 .toList();
@@ -143,10 +143,28 @@ public record LinkProblems(
                 .formatted(link.name(), link.source()),
             sentence(
                 status.problem().isEmpty()
-                    ? "topic " + notes.get(0).name() + ": " + notes.get(0).value()
+                    ? subject(notes.get(0).name()) + ": " + notes.get(0).value()
                     : status.problem()),
             notes,
             "The link tries again by itself. Change it with 'millrace link alter'."));
+  }
+
+  private static String subject(String key) {
+    return TopicName.isValid(key) ? "topic " + key : key;
+  }
+
+  private static Optional<Problem> waiting(LinkImage link, LinkStatus status) {
+    return status.waitsFor().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            ofLink(
+                Kind.LINK_INCOMPLETE,
+                link,
+                "The promotion of link %s has begun, and waits.".formatted(link.name()),
+                sentence(status.waitsFor()),
+                List.of(),
+                "It switches by itself once the cause is gone. Call it off with 'millrace link resume %s'."
+                    .formatted(link.name())));
   }
 
   private static Problem stillWritten(LinkImage link, List<String> topics) {

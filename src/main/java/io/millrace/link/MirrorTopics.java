@@ -138,4 +138,9 @@ public final class MirrorTopics {
                         epochs.get(i), mirror.partitions().get(i).leaderEpoch()))
         || !link.settingChanges(mirror.name(), mirror.settings(), source.settings()).isEmpty();
   }
+
+  /** Whether the link's topics match this name, whatever else leaves it out. */
+  public boolean matches(String name) {
+    return names.matches(name);
+  }
 }

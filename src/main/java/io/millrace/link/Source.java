@@ -35,6 +35,15 @@ public interface Source {
   /** The high watermarks of all partitions of these topics. */
   CompletionStage<Map<TopicPartition, Long>> endOffsets(Set<String> topics);
 
+  /** The log start offsets of all partitions of these topics. */
+  CompletionStage<Map<TopicPartition, Long>> startOffsets(Set<String> topics);
+
+  /**
+   * Reads once, apart from the mirrors' fetches. The reply has no batch if the log starts behind
+   * the offset, or the source has none ready.
+   */
+  CompletionStage<SourceReply.Fetched> read(TopicPartition partition, long offset, int maxBytes);
+
   /** All ACLs that this server could have too. */
   CompletionStage<List<Acl>> acls();
 

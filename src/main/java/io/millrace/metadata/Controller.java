@@ -261,6 +261,10 @@ public final class Controller {
     return decide(change instanceof LinkChange.FollowSource ? withinBudget(result) : result);
   }
 
+  public Decision<Integer> promoteLink(ControllerCommand.PromoteLink wanted) {
+    return decide(LinkRules.promote(latest, wanted));
+  }
+
   /**
    * Moves pointers into the object store. No budget refuses that: disks would fill.
    *

@@ -12,6 +12,7 @@ import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.NamePattern;
 import io.millrace.model.image.ClusterImage;
@@ -21,6 +22,7 @@ import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.PromotionTerms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +51,37 @@ final class LinkRules {
       } else if (change instanceof LinkChange.DeleteLink) {
         delete(draft, state.cluster().requireLink(name));
       } else if (change instanceof LinkChange.SwitchLink wanted) {
-        switchTo(draft, state.cluster().requireLink(name), wanted);
+        switchTo(draft, state.cluster().requireLink(name), wanted, PromotionTerms.NONE);
       } else {
+        requireInTime(state.cluster().requireLink(name), change);
         new MirrorRules(draft, topics, state.cluster().requireLink(name)).change(change);
       }
     } catch (StreamException e) {
       return new RuleResult.Deny<>(e.code(), String.valueOf(e.getMessage()));
     }
     return draft.granted();
+  }
+
+  static RuleResult<Integer> promote(MetadataState state, ControllerCommand.PromoteLink wanted) {
+    RecordDraft draft = new RecordDraft(state);
+    try {
+      switchTo(
+          draft,
+          state.cluster().requireLink(wanted.name()),
+          new LinkChange.SwitchLink(MirrorState.PROMOTING, wanted.topics()),
+          new PromotionTerms(wanted.deadlineMs(), wanted.accepted()));
+    } catch (StreamException e) {
+      return new RuleResult.Deny<>(e.code(), String.valueOf(e.getMessage()));
+    }
+    return draft.granted();
+  }
+
+  private static void requireInTime(LinkImage link, LinkChange change) {
+    if (change instanceof LinkChange.EndMirrors end
+        && end.state() == MirrorState.PROMOTING
+        && link.terms().isOver(end.nowMs())) {
+      throw refused("the time of the promotion is over");
+    }
   }
 
   private void store(RecordDraft draft, String name, LinkChange.StoreLink store) {
@@ -70,7 +95,8 @@ final class LinkRules {
             name,
             before.state(),
             before.settings().with(before.settings().effective(store.settings())),
-            overrides.with(overrides.effective(store.overrides())).given());
+            overrides.with(overrides.effective(store.overrides())).given(),
+            before.terms());
     if (link.equals(draft.image().links().get(name))) {
       return;
     }
@@ -82,6 +108,8 @@ final class LinkRules {
       throw invalid("the prefix of a link cannot be changed, since its mirrors have their names");
     }
     check(draft.state(), link);
+    LinkFileRules.bind(draft, before);
+    LinkFileRules.bind(draft, link);
     draft.add(new LinkChanged(link));
     // At once, since they decide whether a mirror deletes what its source has deleted.
     new MirrorRules(draft, topics, link).applyOverrides();
@@ -125,7 +153,7 @@ final class LinkRules {
     for (Setting<String> excluded :
         List.of(LinkSettings.TOPICS_EXCLUDE, LinkSettings.GROUPS_EXCLUDE)) {
       if (link.settings().given().containsKey(excluded.name())) {
-        state.cluster().require(Feature.SAFE_REMOVAL, "set " + excluded.name());
+        state.cluster().require(Feature.LINK_SAFEGUARDS, "set " + excluded.name());
       }
     }
     if (link.overrides().containsKey(TopicSettings.SCHEMA_REGISTRY.name())) {
@@ -147,7 +175,22 @@ final class LinkRules {
     for (TopicImage topic : all) {
       draft.add(new MirrorChanged(topic.id(), topic.mirror().orElseThrow().of("", Set.of())));
     }
+    LinkFileRules.bind(draft, link);
     draft.add(new LinkDeleted(link.name()));
+  }
+
+  /** A promotion brings its own terms, so that nothing stays accepted from an earlier one. */
+  private static void switchTo(
+      RecordDraft draft, LinkImage link, LinkChange.SwitchLink wanted, PromotionTerms terms) {
+    if (wanted.state() == MirrorState.PROMOTING && !link.state().isEnded()) {
+      draft
+          .image()
+          .require(Feature.LINK_SAFEGUARDS, "promote a link ('millrace link failover' works now)");
+      if (!terms.equals(link.terms())) {
+        draft.add(new LinkChanged(link.on(terms)));
+      }
+    }
+    switchTo(draft, draft.image().requireLink(link.name()), wanted);
   }
 
   private static void switchTo(RecordDraft draft, LinkImage link, LinkChange.SwitchLink wanted) {

@@ -94,6 +94,10 @@ final class LinkStep implements StartStep {
     return Future.succeededFuture(statuses.report(about));
   }
 
+  Future<JsonObject> compare(String about) {
+    return Future.fromCompletionStage(verticle.compare(about), loops.vertx().getOrCreateContext());
+  }
+
   ProblemSource problems() {
     return new LinkProblems(
         mirrors::statuses,

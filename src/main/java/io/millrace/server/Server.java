@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.CommandClient;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.report.ComparisonReport;
 import io.millrace.bus.report.JournalReport;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.report.MoveReport;
@@ -366,6 +367,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         JournalReport.NAME,
         topic -> loops.vertx().executeBlocking(() -> journal.report(topic), false));
     reports.put(LinkReport.NAME, links::report);
+    reports.put(ComparisonReport.NAME, links::compare);
     reports.put(
         MoveReport.NAME,
         any ->

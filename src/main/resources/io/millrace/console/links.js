@@ -1,5 +1,5 @@
 // Links to other clusters: how far their mirrors are behind and why, and switching over to them.
-import {html, useState, useAnswer, useSubmit, Awaited, Confirm, Copy, Dialog, Facts, Failed, Table, Text, TopicLink, Warn, linkAddress, say} from './ui.js';
+import {html, useEffect, useState, useAnswer, useSubmit, Awaited, Confirm, Copy, Dialog, Facts, Failed, Table, Text, TopicLink, Warn, linkAddress, say} from './ui.js';
 import {behind} from './answers.js';
 import {request} from './api.js';
 import {UNKNOWN, ago, clock, count, plural} from './format.js';
@@ -10,11 +10,14 @@ import {UNKNOWN, ago, clock, count, plural} from './format.js';
 const LOOK_MS = 2000;
 const PAGE = 100;
 const MAX_NAMED = 5;
+const PROMOTION_MS = 300000;
 /** The settings in the form, each with its label, and its placeholder unless it is a checkbox. */
 const FIELDS = [
   ['bootstrap.servers', 'Kafka listeners of the source', 'kafka.example:9092'],
   ['topics', 'Topics, as a pattern', '.*'],
   ['groups', 'Groups, as a pattern', '.*'],
+  ['topics.exclude', 'Topics to leave out', 'none'],
+  ['groups.exclude', 'Groups to leave out', 'none'],
   ['prefix', 'Prefix of the mirrors', 'none'],
   ['rate.bytes.per.second', 'Bytes a second for each node', 'no limit'],
   ['client.config', 'File in link.config.dir for TLS and the log-in', 'none'],
@@ -63,19 +66,54 @@ function Store({link, close}) {
     : html`<label key=${name} class="check"><input type="checkbox" name=${name} checked=${typed[name] === 'true'} onChange=${(/** @type {any} */ e) => setTyped({...typed, [name]: e.target.checked ? 'true' : ''})} />${label}</label>`;
   return html`<${Dialog} title=${link ? 'Change the link' : 'Create a link'} close=${close}><form class="stack" onSubmit=${submit}>
     ${!link && field(['name', 'Name', 'old'])}${field(FIELDS[0])}
-    <div class="two">${FIELDS.slice(1, 3).map(field)}</div><div class="two">${FIELDS.slice(3, 5).map(field)}</div>${FIELDS.slice(5).map(field)}
+    <div class="two">${FIELDS.slice(1, 3).map(field)}</div><div class="two">${FIELDS.slice(3, 5).map(field)}</div><div class="two">${FIELDS.slice(5, 7).map(field)}</div>${FIELDS.slice(7).map(field)}
     <${Failed} error=${error} /><p class="actions"><button class="main">${link ? 'Change' : 'Create'}</button></p></form><//>`;
 }
 
-/** @param {{verb: string, link: Json, mirrors: Json[], isWhole: boolean, run: () => Promise<void>, close: () => void}} props */
-function End({verb, link, mirrors, isWhole, ...rest}) {
+/** @param {{name: string, topics: string[], accepted: string[], setAccepted: (names: string[]) => void}} props both sides of a link; no topics stand for all */
+function Comparison({name, topics, accepted, setAccepted}) {
+  const path = `${linkPath(name)}/comparisons`;
+  const [made, setMade] = useState(null);
+  const [records, setRecords] = useState(false);
+  const {submit, error, setError} = useSubmit(async () => {
+    setMade(null);
+    setAccepted([]);
+    setMade(await request('POST', path, topics.length > 0 ? {topics, records} : {records}));
+  });
+  // Each answer waits a second for the result.
+  useEffect(() => {
+    let over = false;
+    if (made?.done === false) request('GET', `${path}/${made.id}`).then((next) => over || setMade(next), (failure) => { setMade(null); setError(failure); });
+    return () => { over = true; };
+  }, [made]);
+  const toggle = (/** @type {string} */ as) => setAccepted(accepted.includes(as) ? accepted.filter((other) => other !== as) : [...accepted, as]);
+  /** @type {Columns} */
+  const columns = [
+    ['At the source', 'wraps third', (f) => html`${f.kind} <${Text} of=${f.name} />`],
+    ['Here', 'wraps', (f) => html`<${Warn} when=${['different', 'missed'].includes(f.verdict)}>${f.verdict}<//>${f.detail && html`: <${Text} of=${f.detail} />`}
+      ${f.acceptAs && html`<label class="check"><input type="checkbox" aria-label="Accept ${f.acceptAs}" checked=${accepted.includes(f.acceptAs)} onChange=${() => toggle(f.acceptAs)} />Accept</label>`}`],
+  ];
+  const offsets = made?.totalOffsets > 0 ? ` Records: ${count(made.comparedOffsets)} of ${plural(made.totalOffsets, 'offset')}.` : '';
+  const counts = made?.counts.map((/** @type {Json} */ c) => `${plural(c.count, c.kind)} ${c.verdict}`).join(', ');
+  return html`<section class="above"><h2>Both sides</h2>
+      <p class="actions"><button disabled=${made?.done === false} onClick=${submit}>Compare</button>
+        <label class="check"><input type="checkbox" checked=${records} onChange=${() => setRecords(!records)} />Read all records too</label></p>
+      <${Failed} error=${error} />
+      <p role="status">${made && (made.done ? `Of what the source shows: ${counts || 'nothing'}.` : 'Comparing…')}${offsets}</p>
+      ${made?.caveats.map((/** @type {string} */ caveat) => html`<p key=${caveat} class="soft">Note: ${caveat}.</p>`)}</section>
+    <${Rows} title="Findings" rows=${made?.findings ?? []} id=${(/** @type {Json} */ f) => `${f.verdict} ${f.kind} ${f.name}`} columns=${columns} />`;
+}
+
+/** @param {{verb: string, accepted: string[], link: Json, mirrors: Json[], isWhole: boolean, run: () => Promise<void>, close: () => void}} props */
+function End({verb, accepted, link, mirrors, isWhole, ...rest}) {
   const label = verb === 'promote' ? 'Promote' : 'Fail over';
   const names = html`<${Text} of=${mirrors.length > MAX_NAMED || mirrors.length === 0 ? plural(mirrors.length, 'mirror') : mirrors.map((m) => m.topic).join(', ')} />`;
   const lag = mirrors.reduce((sum, m) => sum + Math.max(0, m.lag), 0);
   const heardMs = mirrors.flatMap((m) => m.partitions).reduce((least, p) => Math.min(least, p.heardMs), Date.now());
   return html`<${Confirm} title="${label} ${isWhole ? 'the link' : plural(mirrors.length, 'mirror')}" name=${link.name} label=${label} ...${rest}>
-    ${verb === 'promote' ? html`<p><strong>Once nothing is missing, copying ends for good, and ${names} can be written to here.</strong> Later writes at the source are not copied.</p>
-      <p>Stop the producers at the source first, then the consumers. The promotion waits until the source stands still and no transaction is open, or until you call it off.</p>`
+    ${verb === 'promote' ? html`<p><strong>Once both sides are equal, copying ends for good, and ${names} can be written to here.</strong> Later writes at the source are not copied.</p>
+      <p>Stop the producers at the source first, then the consumers. The promotion waits until the source stands still and no transaction is open. A difference holds it up, unless you have accepted it after a comparison. After five minutes it is called off.</p>
+      ${accepted.length > 0 && html`<p>Accepted: <${Text} of=${accepted.join(', ')} /></p>`}`
     : html`<p><strong>Copying ends now and for good, and ${names} can be written to here. ${lag > 0 ? `At least ${plural(lag, 'record')} of the source will be missing.` : 'Records that are not copied yet will be missing.'}</strong>${heardMs < 0 ? ' Their number is not known.' : mirrors.length > 0 && ` The source was last heard ${ago(heardMs)} ago.`}</p>
       <p>Open transactions are aborted, and consumers may read records again.${!mirrors.some(isStopped) && ' If the source still answers, promote instead.'}</p>`}
     ${!isWhole && html`<p>Switch topics together that share transactions or groups.</p>`}<//>`;
@@ -115,11 +153,13 @@ function NotCopied({link}) {
 function Link({name}) {
   const {answer: link, error, again} = useAnswer(linkPath(name), LOOK_MS);
   const [ticked, setTicked] = useState([]);
+  const [accepted, setAccepted] = useState([]);
   const [open, setOpen] = useState('');
   const crumb = html`<p class="crumb"><a href="#/links">Links</a></p>`;
   const isWhole = ticked.length === 0;
   const switchTo = async (/** @type {string} */ verb) => {
-    await request('POST', `${linkPath(name)}/${verb}`, isWhole ? {} : {topics: ticked});
+    const terms = verb === 'promote' ? {accept: accepted, timeoutMs: PROMOTION_MS} : {};
+    await request('POST', `${linkPath(name)}/${verb}`, isWhole ? terms : {...terms, topics: ticked});
     say({pause: 'Paused.', resume: 'Copying goes on.', promote: 'The promotion has begun.', failover: 'The failover has begun.'}[verb]);
     setTicked([]);
     again();
@@ -151,7 +191,7 @@ function Link({name}) {
       <p class="actions">${[
         has('copying') && button('Pause', pause.submit),
         has('paused', 'stopped', 'promoting') && button(has('promoting') ? 'Call the promotion off' : 'Resume', resume.submit),
-        has('copying', 'paused') && button('Promote…', () => setOpen('promote')),
+        has('copying', 'paused', 'promoting') && button('Promote…', () => setOpen('promote')),
         has('copying', 'paused', 'stopped', 'promoting') && button('Fail over…', () => setOpen('failover')),
         isWhole && !hasEnded(link) && button('Change…', () => setOpen('change')),
         isWhole && mirrors.length === 0 && button('Delete…', () => setOpen('delete'))]}</p>
@@ -165,9 +205,10 @@ function Link({name}) {
     ${link.mirrors.length === 0 && html`<p class="empty">No topic is mirrored.</p>`}
     <${Rows} title="Mirrors" rows=${stoppedFirst} id=${(/** @type {Json} */ m) => m.topic} columns=${columns} />
     <${NotCopied} link=${link} />
+    <${Comparison} key=${name} topics=${ticked} ...${{name, accepted, setAccepted}} />
     <${Rows} title="Settings" rows=${settings} id=${String} columns=${texts('Setting', 'Value')} />
     ${open === 'change' && html`<${Store} link=${link} close=${close} />`}
-    ${(open === 'promote' || open === 'failover') && html`<${End} verb=${open} ...${{link, mirrors, isWhole, close}} run=${() => switchTo(open)} />`}
+    ${(open === 'promote' || open === 'failover') && html`<${End} verb=${open} ...${{link, mirrors, isWhole, accepted, close}} run=${() => switchTo(open)} />`}
     ${open === 'delete' && html`<${Confirm} title="Delete the link" name=${name} label="Delete the link" run=${remove} close=${() => setOpen('')}>
       <p><strong>Its settings, and the record of what was not copied, are no longer shown.</strong> The topics stay.</p><//>`}`;
 }

@@ -1331,17 +1331,50 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Named'}}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/links/{link}/comparisons:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+    post:
+      operationId: compareLink
+      tags: [links]
+      summary: Compare all that the source shows with this cluster
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: '#/components/schemas/NewLinkComparison'}, example: {records: true}}
+      responses:
+        '200':
+          description: The result, or after about a second the progress.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/LinkComparison'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/links/{link}/comparisons/{comparison}:
+    parameters:
+      - {$ref: '#/components/parameters/link'}
+      - {name: comparison, in: path, required: true, schema: {type: string}, description: 'Its id, or promotion for the last one that a promotion has made.'}
+    get:
+      operationId: getLinkComparison
+      tags: [links]
+      summary: Tell the progress or the result of a comparison
+      responses:
+        '200':
+          description: The result, or after about a second the progress.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/LinkComparison'}}
+        default: {$ref: '#/components/responses/Failure'}
+
   /v1/links/{link}/promote:
     parameters:
       - {$ref: '#/components/parameters/link'}
     post:
       operationId: promoteLink
       tags: [links]
-      summary: Make mirrors writable once they have all records
+      summary: Make mirrors writable once both sides are equal
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: '#/components/schemas/LinkSwitch'}, example: {}}
+          application/json: {schema: {$ref: '#/components/schemas/LinkPromotion'}, example: {accept: ['group:trial'], timeoutMs: 300000}}
       responses:
         '200':
           description: The switch has begun.
@@ -1830,6 +1863,48 @@ components:
       properties:
         settings: {$ref: '#/components/schemas/SettingChanges'}
         overrides: {$ref: '#/components/schemas/SettingChanges'}
+    LinkPromotion:
+      type: object
+      properties:
+        topics: {type: array, items: {type: string}, description: Only these mirrors. By default the whole link.}
+        accept: {type: array, items: {type: string}, description: 'Accepted differences, such as group:billing.'}
+        timeoutMs: {type: integer, format: int64, description: The time after which the server calls it off. By default there is no limit.}
+    NewLinkComparison:
+      type: object
+      properties:
+        topics: {type: array, items: {type: string}, description: Only these mirrors. By default the whole link.}
+        accept: {type: array, items: {type: string}, description: 'Accepted differences, such as group:billing.'}
+        records: {type: boolean, description: Whether the records are compared too.}
+    LinkComparison:
+      type: object
+      required: [id, done, comparedOffsets, totalOffsets, counts, findings, caveats]
+      properties:
+        id: {type: string}
+        done: {type: boolean, description: Until then ask again within two minutes.}
+        comparedOffsets: {type: integer, format: int64}
+        totalOffsets: {type: integer, format: int64}
+        counts:
+          type: array
+          items:
+            type: object
+            required: [kind, verdict, count]
+            properties:
+              kind: {type: string, enum: [topic, partition, group, queue, schema]}
+              verdict: {type: string, enum: [different, behind, missed, accepted, left out, same]}
+              count: {type: integer}
+        findings:
+          type: array
+          description: The gravest 10000.
+          items:
+            type: object
+            required: [kind, verdict, name, detail, acceptAs]
+            properties:
+              kind: {type: string, enum: [topic, partition, group, queue, schema]}
+              verdict: {type: string, enum: [different, behind, missed, accepted, left out, same]}
+              name: {type: string}
+              detail: {type: string}
+              acceptAs: {type: string, description: The name by which it can be accepted. Empty if there is none.}
+        caveats: {type: array, items: {type: string}}
     LinkSwitch:
       type: object
       properties:

@@ -107,7 +107,7 @@ final class PackagePlan {
           row("partition.storage", "the partitions on disk: what is lost, deleted or set aside")
               .importing("partition", "log", "log.segment", "log.directory", "model.*"),
           row("link", "what a mirror fetches and appends; which topics and ACLs come along")
-              .importing("partition", "log", "record", "model.*"),
+              .importing("partition", "log", "schema", "schema.codec", "record", "model.*"),
           row("coordinator", "what all coordinators share: the port to their runtime")
               .importing("model", "model.image"),
           row("coordinator.codec", "the records in coordinators' logs as bytes")
@@ -202,7 +202,7 @@ final class PackagePlan {
               .importing("bus.*", "diagnosis", "record", "verticle", "verticle.shard", "model.*")
               .using(VERTX_CORE),
           row("verticle.link", "copies topics and groups' offsets; promotes and fails over")
-              .importing("bus.*", "link", "model.*")
+              .importing("bus.*", "link", "record", "model.*")
               .using(VERTX_CORE),
           row(
                   "verticle.restore",

@@ -2,6 +2,7 @@ package io.millrace.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
 import io.millrace.model.RecordLoss;
@@ -22,6 +23,7 @@ import io.millrace.model.link.LinkChange.SwitchLink;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.PromotionTerms;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -254,5 +256,42 @@ class LinkRulesTest {
 
     // then
     assertThat(refusal(decision)).contains("UNSUPPORTED_VERSION");
+  }
+
+  @Test
+  void shouldEndNoPromotionAfterItsDeadlineAndGiveTheNextItsOwnTerms() {
+    // given
+    change(source(ORDERS, 0));
+    rules.take(
+        rules.controller.promoteLink(
+            new ControllerCommand.PromoteLink("east", List.of(), 2, List.of("group:billing"))));
+    change(new StoreLink(Map.of("sync.interval.ms", "200"), Map.of(), false));
+
+    // when
+    Decision<?> late = rules.controller.changeLink("east", promotionOf(ORDERS));
+    change(new SwitchLink(MirrorState.PROMOTING, List.of()));
+
+    // then
+    assertThat(refusal(late)).contains("the time of the promotion is over");
+    assertThat(rules.state().cluster().requireLink("east").terms()).isEqualTo(PromotionTerms.NONE);
+  }
+
+  @Test
+  void shouldRefuseAPromotionButNoFailoverUntilAllNodesCanCompare() {
+    // given
+    RulesFixture older = new RulesFixture(Map.of(), Feature.LINKS.version());
+    older.brokers(new NodeId(1));
+    older.take(older.controller.changeLink("east", CREATE));
+    older.take(older.controller.changeLink("east", source(ORDERS, 0)));
+
+    // when
+    Decision<?> promotion =
+        older.controller.changeLink("east", new SwitchLink(MirrorState.PROMOTING, List.of()));
+    Decision<?> failover =
+        older.controller.changeLink("east", new SwitchLink(MirrorState.FAILING_OVER, List.of()));
+
+    // then
+    assertThat(refusal(promotion)).contains("promote a link");
+    assertThat(refusal(failover)).isEqualTo("not refused");
   }
 }

@@ -219,7 +219,10 @@ class ConsoleLinksIT {
   }
 
   private static void promoteBehindTransaction() throws Exception {
-    source.send("DELETE", "/v1/topics/taken", "");
+    console.click("Compare");
+    page.awaitText("1 topic different");
+    console.click("Accept topic:taken");
+    console.assertUsable("a comparison");
     try (KafkaProducer<String, String> open = source.openTransaction("shop", "orders", 1)) {
       console.click("Promote…");
       assertThat(console.text("dialog strong")).contains("copying ends for good, and east.orders");

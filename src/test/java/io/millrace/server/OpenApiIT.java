@@ -65,7 +65,19 @@ class OpenApiIT {
   private final Set<String> succeeded = new HashSet<>();
   private final Map<String, String> names =
       new HashMap<>(
-          Map.of("topic", "orders", "key", "ACME", "group", "shop", "link", "old", "node", "0"));
+          Map.of(
+              "topic",
+              "orders",
+              "key",
+              "ACME",
+              "group",
+              "shop",
+              "link",
+              "old",
+              "node",
+              "0",
+              "comparison",
+              "none"));
 
   @BeforeAll
   static void start(@TempDir Path data) throws Exception {
@@ -295,6 +307,11 @@ class OpenApiIT {
           200);
       await("getLink", "/mirrors/0/partitions/0");
       names.put("topic", "mirrored");
+      Await.until(
+          () -> {
+            names.put("comparison", call("compareLink", "{}", 200).path("id").asText());
+            return call("getLinkComparison", "{}", 200).requiredAt("/findings/0");
+          });
       call(
           "getTopic",
           "listLinks",

@@ -4,6 +4,7 @@ import io.millrace.endpoint.Listener;
 import io.millrace.link.ModelSource;
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
+import io.millrace.link.SourceReply;
 import io.millrace.link.SourceRequest;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -108,11 +110,29 @@ final class SimulatedSource {
 
     @Override
     public CompletionStage<Map<TopicPartition, Long>> endOffsets(Set<String> topics) {
+      return offsets(topics, ModelSource::end);
+    }
+
+    @Override
+    public CompletionStage<Map<TopicPartition, Long>> startOffsets(Set<String> topics) {
+      return offsets(topics, ModelSource::start);
+    }
+
+    @Override
+    public CompletionStage<SourceReply.Fetched> read(
+        TopicPartition partition, long offset, int maxBytes) {
+      throw new AssertionError("a promotion reads only schemas, and this source has none");
+    }
+
+    private CompletionStage<Map<TopicPartition, Long>> offsets(
+        Set<String> topics, ToLongFunction<ModelSource> which) {
       return ask(
           () ->
               IntStream.range(0, topics.contains(TOPIC.value()) ? PARTITIONS : 0)
                   .boxed()
-                  .collect(Collectors.toMap(i -> new TopicPartition(TOPIC, i), i -> log(i).end())));
+                  .collect(
+                      Collectors.toMap(
+                          i -> new TopicPartition(TOPIC, i), i -> which.applyAsLong(log(i)))));
     }
 
     @Override

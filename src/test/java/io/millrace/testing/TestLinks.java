@@ -7,6 +7,7 @@ import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.PromotionTerms;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,8 @@ public final class TestLinks {
           "east",
           MirrorState.PAUSED,
           LinkSettings.of(Map.of("bootstrap.servers", "kafka.example:9092", "prefix", "east.")),
-          Map.of("retention.ms", "1000"));
+          Map.of("retention.ms", "1000"),
+          new PromotionTerms(12, List.of("group:a, b", "schema:1")));
   private static final MirrorImage.Gap GAP = new MirrorImage.Gap(1, 2, 1L << 40, 4);
   private static final MirrorImage.PartitionEnd END = new MirrorImage.PartitionEnd(5, 6, 7);
   private static final TopicName SOURCE = new TopicName("orders");

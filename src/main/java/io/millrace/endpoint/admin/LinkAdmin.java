@@ -1,5 +1,6 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.bus.report.ComparisonReport;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
@@ -17,8 +18,10 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.LinkChange;
+import io.millrace.model.link.LinkComparison;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.LinkStatus;
@@ -27,6 +30,7 @@ import io.millrace.model.link.MirrorImage.PartitionEnd;
 import io.millrace.model.link.MirrorOrigin;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.MirrorStatus;
+import io.millrace.model.link.PromotionTerms;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -168,13 +172,67 @@ public final class LinkAdmin {
    * @param topics by their names here; empty for the whole link
    */
   public Future<Void> switchTo(String name, MirrorState state, List<String> topics) {
+    return state == MirrorState.PROMOTING
+        ? promote(name, topics, List.of(), Long.MAX_VALUE)
+        : change(name, new LinkChange.SwitchLink(state, names(topics)));
+  }
+
+  /**
+   * Begins a promotion, or gives the one that is under way these terms.
+   *
+   * @param accepted the differences that do not hold it up
+   * @param timeoutMs {@link Long#MAX_VALUE} for no limit
+   */
+  public Future<Void> promote(
+      String name, List<String> topics, List<String> accepted, long timeoutMs) {
+    access.require(Operation.ALTER);
+    services
+        .image()
+        .require(Feature.LINK_SAFEGUARDS, "promote a link ('millrace link failover' works now)");
+    PromotionTerms.requireNames(accepted);
+    if (timeoutMs < 0) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "timeoutMs is %s, expected 0 or more".formatted(timeoutMs));
+    }
+    long nowMs = services.time().wallClockMs();
+    long deadlineMs = nowMs + Math.min(timeoutMs, Long.MAX_VALUE - nowMs);
+    return access
+        .controller()
+        .execute(new ControllerCommand.PromoteLink(name, names(topics), deadlineMs, accepted))
+        .mapEmpty();
+  }
+
+  /**
+   * Begins a comparison of both sides, or tells its state. It needs the right to change links,
+   * since it shows all that the link's user may see at the source.
+   */
+  public Future<LinkComparison> compare(String name, ComparisonRequest request) {
+    access.require(Operation.ALTER);
+    ClusterImage image = services.image();
+    image.require(
+        Feature.LINK_SAFEGUARDS, "compare or promote a link ('millrace link failover' works now)");
+    image.requireLink(name);
+    PromotionTerms.requireNames(request.accepted());
+    for (TopicName topic : names(request.topics())) {
+      if (image
+          .topic(topic)
+          .flatMap(TopicImage::mirror)
+          .filter(of -> of.link().equals(name))
+          .isEmpty()) {
+        throw new StreamException(
+            ErrorCode.NOT_FOUND, "link '%s' has no mirror '%s'".formatted(name, topic));
+      }
+    }
+    return ComparisonReport.ask(services.reports(), new ComparisonReport.Subject(name, request));
+  }
+
+  private static List<TopicName> names(List<String> topics) {
     if (topics.size() > MAX_TOPICS) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "%s topics are named, expected at most %s".formatted(topics.size(), MAX_TOPICS));
     }
-    return change(
-        name, new LinkChange.SwitchLink(state, topics.stream().map(TopicName::new).toList()));
+    return topics.stream().map(TopicName::new).toList();
   }
 
   private Future<Void> change(String name, LinkChange change) {

@@ -8,6 +8,7 @@ import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
+import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.MirrorState;
 import io.vertx.core.Future;
@@ -29,8 +30,6 @@ final class LinkRoutes implements HttpRoutes {
               MirrorState.COPYING,
               "pause",
               MirrorState.PAUSED,
-              "promote",
-              MirrorState.PROMOTING,
               "failover",
               MirrorState.FAILING_OVER));
 
@@ -63,6 +62,22 @@ final class LinkRoutes implements HttpRoutes {
             HttpMethod.DELETE,
             LinkAdmin.TO_CHANGE,
             (context, access) -> done(context, new LinkAdmin(admin, access).delete(name(context))))
+        .end();
+    resources
+        .at("/v1/links/:link/comparisons")
+        .on(HttpMethod.POST, LinkAdmin.TO_CHANGE, json, this::compare)
+        .end();
+    resources
+        .at("/v1/links/:link/comparisons/:comparison")
+        .on(
+            HttpMethod.GET,
+            LinkAdmin.TO_CHANGE,
+            (context, access) ->
+                answer(context, access, ComparisonRequest.of(context.pathParam("comparison"))))
+        .end();
+    resources
+        .at("/v1/links/:link/promote")
+        .on(HttpMethod.POST, LinkAdmin.TO_CHANGE, json, this::promote)
         .end();
     SWITCHES.forEach(
         (verb, state) ->
@@ -107,14 +122,48 @@ final class LinkRoutes implements HttpRoutes {
   private void switchTo(RoutingContext context, ClientAccess access, MirrorState state) {
     access.require(Operation.ALTER);
     JsonMembers body = JsonMembers.of(context);
+    List<String> topics = topics(body);
+    body.refuseOthers();
+    done(context, new LinkAdmin(admin, access).switchTo(name(context), state, topics));
+  }
+
+  private void promote(RoutingContext context, ClientAccess access) {
+    access.require(Operation.ALTER);
+    JsonMembers body = JsonMembers.of(context);
+    List<String> topics = topics(body);
+    List<String> accepted = body.optionalList("accept");
+    long timeoutMs =
+        body.has("timeoutMs") ? body.natural("timeoutMs", Long.MAX_VALUE) : Long.MAX_VALUE;
+    body.refuseOthers();
+    done(context, new LinkAdmin(admin, access).promote(name(context), topics, accepted, timeoutMs));
+  }
+
+  private void compare(RoutingContext context, ClientAccess access) {
+    access.require(Operation.ALTER);
+    JsonMembers body = JsonMembers.of(context);
+    ComparisonRequest request =
+        new ComparisonRequest(
+            "", topics(body), body.optionalList("accept"), body.bool("records", false));
+    body.refuseOthers();
+    answer(context, access, request);
+  }
+
+  private void answer(RoutingContext context, ClientAccess access, ComparisonRequest request) {
+    JsonReply.answer(
+        context,
+        new LinkAdmin(admin, access)
+            .compare(name(context), request)
+            .map(made -> new JsonObject(made.toJson())));
+  }
+
+  private static List<String> topics(JsonMembers body) {
     boolean isLimited = body.has("topics");
     List<String> topics = body.optionalList("topics");
     if (isLimited && topics.isEmpty()) {
       throw new StreamException(
-          ErrorCode.INVALID_REQUEST, "topics is empty; leave it out to switch the whole link");
+          ErrorCode.INVALID_REQUEST, "topics is empty; leave it out to mean the whole link");
     }
-    body.refuseOthers();
-    done(context, new LinkAdmin(admin, access).switchTo(name(context), state, topics));
+    return topics;
   }
 
   private static void done(RoutingContext context, Future<Void> change) {

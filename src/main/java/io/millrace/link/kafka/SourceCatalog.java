@@ -5,7 +5,6 @@ import io.millrace.link.SourceException;
 import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
-import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LinkImage;
@@ -33,13 +32,12 @@ import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
-import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The questions about a source's topics, their ends, and its ACLs.
+ * The questions about a source's topics and ACLs.
  *
  * <p>Threading: the link's thread.
  */
@@ -143,31 +141,6 @@ final class SourceCatalog {
         topic.id(),
         topic.partitions().stream().map(MetadataResponsePartition::leaderEpoch).toList(),
         settings);
-  }
-
-  CompletableFuture<Map<TopicPartition, Long>> endOffsets(Set<String> topics) {
-    return metadata
-        .of(topics)
-        .thenCompose(
-            snapshot -> {
-              Map<TopicPartition, Long> ends = new HashMap<>();
-              List<CompletableFuture<?>> parts = new ArrayList<>();
-              for (String topic : topics) {
-                for (int i = 0; i < snapshot.require(topic).partitions().size(); i++) {
-                  TopicPartition partition = new TopicPartition(new TopicName(topic), i);
-                  parts.add(
-                      SourceOffsets.find(
-                              network,
-                              snapshot.leader(partition),
-                              partition,
-                              -1,
-                              ListOffsetsRequest.LATEST_TIMESTAMP)
-                          .thenAccept(end -> ends.put(partition, end)));
-                }
-              }
-              return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(done -> ends);
-            });
   }
 
   CompletableFuture<List<Acl>> acls() {

@@ -4,6 +4,7 @@ import io.millrace.bus.MemoryBudget;
 import io.millrace.endpoint.Listener;
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
+import io.millrace.link.SourceReply;
 import io.millrace.link.SourceRequest;
 import io.millrace.model.ByteRateLimit;
 import io.millrace.model.TimeSource;
@@ -42,6 +43,7 @@ final class SourceCluster implements Source, Runnable {
   private final SourceMetadata metadata;
   private final SourceFetcher fetcher;
   private final SourceCatalog catalog;
+  private final SourceLogs logs;
   private final List<Runnable> inbox = new ArrayList<>();
   private final AtomicInteger heldReplies = new AtomicInteger();
   private boolean isClosed; // Guarded by the inbox.
@@ -79,6 +81,7 @@ final class SourceCluster implements Source, Runnable {
                 this::offer,
                 heldReplies));
     this.catalog = new SourceCatalog(network, metadata);
+    this.logs = new SourceLogs(network, metadata);
   }
 
   SettingValues settings() {
@@ -173,7 +176,18 @@ final class SourceCluster implements Source, Runnable {
 
   @Override
   public CompletionStage<Map<TopicPartition, Long>> endOffsets(Set<String> topics) {
-    return ask(() -> catalog.endOffsets(topics));
+    return ask(() -> logs.endOffsets(topics));
+  }
+
+  @Override
+  public CompletionStage<Map<TopicPartition, Long>> startOffsets(Set<String> topics) {
+    return ask(() -> logs.startOffsets(topics));
+  }
+
+  @Override
+  public CompletionStage<SourceReply.Fetched> read(
+      TopicPartition partition, long offset, int maxBytes) {
+    return ask(() -> logs.read(partition, offset, maxBytes));
   }
 
   @Override

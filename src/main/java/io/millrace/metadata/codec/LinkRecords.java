@@ -14,28 +14,51 @@ import io.millrace.model.link.MirrorImage.Ending;
 import io.millrace.model.link.MirrorImage.Gap;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.PromotionTerms;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The conversion of links and mirrors to Avro records and back. */
 final class LinkRecords {
   private static final Ending NOT_ENDED = new Ending(-1, -1, List.of());
 
+  /**
+   * The terms of a promotion are stored among the settings, from metadata version 8 on. So the
+   * record keeps the schema that the nodes of version 7 read.
+   */
+  private static final String DEADLINE = "promotion.deadline.ms";
+
+  private static final String ACCEPTED = "promotion.accepted";
+
   private LinkRecords() {}
 
   static LinkChanged encode(LinkImage link) {
-    return new LinkChanged(
-        link.name(), link.state().name(), link.settings().given(), link.overrides());
+    Map<String, String> settings = new TreeMap<>(link.settings().given());
+    if (!link.terms().equals(PromotionTerms.NONE)) {
+      settings.put(DEADLINE, String.valueOf(link.terms().deadlineMs()));
+      settings.put(ACCEPTED, String.join("\n", link.terms().accepted()));
+    }
+    return new LinkChanged(link.name(), link.state().name(), settings, link.overrides());
   }
 
   static MetadataRecord linkChanged(LinkChanged record) {
+    Map<String, String> settings = new TreeMap<>(record.getSettings());
+    String deadline = settings.remove(DEADLINE);
+    String accepted = settings.remove(ACCEPTED);
+    PromotionTerms terms =
+        deadline == null || accepted == null
+            ? PromotionTerms.NONE
+            : new PromotionTerms(Long.parseLong(deadline), accepted.lines().toList());
     return new MetadataRecord.LinkChanged(
         new LinkImage(
             record.getName(),
             MirrorState.valueOf(record.getState()),
-            LinkSettings.of(record.getSettings()),
-            record.getOverrides()));
+            LinkSettings.of(settings),
+            record.getOverrides(),
+            terms));
   }
 
   static MirrorChanged encode(TopicId topic, MirrorImage mirror) {

@@ -144,6 +144,13 @@ public sealed interface ControllerCommand {
   record ChangeLink(String name, LinkChange change) implements ControllerCommand {}
 
   /**
+   * Begins a promotion on its {@link io.millrace.model.link.PromotionTerms}; no topics stand for
+   * all.
+   */
+  record PromoteLink(String name, List<TopicName> topics, long deadlineMs, List<String> accepted)
+      implements ControllerCommand {}
+
+  /**
    * Moves pointers into the object store, one after the other; answered by {@link
    * ControllerResult.PartitionsDone}, in the same order.
    */

@@ -18,9 +18,14 @@ import java.util.stream.Collectors;
  * @param state that of its new mirrors; once it has ended, it creates none
  * @param settings see {@link LinkSettings}
  * @param overrides topic settings that its mirrors have in place of the source's
+ * @param terms those of its latest promotion
  */
 public record LinkImage(
-    String name, MirrorState state, SettingValues settings, Map<String, String> overrides) {
+    String name,
+    MirrorState state,
+    SettingValues settings,
+    Map<String, String> overrides,
+    PromotionTerms terms) {
   /** The topic settings that say how this cluster stores records, and so are not copied. */
   private static final Set<Setting<?>> OF_THIS_CLUSTER =
       Set.of(
@@ -42,8 +47,18 @@ public record LinkImage(
     overrides = Map.copyOf(overrides);
   }
 
+  /** A link that has had no promotion. */
+  public LinkImage(
+      String name, MirrorState state, SettingValues settings, Map<String, String> overrides) {
+    this(name, state, settings, overrides, PromotionTerms.NONE);
+  }
+
   public LinkImage in(MirrorState next) {
-    return new LinkImage(name, next, settings, overrides);
+    return new LinkImage(name, next, settings, overrides, terms);
+  }
+
+  public LinkImage on(PromotionTerms next) {
+    return new LinkImage(name, state, settings, overrides, next);
   }
 
   /**

@@ -52,6 +52,9 @@ public final class Features {
   /** The server knows the messages about links to other clusters. */
   public static final String LINKS = "links";
 
+  /** The server knows compareLink and promoteLink. */
+  public static final String LINK_COMPARISONS = "linkComparisons";
+
   /** The server describes, configures and purges queues. */
   public static final String QUEUE_ADMIN = "queueAdmin";
 

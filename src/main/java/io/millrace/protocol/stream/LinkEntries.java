@@ -1,11 +1,18 @@
 package io.millrace.protocol.stream;
 
 import io.millrace.model.link.LagCause;
+import io.millrace.model.link.LinkComparison;
+import io.millrace.model.link.LinkComparison.Finding;
+import io.millrace.model.link.LinkComparison.Kind;
+import io.millrace.model.link.LinkComparison.Verdict;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorImage.Gap;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
 import io.millrace.model.link.MirrorState;
+import io.millrace.protocol.stream.message.ComparisonCount;
+import io.millrace.protocol.stream.message.ComparisonFinding;
+import io.millrace.protocol.stream.message.LinkCompared;
 import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.MirrorEntry;
 import io.millrace.protocol.stream.message.MirrorGapEntry;
@@ -56,6 +63,58 @@ public final class LinkEntries {
         partition.behindMs(),
         partition.cause().name(),
         partition.reason());
+  }
+
+  public static LinkCompared of(long requestId, LinkComparison made) {
+    return new LinkCompared(
+        requestId,
+        made.id(),
+        made.isDone(),
+        made.comparedOffsets(),
+        made.totalOffsets(),
+        made.counts().stream()
+            .map(
+                each ->
+                    new ComparisonCount(each.kind().name(), each.verdict().name(), each.count()))
+            .toList(),
+        made.findings().stream()
+            .map(
+                each ->
+                    new ComparisonFinding(
+                        each.kind().name(),
+                        each.verdict().name(),
+                        each.name(),
+                        each.detail(),
+                        each.acceptAs()))
+            .toList(),
+        made.caveats());
+  }
+
+  public static LinkComparison toComparison(LinkCompared reply) {
+    return new LinkComparison(
+        reply.getId(),
+        reply.getDone(),
+        reply.getComparedOffsets(),
+        reply.getTotalOffsets(),
+        reply.getCounts().stream()
+            .map(
+                each ->
+                    new LinkComparison.Count(
+                        Kind.valueOf(each.getKind()),
+                        Verdict.valueOf(each.getVerdict()),
+                        each.getCount()))
+            .toList(),
+        reply.getFindings().stream()
+            .map(
+                each ->
+                    new Finding(
+                        Kind.valueOf(each.getKind()),
+                        each.getName(),
+                        Verdict.valueOf(each.getVerdict()),
+                        each.getDetail(),
+                        each.getAcceptAs()))
+            .toList(),
+        reply.getCaveats());
   }
 
   public static LinkDescription toLink(LinkEntry entry) {

@@ -24,6 +24,7 @@ import io.millrace.protocol.stream.message.ClusterDescribed;
 import io.millrace.protocol.stream.message.ClusterRebalanced;
 import io.millrace.protocol.stream.message.Commit;
 import io.millrace.protocol.stream.message.Committed;
+import io.millrace.protocol.stream.message.CompareLink;
 import io.millrace.protocol.stream.message.ConditionFailed;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.CreatePartitions;
@@ -71,6 +72,7 @@ import io.millrace.protocol.stream.message.LatestReply;
 import io.millrace.protocol.stream.message.LeaveQueue;
 import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
+import io.millrace.protocol.stream.message.LinkCompared;
 import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.ListBlockingTransactions;
 import io.millrace.protocol.stream.message.ListGroups;
@@ -105,6 +107,7 @@ import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Produced;
 import io.millrace.protocol.stream.message.ProducerInitialized;
 import io.millrace.protocol.stream.message.Progress;
+import io.millrace.protocol.stream.message.PromoteLink;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.PurgeTrash;
 import io.millrace.protocol.stream.message.QueueAltered;
@@ -278,6 +281,9 @@ public enum MessageType {
   SWITCH_LINK(SwitchLink::new),
   DELETE_LINK(DeleteLink::new),
   LINK_CHANGED(LinkChanged::new),
+  COMPARE_LINK(CompareLink::new),
+  LINK_COMPARED(LinkCompared::new),
+  PROMOTE_LINK(PromoteLink::new),
   COPY_LINK_ACLS(CopyLinkAcls::new),
   LINK_ACLS_COPIED(LinkAclsCopied::new),
   DESCRIBE_MIRROR(DescribeMirror::new),

@@ -6,6 +6,8 @@ import io.millrace.protocol.stream.message.AcquiredRange;
 import io.millrace.protocol.stream.message.BlockedPartition;
 import io.millrace.protocol.stream.message.CommitPosition;
 import io.millrace.protocol.stream.message.CommittedPosition;
+import io.millrace.protocol.stream.message.ComparisonCount;
+import io.millrace.protocol.stream.message.ComparisonFinding;
 import io.millrace.protocol.stream.message.GroupMember;
 import io.millrace.protocol.stream.message.LinkEntry;
 import io.millrace.protocol.stream.message.ListedGroup;
@@ -79,6 +81,8 @@ final class NestedRecords {
               ProducedRange::new,
               QuotaEntry::new,
               LinkEntry::new,
+              ComparisonCount::new,
+              ComparisonFinding::new,
               QueuePartitionEntry::new,
               QueueRunEntry::new,
               MirrorEntry::new,

@@ -166,6 +166,8 @@ final class ControllerService {
     } else if (command instanceof ControllerCommand.AdoptTopic adopt) {
       return decide(c -> c.adoptTopic(adopt))
           .map(count -> new ControllerResult.Done(count, version()));
+    } else if (command instanceof ControllerCommand.PromoteLink link) {
+      return decide(c -> c.promoteLink(link)).map(n -> new ControllerResult.Done(n, version()));
     } else if (command instanceof ControllerCommand.ChangeLink link) {
       return decide(c -> c.changeLink(link.name(), link.change()))
           .map(count -> new ControllerResult.Done(count, version()));

@@ -1,13 +1,17 @@
 package io.millrace.verticle.link;
 
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.report.ComparisonReport;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorState;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.json.JsonObject;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -15,13 +19,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verticle of links. While this node is the controller, it runs two loops for each link, so
- * that a silent source does not hold a failover up. Without links it has no timer.
+ * The verticle of links. While this node is the controller, it runs separate loops for each link,
+ * so that a silent source holds up neither a failover nor the time limit of a promotion. Without
+ * links it has no timer.
  */
 public final class LinkVerticle extends VerticleBase {
   private static final long SWITCHING_PAUSE_MS = 250;
@@ -33,15 +40,21 @@ public final class LinkVerticle extends VerticleBase {
   /** The loops of one link, and the state in which they last saw it. */
   private final class Supervision {
     final SourceSync sync;
+    final Comparisons comparisons;
     final List<Rounds> loops;
     List<Object> seen = List.of();
     long pauseMs;
 
     Supervision(LinkEnvironment node, String name) {
       sync = new SourceSync(node, name);
+      comparisons = new Comparisons(node, name, sync);
       loops =
           List.of(
               new Rounds(vertx, sync::round, () -> pauseMs),
+              new Rounds(
+                  vertx,
+                  () -> sync.promotion().enforceTimeLimit(sync.status().waitsFor()),
+                  () -> pauseMs),
               new Rounds(vertx, new MirrorFacts(node, name)::round, () -> pauseMs));
     }
 
@@ -93,6 +106,20 @@ public final class LinkVerticle extends VerticleBase {
     wanted.forEach(
         (name, link) ->
             links.computeIfAbsent(name, first -> new Supervision(node, name)).follow(link, image));
+  }
+
+  /** Makes a {@link ComparisonReport}; empty unless this node supervises the link. Any thread. */
+  public CompletionStage<JsonObject> compare(String about) {
+    ComparisonReport.Subject subject = ComparisonReport.Subject.decode(about);
+    Supervision link = links.get(subject.link());
+    if (link == null) {
+      return CompletableFuture.completedStage(new JsonObject());
+    }
+    Promise<ComparisonRequest> arrived = Promise.promise();
+    Future<JsonObject> report =
+        ComparisonReport.of(arrived.future().compose(link.comparisons::answer));
+    context.runOnContext(now -> arrived.complete(subject.request()));
+    return report.toCompletionStage();
   }
 
   /** The status of the links that this node supervises, by name; any thread. */

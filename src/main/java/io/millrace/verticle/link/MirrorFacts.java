@@ -1,6 +1,7 @@
 package io.millrace.verticle.link;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicPartition;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.config.TopicSettings.CleanupPolicy;
 import io.millrace.model.image.PartitionImage;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,9 +37,14 @@ final class MirrorFacts {
   /** The time that a failover waits for leaders that do not tell their ends. */
   private static final long SILENT_LEADERS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The time that a failover waits for the source to tell what is going to be missing. */
+  private static final long SILENT_SOURCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final LinkEnvironment node;
   private final String link;
   private OptionalLong failingOverSinceNanos = OptionalLong.empty();
+  private Future<Map<TopicPartition, Long>> sourceEnds = Future.succeededFuture(Map.of());
+  private long askedMs;
 
   MirrorFacts(LinkEnvironment node, String link) {
     this.node = node;
@@ -99,7 +106,15 @@ final class MirrorFacts {
       return Future.succeededFuture();
     }
     long nowNanos = node.time().monotonicNanos();
-    failingOverSinceNanos = OptionalLong.of(failingOverSinceNanos.orElse(nowNanos));
+    if (failingOverSinceNanos.isEmpty()) {
+      failingOverSinceNanos = OptionalLong.of(nowNanos);
+      askedMs = node.time().wallClockMs();
+      sourceEnds = askSource(mirrors);
+    }
+    if (!sourceEnds.isComplete()
+        && nowNanos - failingOverSinceNanos.getAsLong() < SILENT_SOURCE_NANOS) {
+      return Future.succeededFuture();
+    }
     boolean isPatient = nowNanos - failingOverSinceNanos.getAsLong() < SILENT_LEADERS_NANOS;
     List<MirrorEnds> all = new ArrayList<>();
     for (TopicImage topic : mirrors) {
@@ -111,13 +126,42 @@ final class MirrorFacts {
         if (end == null && isPatient && partition.leader().isPresent()) {
           return Future.succeededFuture();
         }
-        ends.add(end == null ? PartitionEnd.UNKNOWN : end);
+        ends.add(end == null ? PartitionEnd.UNKNOWN : withNews(topic, partition.partition(), end));
       }
       all.add(new MirrorEnds(topic.id(), ends));
     }
     return node.change(
             link,
             new LinkChange.EndMirrors(MirrorState.FAILING_OVER, all, node.time().wallClockMs()))
+        .onSuccess(ended -> failingOverSinceNanos = OptionalLong.empty())
         .onSuccess(ended -> LOG.warn("failed over: link={} topics={}", link, all.size()));
+  }
+
+  /** The ends of those topics at the source that are still the ones that were copied. */
+  private Future<Map<TopicPartition, Long>> askSource(List<TopicImage> mirrors) {
+    Map<String, String> ids =
+        mirrors.stream()
+            .map(topic -> topic.mirror().orElseThrow())
+            .collect(Collectors.toMap(mirror -> mirror.source().value(), MirrorImage::sourceId));
+    return node.ask(link, source -> source.topics(ids::containsKey))
+        .map(
+            catalog ->
+                catalog.topics().stream()
+                    .filter(topic -> topic.id().equals(ids.get(topic.name().value())))
+                    .map(topic -> topic.name().value())
+                    .collect(Collectors.toSet()))
+        .compose(names -> node.ask(link, source -> source.endOffsets(names)));
+  }
+
+  private PartitionEnd withNews(TopicImage topic, int partition, PartitionEnd heard) {
+    Long told =
+        sourceEnds.succeeded()
+            ? sourceEnds
+                .result()
+                .get(new TopicPartition(topic.mirror().orElseThrow().source(), partition))
+            : null;
+    return told == null || told < heard.sourceEndOffset()
+        ? heard
+        : new PartitionEnd(heard.endOffset(), told, askedMs);
   }
 }

@@ -1,15 +1,17 @@
 package io.millrace.verticle.link;
 
-import io.millrace.link.MirrorTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkChange.MirrorEnds;
-import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.LinkComparison;
+import io.millrace.model.link.LinkComparison.Finding;
+import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage.PartitionEnd;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.link.MirrorStatus;
@@ -18,24 +20,24 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a link's promotion, and the watch over its source afterwards.
+ * The end of a link's promotion: by the switch once both sides are equal, or at its time limit.
  *
  * <p>Threading: the verticle's context.
  */
 final class Promotion {
   private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
-  private static final long WATCH_MS = TimeUnit.MINUTES.toMillis(10);
 
   private final LinkEnvironment node;
   private final String link;
+  private Optional<LinkComparison> comparison = Optional.empty();
+  private String calledOff = "";
 
   Promotion(LinkEnvironment node, String link) {
     this.node = node;
@@ -55,11 +57,13 @@ final class Promotion {
    * Ends the promotion if nothing is missing.
    *
    * @param statuses from before topics and offsets were copied last
+   * @param notes why topics and groups were not copied
    * @return what it waits for; empty if it has ended
    */
-  Future<String> proceed(Map<PartitionId, MirrorStatus> statuses) {
+  Future<String> proceed(Map<PartitionId, MirrorStatus> statuses, Map<String, String> notes) {
+    LinkImage before = node.image().requireLink(link);
     List<TopicImage> mirrors = promoting();
-    int quietMs = node.image().requireLink(link).settings().get(LinkSettings.PROMOTION_QUIET_MS);
+    int quietMs = before.settings().get(LinkSettings.PROMOTION_QUIET_MS);
     Map<TopicPartition, Long> ends = new HashMap<>();
     List<MirrorEnds> all = new ArrayList<>();
     for (TopicImage topic : mirrors) {
@@ -77,12 +81,76 @@ final class Promotion {
       }
       all.add(new MirrorEnds(topic.id(), ofTopic));
     }
-    return node.ask(link, source -> source.endOffsets(sourceNames(mirrors)))
+    return compare(before, mirrors, notes)
         .compose(
-            theirs ->
-                theirs.equals(ends)
-                    ? end(all)
-                    : Future.succeededFuture("the source is still written to"));
+            difference ->
+                difference.isEmpty()
+                    ? node.ask(link, source -> source.endOffsets(sourceNames(mirrors)))
+                        .compose(
+                            theirs ->
+                                theirs.equals(ends)
+                                    ? end(before, all)
+                                    : Future.succeededFuture("the source is still written to"))
+                    : Future.succeededFuture(difference));
+  }
+
+  /** The gravest finding that holds the promotion up; empty if there is none. */
+  private Future<String> compare(
+      LinkImage now, List<TopicImage> mirrors, Map<String, String> notes) {
+    List<String> only =
+        now.state() == MirrorState.PROMOTING
+            ? List.of()
+            : mirrors.stream().map(topic -> topic.name().value()).toList();
+    ComparisonRequest request =
+        new ComparisonRequest(ComparisonRequest.OF_PROMOTION, only, now.terms().accepted(), false);
+    return new Comparison(node, now, request, notes, this::isUnderWay)
+        .run()
+        .map(
+            made -> {
+              comparison = Optional.of(made);
+              return made.findings().stream()
+                  .filter(each -> each.verdict().holdsPromotion())
+                  .map(Finding::text)
+                  .findFirst()
+                  .orElse("");
+            });
+  }
+
+  /** The last comparison that a promotion has made on this node. */
+  Optional<LinkComparison> comparison() {
+    return comparison;
+  }
+
+  /** Calls the promotion off if its time is over. It needs no source, which may be silent. */
+  Future<Void> enforceTimeLimit(String waitsFor) {
+    LinkImage now = node.image().requireLink(link);
+    if (!isUnderWay()) {
+      return Future.succeededFuture();
+    }
+    calledOff = "";
+    if (!now.terms().isOver(node.time().wallClockMs())) {
+      return Future.succeededFuture();
+    }
+    boolean isWhole = now.state() == MirrorState.PROMOTING;
+    List<TopicName> named =
+        isWhole ? List.of() : promoting().stream().map(TopicImage::name).toList();
+    return node.change(link, new LinkChange.SwitchLink(MirrorState.COPYING, named))
+        .onSuccess(
+            resumed -> {
+              calledOff =
+                  "called off at its time limit" + (waitsFor.isEmpty() ? "" : ": " + waitsFor);
+              LOG.warn("the promotion of link {} is {}", link, calledOff);
+            });
+  }
+
+  /** A sentence about a promotion whose time ran out lately. */
+  Optional<String> calledOff() {
+    boolean isOld =
+        node.image()
+            .requireLink(link)
+            .terms()
+            .isOver(node.time().wallClockMs() - SourceWatch.WATCH_MS);
+    return isOld || calledOff.isEmpty() ? Optional.empty() : Optional.of(calledOff);
   }
 
   private static String obstacle(MirrorStatus status, int quietMs) {
@@ -104,7 +172,10 @@ final class Promotion {
         : "a transaction is open at the source, or replicas here lack records";
   }
 
-  private Future<String> end(List<MirrorEnds> all) {
+  private Future<String> end(LinkImage compared, List<MirrorEnds> all) {
+    if (!compared.equals(node.image().requireLink(link))) {
+      return Future.succeededFuture("the link has changed during the comparison");
+    }
     return node.change(
             link, new LinkChange.EndMirrors(MirrorState.PROMOTING, all, node.time().wallClockMs()))
         .onSuccess(ended -> LOG.info("promoted: link={} topics={}", link, all.size()))
@@ -117,47 +188,5 @@ final class Promotion {
     return mirrors.stream()
         .map(topic -> topic.mirror().orElseThrow().source().value())
         .collect(Collectors.toSet());
-  }
-
-  /** The mirrors that have ended lately, and whose source has had writes since. */
-  Future<List<String>> stillWritten() {
-    long sinceMs = node.time().wallClockMs() - WATCH_MS;
-    List<TopicImage> ended =
-        node.mirrorsOf(link, MirrorState::isEnded).stream()
-            .filter(topic -> ending(topic).timeMs() > sinceMs)
-            .toList();
-    if (ended.isEmpty()) {
-      return Future.succeededFuture(List.of());
-    }
-    // A topic that has become a mirror in turn grows by what is written here.
-    return node.ask(link, source -> source.topics(sourceNames(ended)::contains))
-        .map(
-            catalog ->
-                catalog.topics().stream()
-                    .filter(topic -> !MirrorTopics.isMirror(topic))
-                    .map(topic -> topic.name().value())
-                    .collect(Collectors.toSet()))
-        .compose(names -> node.ask(link, source -> source.endOffsets(names)))
-        .map(
-            theirs ->
-                ended.stream()
-                    .filter(topic -> hasGrown(topic, theirs))
-                    .map(topic -> topic.name().value())
-                    .toList());
-  }
-
-  private static MirrorImage.Ending ending(TopicImage topic) {
-    return topic.mirror().flatMap(MirrorImage::ending).orElseThrow();
-  }
-
-  private static boolean hasGrown(TopicImage topic, Map<TopicPartition, Long> theirs) {
-    List<PartitionEnd> ends = ending(topic).ends();
-    TopicName source = topic.mirror().orElseThrow().source();
-    return IntStream.range(0, ends.size())
-        .filter(i -> ends.get(i).sourceEndOffset() >= 0)
-        .anyMatch(
-            i ->
-                theirs.getOrDefault(new TopicPartition(source, i), -1L)
-                    > ends.get(i).sourceEndOffset());
   }
 }

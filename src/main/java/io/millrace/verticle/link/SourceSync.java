@@ -1,10 +1,13 @@
 package io.millrace.verticle.link;
 
 import io.millrace.link.MirrorTopics;
+import io.millrace.link.ShownNames;
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
+import io.millrace.link.TopicComparison;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LagCause;
@@ -16,7 +19,6 @@ import io.millrace.model.link.MirrorStatus;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,17 +43,22 @@ final class SourceSync {
   private final String name;
   private final OffsetCopier offsets;
   private final Promotion promotion;
+  private final SourceWatch watch;
   private volatile LinkStatus status = LinkStatus.UNKNOWN;
 
   /** The findings of one round. */
   private final class Round {
     final Map<String, String> notes = new TreeMap<>();
+
+    /** The topics that match and get no mirror by design; their notes displace no others. */
+    final Map<String, String> leftOut = new TreeMap<>();
+
     long syncedMs = status.syncedMs();
     int groups = status.groups();
     String problem = "";
     String waitsFor = "";
 
-    /** A topic that is not copied now, but may be in a moment; a promotion waits for it. */
+    /** An obstacle to a promotion that is known without a comparison. */
     String pending = "";
 
     void note(String topic, String sentence) {
@@ -66,10 +73,26 @@ final class SourceSync {
     this.name = name;
     this.offsets = new OffsetCopier(node);
     this.promotion = new Promotion(node, name);
+    this.watch = new SourceWatch(node, name);
   }
 
   LinkStatus status() {
     return status;
+  }
+
+  Promotion promotion() {
+    return promotion;
+  }
+
+  /** The notes of the last round, with those on all groups however many they are. */
+  Map<String, String> reasons() {
+    return reasons(status.notes());
+  }
+
+  private Map<String, String> reasons(Map<String, String> notes) {
+    Map<String, String> all = new HashMap<>(notes);
+    offsets.notCopied().forEach((group, why) -> all.put("group " + group, why));
+    return all;
   }
 
   Future<Void> round() {
@@ -79,10 +102,12 @@ final class SourceSync {
     if (!copies) {
       round.notes.putAll(status.notes());
     }
+    round.notes.remove(LinkStatus.PROMOTION);
+    promotion.calledOff().ifPresent(why -> round.note(LinkStatus.PROMOTION, why));
     return (copies ? sync(link, round) : Future.<Void>succeededFuture())
         .onFailure(failure -> round.problem = String.valueOf(failure.getMessage()))
         .transform(synced -> publish(round, status.stillWritten()))
-        .compose(published -> promotion.stillWritten())
+        .compose(published -> watch.stillWritten())
         .compose(written -> publish(round, written));
   }
 
@@ -93,7 +118,7 @@ final class SourceSync {
               "link {}: {}", name, round.problem.isEmpty() ? "its problem is over" : round.problem);
     }
     String waitsFor =
-        round.waitsFor.isEmpty() && promotion.isUnderWay() ? round.problem : round.waitsFor;
+        !promotion.isUnderWay() ? "" : round.waitsFor.isEmpty() ? round.problem : round.waitsFor;
     status =
         new LinkStatus(
             round.syncedMs, round.problem, round.groups, round.notes, waitsFor, stillWritten);
@@ -112,18 +137,14 @@ final class SourceSync {
               round.syncedMs = node.time().wallClockMs();
               round.groups = copied.groups();
               round.problem = copied.problem();
-              offsets
-                  .held()
-                  .forEach(
-                      group ->
-                          round.note(
-                              "group " + group, "offsets not copied while it has members here"));
+              offsets.notCopied().forEach((group, why) -> round.note("group " + group, why));
+              round.leftOut.forEach((topic, why) -> round.note(topic, LinkStatus.LEFT_OUT + why));
               node.mirrorsOf(name, MirrorState.PROMOTING::equals).stream()
                   .flatMap(mirror -> offsets.obstacle(link, mirror).stream())
                   .findFirst()
                   .ifPresent(obstacle -> round.pending = obstacle);
               return promotes && round.problem.isEmpty() && round.pending.isEmpty()
-                  ? promotion.proceed(before.result())
+                  ? promotion.proceed(before.result(), reasons(round.notes))
                   : Future.succeededFuture(promotes ? round.pending : "");
             })
         .onSuccess(waitsFor -> round.waitsFor = waitsFor)
@@ -142,53 +163,63 @@ final class SourceSync {
             mirrors.containsKey(topic)
                 ? mirrors.get(topic).mirror().orElseThrow().state().copies()
                 : link.state().copies() && choice.isWanted(topic);
-    return node.ask(name, source -> source.topics(wanted))
+    ShownNames shown = new ShownNames(wanted);
+    return node.ask(name, source -> source.topics(shown))
         .compose(
             catalog -> {
               if (catalog.clusterId().equals(node.image().clusterId())) {
                 throw new SourceException(
                     LagCause.REFUSED, link.source() + " is this cluster itself");
               }
-              Map<String, String> missing = new TreeMap<>();
-              mirrors.keySet().stream()
-                  .filter(wanted)
-                  .forEach(
-                      topic -> missing.put(topic, "the source does not show this topic any more"));
-              catalog.topics().forEach(topic -> missing.remove(topic.name().value()));
-              missing.putAll(catalog.problems());
-              missing.forEach((topic, why) -> notCopied(link, round, topic, why));
+              catalog.problems().forEach((topic, why) -> round.note(topic, "not copied: " + why));
+              noteVanished(mirrors, shown.all(), round);
               if (link.state().copies()) {
-                Set<String> shown = new HashSet<>(mirrors.keySet());
-                shown.addAll(catalog.problems().keySet());
-                catalog.topics().forEach(topic -> shown.add(topic.name().value()));
-                choice
-                    .namedButNotIn(shown)
-                    .forEach(
-                        topic ->
-                            round.note(
-                                topic,
-                                "not copied: the source has no such topic, or the link's user may not see it"));
+                noteUnmirrored(choice, mirrors.keySet(), shown.all(), round);
               }
               return node.inTurn(
                   catalog.topics().iterator(),
-                  topic -> follow(link, choice, topic, mirrors.get(topic.name().value()), round));
+                  topic -> follow(choice, topic, mirrors.get(topic.name().value()), round));
             });
   }
 
-  private void notCopied(LinkImage link, Round round, String topic, String why) {
-    round.note(topic, "not copied: " + why);
-    if (link.state() == MirrorState.PROMOTING) {
-      round.pending = topic + " is not copied: " + why;
+  private static void noteVanished(
+      Map<String, TopicImage> mirrors, Set<String> shown, Round round) {
+    mirrors.forEach(
+        (topic, mirror) -> {
+          MirrorState state = mirror.mirror().orElseThrow().state();
+          if (state.copies() && !shown.contains(topic)) {
+            String why =
+                "not copied: the source does not show this topic any more; "
+                    + TopicComparison.wayOut(mirror);
+            round.note(topic, why);
+            if (state == MirrorState.PROMOTING) {
+              round.pending = topic + " is " + why;
+            }
+          }
+        });
+  }
+
+  private static void noteUnmirrored(
+      MirrorTopics choice, Set<String> mirrored, Set<String> shown, Round round) {
+    for (String topic : choice.namedButNotIn(shown)) {
+      if (!mirrored.contains(topic)) {
+        round.note(
+            topic, "not copied: the source has no such topic, or the link's user may not see it");
+      }
+    }
+    for (String topic : shown) {
+      if (choice.matches(topic)
+          && !mirrored.contains(topic)
+          && !new TopicName(topic).isInternal()) {
+        choice.whyLeftOut(topic).ifPresent(why -> round.leftOut.put(topic, why));
+      }
     }
   }
 
   private Future<Void> follow(
-      LinkImage link,
-      MirrorTopics choice,
-      Source.Topic topic,
-      @Nullable TopicImage mirror,
-      Round round) {
+      MirrorTopics choice, Source.Topic topic, @Nullable TopicImage mirror, Round round) {
     if (mirror == null && MirrorTopics.isMirror(topic)) {
+      round.leftOut.put(topic.name().value(), "it is a mirror at the source");
       return Future.succeededFuture();
     }
     List<String> leftOut = new ArrayList<>();
@@ -207,10 +238,10 @@ final class SourceSync {
                   if (mirror == null && isKnownHere) {
                     // Two clusters that link each other both have a registry.
                     round.note(
-                        topic.name().value(), "not copied: this cluster has schemas of its own");
+                        topic.name().value(),
+                        "not copied: this cluster has schemas of its own; if that is meant, give the link schemas=false");
                   } else {
-                    notCopied(
-                        link, round, topic.name().value(), String.valueOf(failure.getMessage()));
+                    round.note(topic.name().value(), "not copied: " + failure.getMessage());
                   }
                   return Future.succeededFuture();
                 });

@@ -124,6 +124,8 @@ class ControllerWireTest {
                     9,
                     new TierPointer("f", 4, "m", 5, 6, 7, 8)))),
         new ControllerCommand.ChangeTier(new TierChange.SetOwner(2)),
+        new ControllerCommand.PromoteLink(
+            "east", List.of(new TopicName("orders")), 9, List.of("group:billing")),
         new ControllerCommand.AdoptTopic(
             new TopicId(1, 2),
             new TopicName("t"),

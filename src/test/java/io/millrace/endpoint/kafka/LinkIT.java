@@ -292,7 +292,7 @@ class LinkIT {
     // when
     east.commit("early", "early", 2);
     east.commit("late", "early", 0);
-    west.command("link promote early");
+    west.command("link promote early --accept group:early");
 
     // then
     west.awaitCommitted("early", "early", 3);

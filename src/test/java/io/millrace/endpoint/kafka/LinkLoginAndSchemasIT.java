@@ -127,7 +127,7 @@ class LinkLoginAndSchemasIT {
       west.tryCommand("schema adopt").assertFailed(1, "is a mirror of link 'move'");
 
       // when
-      west.command("link promote move");
+      west.command("link promote move --accept topic:none");
 
       // then
       assertThat(register(westBroker, "bytes").out()).contains("id 3");

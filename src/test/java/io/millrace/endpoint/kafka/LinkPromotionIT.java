@@ -4,15 +4,19 @@ import static io.millrace.endpoint.kafka.KafkaBroker.await;
 import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.CommandResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
@@ -148,10 +152,12 @@ class LinkPromotionIT {
             .all());
 
     // when
-    String promoted = west.command("link promote gap");
+    CommandResult promoted = west.tryCommand("link promote gap");
 
     // then
-    assertThat(promoted)
+    assertThat(promoted.exitCode()).isEqualTo(5);
+    assertThat(promoted.out())
+        .startsWith("promoted gap; of what the source shows, 1 with missed records")
         .contains("gap-0: the source had deleted offsets 1 to 1", "no group's offsets were copied");
   }
 
@@ -167,6 +173,67 @@ class LinkPromotionIT {
     // then
     assertThat(some).contains("it copies listed", "hidden: not copied: the source has no such");
     assertThat(west.tryCommand("link promote none").err()).contains("has no mirror to promote");
+  }
+
+  @Test
+  void shouldNameNewPartitionsAndTopicsThatAreWrittenAfterwards() {
+    // given
+    east.create("late", 1, Map.of());
+    east.create("__late", 1, Map.of());
+    assertThat(west.link("late", east, "--topics .*late.*")).contains("__late: left out: ");
+    assertThat(west.command("link promote late")).contains("left out: topic __late: ");
+
+    // when
+    await(east.admin().createPartitions(Map.of("late", NewPartitions.increaseTo(2))).all());
+    try (KafkaProducer<String, String> producer = east.producer(Map.of())) {
+      await(producer.send(new ProducerRecord<>("late", 1, "a", "a")));
+    }
+    east.create("later", 1, Map.of());
+    east.write("later", "a");
+
+    // then
+    west.awaitDescription("late", "late: the source is still written to");
+    west.awaitDescription("late", "later: the source has records in this topic");
+    assertThat(west.tryCommand("link promote late --dry-run").out())
+        .contains(
+            "different: topic later: ",
+            "different: partition late-1: the source got offsets 0 to 0");
+  }
+
+  @Test
+  void shouldAskTheSourceWhatTheFailoverOfAPausedLinkMisses() {
+    // given
+    east.create("paused", 2, Map.of());
+    east.write("paused", "a");
+    west.link("paused", east, "--topics paused");
+    west.awaitValues("paused", "a");
+    west.command("link pause paused");
+    east.write("paused", "b", "c");
+
+    // when
+    String told = west.command("link failover paused");
+
+    // then
+    assertThat(told)
+        .contains("from offset 1 on, at least 2")
+        .containsPattern("paused-1 .* none known");
+  }
+
+  @Test
+  void shouldNameTheWayOutForAMirrorWhoseSourceIsDeleted() {
+    // given
+    east.create("stays", 1, Map.of());
+    east.create("goes", 1, Map.of());
+    west.link("two", east, "--topics stays,goes");
+    await(east.admin().deleteTopics(List.of("goes")).all());
+
+    // when
+    CommandResult refused = west.tryCommand("link promote two --timeout 5");
+
+    // then
+    refused.assertFailed(1, "'millrace link failover two --topic goes'");
+    west.command("link failover two --topic goes");
+    assertThat(west.command("link promote two")).startsWith("promoted stays; ");
   }
 
   private static CompletableFuture<String> promote(String link) {

@@ -3,6 +3,7 @@ package io.millrace.endpoint.kafka;
 import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.TestTls;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class LinksPageIT {
   void shouldKeepRecordsOffsetsAndSchemasThroughEveryStep() throws Exception {
     // given
     Deque<String> blocks = blocks("sh");
-    String linking = blocks.remove();
+    Deque<String> move = blocks("console");
     LinkSite old = site("old");
     LinkSite active = site("active");
     LinkSite standby = site("standby");
@@ -52,14 +53,18 @@ class LinksPageIT {
     schema(old, "register orders-value " + schema);
 
     // when // then
-    assertThat(follow(linking, active, old)).contains("_schemas, orders, orders-eu, payments\n");
+    show(move.remove(), active, old);
     old.write("orders", "c");
-    assertThat(follow(blocks.remove(), active, old)).contains("restart the clients with");
-    follow(blocks.remove(), active, old);
+    active.awaitValues("orders", "a", "b", "c");
+    awaitAllCopied(active);
+    active.command("consume orders --group billing");
+    while (!move.isEmpty()) {
+      show(move.remove(), active, old);
+    }
     assertThat(active.read("orders")).isEqualTo(old.read("orders")).hasSize(3);
     active.write("orders", "d");
 
-    follow(linking, standby, active);
+    follow(blocks.remove(), standby, active);
     awaitAllCopied(standby);
     assertThat(follow(blocks.remove(), standby, active)).contains("orders-0 lacks");
     standby.write("orders", "e");
@@ -80,7 +85,7 @@ class LinksPageIT {
   private static void awaitAllCopied(LinkSite site) {
     until(
         "the link has no lag",
-        () -> site.command("link describe old --output json").matches("(?s)[^\\[]*\"lag\":0,.*"));
+        () -> site.command("link list --output json").matches("(?s).*\"lag\":0,[^{]*\"settings.*"));
   }
 
   @Test
@@ -116,7 +121,10 @@ class LinksPageIT {
     Deque<String> blocks = blocks("properties");
     Files.writeString(
         folder.resolve("old.properties"),
-        blocks.remove().replace("/etc/millrace/old-ca.pem", TestTls.pem("ca", "cert")));
+        blocks
+            .remove()
+            .replace("kafka.example:9092", old.bootstrap())
+            .replace("/etc/millrace/old-ca.pem", TestTls.pem("ca", "cert")));
     LinkSite here = site("here");
 
     // when
@@ -135,6 +143,21 @@ class LinksPageIT {
         .results()
         .map(block -> block.group(1))
         .collect(Collectors.toCollection(ArrayDeque::new));
+  }
+
+  /** Runs a block of one command, and compares its output, in which three dots match any text. */
+  private static void show(String block, LinkSite here, LinkSite source) {
+    String[] parts = block.split("\n", 2);
+    String words =
+        parts[0]
+            .replace("$ millrace ", "")
+            .replace("'", "")
+            .replace("kafka.example:9092", source.address() + " --set promotion.quiet.ms=0");
+    CommandResult result = here.tryCommand(words);
+    String expected =
+        Pattern.quote(parts[1].replace("millrace.example:9092", here.address()))
+            .replace("...", "\\E.*\\Q");
+    assertThat(result.out()).as(result.err()).matches(expected);
   }
 
   /** Runs a block at a site. Its new links get no quiet time, so that no promotion waits for it. */

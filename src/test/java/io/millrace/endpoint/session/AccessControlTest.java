@@ -38,6 +38,8 @@ class AccessControlTest {
           "'type':'changeAcls','acls':[],'delete':false",
           "'type':'changeQuotas','quotas':[]",
           "'type':'copyLinkAcls','name':'old'",
+          "'type':'compareLink','name':'old'",
+          "'type':'promoteLink','name':'old','timeoutMs':'1'",
           "'type':'restoreCluster'",
           "'type':'forceRestore'",
           "'type':'claimStore'",

@@ -86,6 +86,7 @@ final class ConnectionHandlers {
                 Features.SETTINGS,
                 Features.GROUP_PRINCIPALS,
                 Features.LINKS,
+                Features.LINK_COMPARISONS,
                 Features.TRASH,
                 Features.QUEUE_ADMIN,
                 Features.FILTERS,

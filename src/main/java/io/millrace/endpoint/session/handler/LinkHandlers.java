@@ -6,9 +6,11 @@ import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.ComparisonRequest;
 import io.millrace.model.link.MirrorState;
 import io.millrace.protocol.stream.AclEntries;
 import io.millrace.protocol.stream.LinkEntries;
+import io.millrace.protocol.stream.message.CompareLink;
 import io.millrace.protocol.stream.message.CopyLinkAcls;
 import io.millrace.protocol.stream.message.DeleteLink;
 import io.millrace.protocol.stream.message.DescribeLinks;
@@ -17,6 +19,7 @@ import io.millrace.protocol.stream.message.LinkAclsCopied;
 import io.millrace.protocol.stream.message.LinkChanged;
 import io.millrace.protocol.stream.message.LinksDescribed;
 import io.millrace.protocol.stream.message.MirrorDescribed;
+import io.millrace.protocol.stream.message.PromoteLink;
 import io.millrace.protocol.stream.message.StoreLink;
 import io.millrace.protocol.stream.message.SwitchLink;
 import io.netty.buffer.ByteBuf;
@@ -78,6 +81,35 @@ final class LinkHandlers {
                     message.getName(),
                     AclEntries.constant(MirrorState.class, message.getState()),
                     message.getTopics()),
+        done -> new LinkChanged(message.getRequestId()));
+  }
+
+  static void compare(
+      StreamSession session, CompareLink message, ByteBuf frame, ClientAccess access) {
+    ComparisonRequest request =
+        new ComparisonRequest(
+            message.getId(), message.getTopics(), message.getAccepted(), message.getRecords());
+    Request.answer(
+        session,
+        message,
+        frame,
+        () -> admin(session, access).compare(message.getName(), request),
+        made -> LinkEntries.of(message.getRequestId(), made));
+  }
+
+  static void promote(
+      StreamSession session, PromoteLink message, ByteBuf frame, ClientAccess access) {
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .promote(
+                    message.getName(),
+                    message.getTopics(),
+                    message.getAccepted(),
+                    message.getTimeoutMs()),
         done -> new LinkChanged(message.getRequestId()));
   }
 
