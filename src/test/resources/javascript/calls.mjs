@@ -45,7 +45,7 @@ async function should(name, body, options = {}) {
   const welcome = (features = ['filters', 'keys', 'queues', 'recordSchemas']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
   const answer = ({ requestId }, reply) => tell({ requestId, ...reply });
   try {
-    await body({ client, sent, welcome, answer, cut: (code = 1006) => socket.onclose({ code }) });
+    await body({ client, sent, welcome, answer, tell, greet: () => socket.onopen(), cut: (code = 1006) => socket.onclose({ code }) });
     client.close();
     assert.equal(timers.size, 0, 'a timer would keep Node alive');
   } catch (error) {
@@ -167,3 +167,164 @@ for (const [call, message] of [
 ]) {
   await should(`refuse ${call}`, ({ client }) => assert.rejects(async () => Promise.race([call(client), turn()]), { name: 'TypeError', message }));
 }
+
+const jobs = { group: 'g', topics: ['t'] };
+const LOCK_MS = 1_200;
+
+/** A broker for one worker. exchange answers its requests, and returns what it has sent since the last call. */
+function queueOf({ sent, welcome, answer, tell }, features = ['queues', 'queueAttempts']) {
+  welcome(features);
+  const { streamId, creditRecords } = sent.shift();
+  tell({ type: 'subscribed', streamId });
+  const shown = ({ type, items, reason, records }) =>
+    items?.map((item) => [item.type, item.first === item.last ? item.first : `${item.first}-${item.last}`, reason].join(' ').trim()) ?? `${type} ${records ?? ''}`.trim();
+  return {
+    creditRecords,
+    deliver(offsets, deliveryCount = 1) {
+      const records = offsets.map((offset) => ({ offset, timestampMs: 0, value: 'v', deliveryCount }));
+      tell({ type: 'queueRecords', streamId, topic: 't', topicId: 'id', partition: 0, lockMs: LOCK_MS, records });
+    },
+    async exchange(afterMs = 0, refusal = undefined) {
+      await pass(afterMs);
+      const messages = sent.splice(0);
+      for (const each of messages.filter(({ items }) => items)) {
+        answer(each, { type: 'acknowledged', refused: refusal ? each.items.map((item) => ({ ...item, name: 'INVALID_RECORD_STATE', message: refusal })) : [] });
+      }
+      await turn();
+      return messages.flatMap(shown);
+    },
+  };
+}
+
+/** A worker whose handlers end when the test says so. */
+function handling(client, options = {}) {
+  const runs = [];
+  const errors = [];
+  const handler = (job, signal) => new Promise((resolve, reject) => runs.push({ job, signal, resolve, reject }));
+  return { runs, errors, worker: client.work({ ...jobs, onError: ({ name }) => errors.push(name), ...options }, handler) };
+}
+
+for (const [features, expected] of [
+  [['queues', 'queueAttempts'], ['credit -3', 'return 1-2', 'release 0', 'leaveQueue']],
+  [['queues'], ['credit -3', 'release 1-2', 'release 0', 'unsubscribe']],
+]) {
+  await should(`use only the attempts of records that a leaving loop was given, with ${features}`, async (test) => {
+    const worker = test.client.work({ ...jobs, creditRecords: 3 });
+    const { deliver, exchange } = queueOf(test, features);
+    deliver([0, 1, 2]);
+    await first(worker);
+    worker.close();
+    assert.deepEqual(await exchange(), expected);
+  });
+}
+
+await should('renew the records that wait for a loop, and return them when it is stuck', async (test) => {
+  const loop = test.client.work({ ...jobs, creditRecords: 3 })[Symbol.asyncIterator]();
+  const { deliver, exchange } = queueOf(test);
+  deliver([0, 1, 2]);
+  await loop.next();
+  assert.deepEqual(await exchange(400), ['renew 1-2']);
+  await pass(150);
+  await loop.next();
+  assert.deepEqual(await exchange(), ['renew 1']);
+  assert.deepEqual(await exchange(300), ['renew 2']);
+  assert.deepEqual(await exchange(300), ['credit -3', 'return 2']);
+});
+
+await should('let a loop that is stopped finish its record', async (test) => {
+  const worker = test.client.work({ ...jobs, creditRecords: 3 });
+  const loop = worker[Symbol.asyncIterator]();
+  const { deliver, exchange } = queueOf(test);
+  deliver([0, 1]);
+  const { value: job } = await loop.next();
+  const stopped = states(worker.stop());
+  deliver([2]);
+  assert.deepEqual([await exchange(), stopped], [['credit -3', 'return 1-2'], ['waiting']]);
+  const ends = states(job.accept(), loop.next());
+  assert.deepEqual([await exchange(), await exchange(), stopped, ends], [['accept 0'], ['leaveQueue'], ['done'], ['done', 'done']]);
+});
+
+await should('send the last answers of a loop on the next connection if the broker is stopping', async (test) => {
+  const worker = test.client.work({ ...jobs, creditRecords: 2 });
+  queueOf(test).deliver([0, 1]);
+  const { value: job } = await first(worker);
+  test.tell({ type: 'goaway' });
+  job.accept();
+  worker.close();
+  assert.deepEqual(test.sent.splice(0).map(({ type }) => type), ['credit']);
+  test.cut();
+  await pass(100);
+  const { exchange, creditRecords } = queueOf(test);
+  assert.deepEqual([creditRecords, await exchange(), await exchange()], [0, ['accept 0', 'return 1'], ['leaveQueue']]);
+});
+
+await should('answer for handlers, and finish them at a stop', async (test) => {
+  const { worker, runs, errors } = handling(test.client, { concurrency: 2 });
+  test.greet();
+  assert.deepEqual(test.sent.shift().features, ['keepLocks']);
+  const { deliver, exchange } = queueOf(test);
+  deliver([0, 1], 4);
+  runs[0].reject(new RangeError('no \ud83d'));
+  await turn();
+  const { delayMs } = test.sent[0].items[0];
+  assert.ok(delayMs >= 4_000 && delayMs <= 8_000, `${delayMs}`);
+  const stopped = states(worker.stop());
+  assert.deepEqual(await exchange(), ['release 0 RangeError: no \ufffd', 'credit -2']);
+  for (let round = 0; round < 9; round++) assert.deepEqual(await exchange(400), ['renew 1']);
+  runs[1].resolve();
+  assert.deepEqual([await exchange(), await exchange(), stopped, errors], [['accept 1'], ['leaveQueue'], ['done'], ['RangeError']]);
+});
+
+await should('take no job for a handler that has run out of time', async (test) => {
+  const { runs } = handling(test.client, { jobTimeoutMs: 300 });
+  const { deliver, exchange } = queueOf(test);
+  deliver([0]);
+  assert.deepEqual([await exchange(300), await exchange(400), runs[0].signal.reason.name], [['credit -1'], [], 'JOB_TIMED_OUT']);
+  runs[0].resolve();
+  assert.deepEqual(await exchange(), ['credit 1', 'release 0 JOB_TIMED_OUT: the job has run for jobTimeoutMs, 300 ms']);
+});
+
+await should('abort a handler whose lock is lost, but not where renewals are forbidden', async (test) => {
+  const { runs } = handling(test.client);
+  const { deliver, exchange } = queueOf(test);
+  deliver([0]);
+  await exchange(400, 'see share.renew.acknowledge.enable');
+  assert.equal(runs[0].signal.aborted, false);
+  await exchange(400, 'not locked');
+  assert.equal(runs[0].signal.aborted, true);
+});
+
+await should('carry running jobs over to the next connection, and never repeat a return', async (test) => {
+  const { runs } = handling(test.client, { concurrency: 2 });
+  queueOf(test).deliver([0, 1]);
+  const postponed = states(runs[0].job.postpone(5));
+  runs[0].resolve();
+  await turn();
+  test.sent.length = 0;
+  test.cut();
+  await pass(100);
+  const { exchange, creditRecords } = queueOf(test);
+  assert.deepEqual([creditRecords, await exchange(), await exchange(), postponed], [0, ['renew 1'], ['credit 2'], ['UNKNOWN_OUTCOME']]);
+  test.client.close();
+  assert.deepEqual([await exchange(), runs[1].signal.reason.name], [['credit -2'], 'CLOSED']);
+});
+
+await should('tell of a topic that was replaced between two connections', async (test) => {
+  const { errors } = handling(test.client);
+  for (const topicId of ['old', 'old', 'new']) {
+    test.welcome();
+    test.tell({ type: 'subscribed', streamId: 1, positions: [{ topic: 't', topicId }] });
+    test.cut();
+    await pass(100);
+  }
+  assert.deepEqual(errors, ['UNKNOWN_TOPIC_OR_PARTITION']);
+});
+
+await should('tell of the end of a worker whose topics are deleted', async (test) => {
+  const ended = states(handling(test.client).worker.done);
+  queueOf(test);
+  test.tell({ type: 'unsubscribed', streamId: 1 });
+  await turn();
+  assert.deepEqual(ended, ['UNKNOWN_TOPIC_OR_PARTITION']);
+  for (const options of [{ concurrency: 0 }, { creditRecords: 2 }, { jobTimeoutMs: 2 ** 31 }, { concurency: 2 }]) assert.throws(() => handling(test.client, options), TypeError);
+});

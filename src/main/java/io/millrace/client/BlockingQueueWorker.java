@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.model.StreamException;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link QueueWorker} for code that may block: {@link #poll} returns the records that have
  * arrived, or waits for some. Nothing is accepted by itself. A worker that has not polled for half
- * of a lock gets no more records until it does.
+ * of a lock gets no more records until it does, and those that waited for it go back with their
+ * attempt. Each acknowledgement gives the other records of the last poll the time of a lock again.
  *
  * <p>Threading: one thread polls and closes, never the worker's own event loop; records are
  * acknowledged, and {@link #wakeup()} is called, from any.
@@ -22,6 +24,7 @@ public final class BlockingQueueWorker implements AutoCloseable {
   private final @Nullable Vertx owned;
   private final int maxPollRecords;
   private final PollQueue<QueueRecord> queue = new PollQueue<>();
+  private volatile List<QueueRecord> lastPolled = List.of();
   private volatile boolean isPolling;
   private volatile long polledNanos;
   private boolean isClosed;
@@ -55,8 +58,12 @@ public final class BlockingQueueWorker implements AutoCloseable {
    */
   public void subscribe(List<String> topics) throws InterruptedException {
     BlockingCalls.requireMayBlock(loop.isCurrent());
+    BlockingCalls.await(start(topics));
+  }
+
+  Future<Void> start(List<String> topics) {
     polledNanos = loop.nanoTime();
-    BlockingCalls.await(worker.start(topics, new Arrivals()));
+    return worker.start(topics, new Arrivals());
   }
 
   /**
@@ -70,11 +77,22 @@ public final class BlockingQueueWorker implements AutoCloseable {
   public List<QueueRecord> poll(Duration patience) throws InterruptedException {
     BlockingCalls.requireMayBlock(loop.isCurrent());
     worker.acknowledgements().sendSoon();
-    long nowNanos = loop.nanoTime();
-    queue.drop(record -> record.isExpired(nowNanos));
+    long deadlineNanos = loop.nanoTime() + patience.toNanos();
+    lastPolled = List.of();
     isPolling = true;
     try {
-      return queue.poll(patience.toNanos(), maxPollRecords);
+      while (true) {
+        List<QueueRecord> records = queue.poll(deadlineNanos - loop.nanoTime(), maxPollRecords);
+        if (records.isEmpty()) {
+          return records;
+        }
+        long nowNanos = loop.nanoTime();
+        records.removeIf(record -> !record.lock().give(nowNanos));
+        if (!records.isEmpty()) {
+          lastPolled = List.copyOf(records);
+          return records;
+        }
+      }
     } finally {
       polledNanos = loop.nanoTime();
       isPolling = false;
@@ -115,6 +133,7 @@ public final class BlockingQueueWorker implements AutoCloseable {
   /** Keeps events for the thread that polls. */
   private final class Arrivals implements WorkerStream.Taker {
     private @Nullable StreamException passing;
+    private long seenCalls;
 
     @Override
     public void onRecords(List<QueueRecord> records) {
@@ -146,10 +165,14 @@ public final class BlockingQueueWorker implements AutoCloseable {
       queue.end();
     }
 
-    /** In key order, or if the broker has died, they would stay locked. */
+    /** The records of a poll wait for each other in the program's loop. */
     @Override
-    public void onLost() {
-      queue.drop(record -> true).forEach(QueueRecord::drop);
+    public void onTick(long nowNanos) {
+      long calls = worker.acknowledgements().programCalls();
+      if (calls != seenCalls) {
+        seenCalls = calls;
+        lastPolled.forEach(record -> record.lock().needFrom(nowNanos));
+      }
     }
 
     @Override

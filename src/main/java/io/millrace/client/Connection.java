@@ -9,6 +9,7 @@ import io.millrace.protocol.stream.message.Error;
 import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.Welcome;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
@@ -57,6 +58,11 @@ final class Connection {
 
     /** The broker has refused the log-in, and will always. */
     default void onLockedOut(StreamException refusal) {}
+
+    /** Features that the hello names beside those of every client. */
+    default List<String> features() {
+      return List.of();
+    }
   }
 
   Connection(
@@ -80,6 +86,10 @@ final class Connection {
 
   Link link() {
     return link;
+  }
+
+  List<String> features() {
+    return listener.features();
   }
 
   boolean isReady() {

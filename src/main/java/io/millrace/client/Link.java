@@ -173,6 +173,7 @@ final class Link {
     if (login != null) {
       features.add(Features.AUTH);
     }
+    features.addAll(connection.features());
     return new Hello(PROTOCOL_VERSION, PROTOCOL_VERSION, clientId, features);
   }
 

@@ -65,6 +65,12 @@ final class QueueReceiver {
     return new Picking(message, whenUnreadable).from(batches);
   }
 
+  /** Gives the records of a message back unread, with their attempt. */
+  void returnUnread(QueueRecords message) {
+    clear();
+    new Picking(message, unreadable -> {}).returnAll();
+  }
+
   /** Drops the parts whose rest will not come. */
   void clear() {
     parts.clear();
@@ -124,8 +130,22 @@ final class QueueReceiver {
                       message.getTopic(), message.getPartition(), wanted, cause.getMessage()),
               cause));
       while (wanted < offset) {
-        next(0, null, null, List.of()).drop();
+        acknowledgements.addOwn(
+            blank(),
+            WorkerAcknowledgements.RELEASE,
+            0L,
+            "the worker cannot read the record: " + cause.code());
       }
+    }
+
+    void returnAll() {
+      while (wanted < Long.MAX_VALUE) {
+        acknowledgements.addOwn(blank(), WorkerAcknowledgements.RETURN, 0L, "");
+      }
+    }
+
+    private QueueRecord blank() {
+      return next(0, null, null, List.of());
     }
 
     private QueueRecord next(

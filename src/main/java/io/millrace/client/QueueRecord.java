@@ -4,13 +4,12 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a queue that is locked for this worker. Call {@link #accept}, {@link #release} or
- * {@link #reject} once, before the lock ends; otherwise the record is delivered again.
+ * A record of a queue that is locked for this worker. Call {@link #accept}, {@link #release},
+ * {@link #postpone} or {@link #reject} once, before the lock ends; otherwise the record is
+ * delivered again.
  *
  * <p>Their futures complete when the outcome is committed. They fail with INVALID_RECORD_STATE if
  * the lock had ended, with UNKNOWN_OUTCOME if it is not known whether the call has counted, and
@@ -22,14 +21,13 @@ public final class QueueRecord {
   /** The broker refuses the whole request for a longer one. */
   private static final Duration MAX_DELAY = Duration.ofDays(3_650);
 
+  private static final int MAX_REASON_CHARS = 1_000;
+
   private final ConsumerRecord record;
   private final String topicId;
   private final int deliveryCount;
-  private final int lockMs;
-  private final long receivedNanos;
+  private final RecordLock lock;
   private final WorkerAcknowledgements acknowledgements;
-  private final AtomicBoolean isSettled = new AtomicBoolean();
-  private volatile boolean isDropped;
 
   QueueRecord(
       ConsumerRecord record,
@@ -41,8 +39,7 @@ public final class QueueRecord {
     this.record = record;
     this.topicId = topicId;
     this.deliveryCount = deliveryCount;
-    this.lockMs = lockMs;
-    this.receivedNanos = receivedNanos;
+    this.lock = new RecordLock(lockMs, receivedNanos);
     this.acknowledgements = acknowledgements;
   }
 
@@ -63,17 +60,17 @@ public final class QueueRecord {
 
   /** The duration of its lock, from its delivery or from a renewal. */
   public int lockMs() {
-    return lockMs;
+    return lock.durationMs();
   }
 
   /** Finishes the record. */
   public Future<Void> accept() {
-    return settle("accept", null);
+    return settle("accept", null, "");
   }
 
   /** Has it delivered again after the group's backoff, unless this was its last attempt. */
   public Future<Void> release() {
-    return settle("release", null);
+    return settle(WorkerAcknowledgements.RELEASE, null, "");
   }
 
   /**
@@ -82,51 +79,79 @@ public final class QueueRecord {
    * @throws IllegalArgumentException if the delay is negative, or above ten years
    */
   public Future<Void> release(Duration delay) {
+    return settle(WorkerAcknowledgements.RELEASE, checkedMs(delay), "");
+  }
+
+  /**
+   * As {@link #release(Duration)}, with a text for the dead letter if this was its last attempt.
+   *
+   * @param delay null for the group's backoff
+   * @param reason its first 1,000 characters are kept
+   */
+  public Future<Void> release(@Nullable Duration delay, String reason) {
+    return settle(WorkerAcknowledgements.RELEASE, delay == null ? null : checkedMs(delay), reason);
+  }
+
+  /**
+   * Has it delivered again after this delay, and uses no attempt: for a rate limit or an outage.
+   * Until all brokers are upgraded to a release that has this, it is a release.
+   *
+   * @throws IllegalArgumentException if the delay is negative, or above ten years
+   */
+  public Future<Void> postpone(Duration delay) {
+    return settle(WorkerAcknowledgements.RETURN, checkedMs(delay), "");
+  }
+
+  private static long checkedMs(Duration delay) {
     if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
       throw new IllegalArgumentException("a delay of " + delay + ", expected 0 to ten years");
     }
-    return settle("release", delay.toMillis());
+    return delay.toMillis();
   }
 
   /** Makes it a dead letter. */
   public Future<Void> reject() {
-    return settle("reject", null);
+    return reject("");
+  }
+
+  /** Makes it a dead letter that carries the first 1,000 characters of this text. */
+  public Future<Void> reject(String reason) {
+    return settle("reject", null, reason);
   }
 
   /** Begins its lock again. */
   public Future<Void> renew() {
-    return isSettled.get()
-        ? settledBefore()
-        : acknowledgements.add(this, WorkerAcknowledgements.RENEW, null);
+    if (lock.isSettled()) {
+      return settledBefore();
+    }
+    long nowNanos = acknowledgements.nanoTime();
+    lock.needFrom(nowNanos);
+    lock.onRenewing(nowNanos);
+    return acknowledgements
+        .add(this, WorkerAcknowledgements.RENEW, null, "")
+        .onSuccess(renewed -> lock.onRenewed(nowNanos));
   }
 
-  private Future<Void> settle(String type, @Nullable Long delayMs) {
-    return isSettled.getAndSet(true) ? settledBefore() : acknowledgements.add(this, type, delayMs);
+  private Future<Void> settle(String type, @Nullable Long delayMs, String reason) {
+    String kept = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
+    return lock.settle() ? acknowledgements.add(this, type, delayMs, kept) : settledBefore();
   }
 
   private Future<Void> settledBefore() {
+    if (acknowledgements.isClosed()) {
+      return Future.failedFuture(ClientExceptions.closed("worker"));
+    }
     return Future.failedFuture(
         new StreamException(
             ErrorCode.INVALID_RECORD_STATE, this + " was accepted, released or rejected before"));
-  }
-
-  /** Releases a record that the application never got, which therefore hears of no failure. */
-  void drop() {
-    isDropped = true;
-    release(Duration.ZERO);
   }
 
   String topicId() {
     return topicId;
   }
 
-  boolean isDropped() {
-    return isDropped;
-  }
-
-  /** Whether the lock of its delivery has ended. */
-  boolean isExpired(long nowNanos) {
-    return nowNanos - receivedNanos >= TimeUnit.MILLISECONDS.toNanos(lockMs);
+  RecordLock lock() {
+    return lock;
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class QueueWorker {
   QueueWorker(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.settings = settings;
     this.loop = loop;
-    this.stream = new WorkerStream(settings, loop, opener, random);
+    this.stream = new WorkerStream(settings, loop, opener, random, false);
     loop.execute(stream.connection()::start);
   }
 
@@ -97,7 +97,7 @@ public final class QueueWorker {
 
   /**
    * Sends the acknowledgements that were made, releases all other records, and closes the
-   * connection.
+   * connection. A record that the application was not given keeps its attempt.
    */
   public Future<Void> close() {
     return onLoop(stream::close);
@@ -141,14 +141,12 @@ public final class QueueWorker {
     call(() -> onException.handle(failure));
   }
 
-  /** Runs a handler of the application; returns false if it has thrown. */
-  private boolean call(Runnable handler) {
+  /** Runs a handler of the application. */
+  private void call(Runnable handler) {
     try {
       handler.run();
-      return true;
     } catch (RuntimeException e) {
       loop.report(e);
-      return false;
     }
   }
 
@@ -169,9 +167,18 @@ public final class QueueWorker {
     @Override
     public void onRecords(List<QueueRecord> records) {
       for (QueueRecord record : records) {
-        if (!call(() -> onRecord.handle(record))) {
-          record.release();
+        if (record.lock().give(loop.nanoTime())) {
+          handle(record);
         }
+      }
+    }
+
+    private void handle(QueueRecord record) {
+      try {
+        onRecord.handle(record);
+      } catch (RuntimeException e) {
+        loop.report(e);
+        record.release(null, e.toString());
       }
     }
 

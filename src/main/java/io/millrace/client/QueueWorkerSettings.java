@@ -13,8 +13,19 @@ public final class QueueWorkerSettings {
   public static final Setting<Integer> MAX_LOCKED_RECORDS =
       Setting.integer("max.locked.records", 10, 1, Integer.MAX_VALUE)
           .doc(
-              "Most records that the worker holds, including those that wait for a poll. It must"
-                  + " finish so many within a lock; raise it for short jobs.");
+              "Most records that the worker holds, including those that wait for a poll. Raise it"
+                  + " for short jobs. A JobWorker holds as many as its concurrency instead.");
+  public static final Setting<Integer> JOB_TIMEOUT_MS =
+      Setting.integer("job.timeout.ms", 3_600_000, 1, Integer.MAX_VALUE)
+          .doc("How long a JobWorker renews the lock of a job. Then it interrupts the handler.");
+  public static final Setting<Integer> JOB_BACKOFF_MS =
+      Setting.integer("job.backoff.ms", 1_000, 0, Integer.MAX_VALUE)
+          .doc(
+              "Delay of a job whose handler has thrown in a JobWorker; doubles with every attempt."
+                  + " With 0, the queue's share.retry.backoff.ms applies.");
+  public static final Setting<Integer> JOB_BACKOFF_MAX_MS =
+      Setting.integer("job.backoff.max.ms", 3_600_000, 0, Integer.MAX_VALUE)
+          .doc("Longest delay of a job whose handler has thrown.");
   public static final Setting<OffsetReset> AUTO_OFFSET_RESET =
       Setting.choice("auto.offset.reset", OffsetReset.LATEST)
           .doc(
@@ -47,6 +58,7 @@ public final class QueueWorkerSettings {
   public static SettingValues of(Map<String, String> given) {
     SettingValues values = ClientSettings.checked(SettingValues.of(ALL, given));
     ClientSettings.requireOrdered(values, RETRY_BACKOFF_MS, RETRY_BACKOFF_MAX_MS);
+    ClientSettings.requireOrdered(values, JOB_BACKOFF_MS, JOB_BACKOFF_MAX_MS);
     if (values.get(GROUP_ID).isBlank()) {
       throw ClientSettings.contradiction("a worker needs group.id, the name of its queue");
     }

@@ -6,6 +6,7 @@ import io.millrace.model.Lists;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.message.Acknowledge;
+import io.millrace.protocol.stream.message.AcknowledgeFailure;
 import io.millrace.protocol.stream.message.AcknowledgeItem;
 import io.millrace.protocol.stream.message.Acknowledged;
 import io.millrace.protocol.stream.message.RefusedRange;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerAcknowledgements {
   static final String RENEW = "renew";
+  static final String RELEASE = "release";
+
+  /** The next delivery has the same count, so a repetition could end another worker's lock. */
+  static final String RETURN = "return";
 
   /** How long those of another thread wait for more. */
   private static final int LINGER_MS = 1;
@@ -44,21 +50,27 @@ final class WorkerAcknowledgements {
   private final Set<Future<Void>> requests = new HashSet<>();
   private @Nullable StreamException firstFailure;
   private boolean isClosed; // Guarded by added.
+  private long programCalls; // Guarded by added.
+  private boolean hasLostOutcome;
 
   private static final class Entry {
     private final QueueRecord of;
-    private final String type;
+    private String type;
     private final @Nullable Long delayMs;
+    private final String reason;
+    private final boolean isOfProgram;
     private final Promise<Void> outcome = Promise.promise();
     private long deadlineNanos;
 
     /** Whether it was sent before, without an answer. */
     private boolean isInDoubt;
 
-    Entry(QueueRecord of, String type, @Nullable Long delayMs) {
+    Entry(QueueRecord of, String type, @Nullable Long delayMs, String reason, boolean isOfProgram) {
       this.of = of;
       this.type = type;
       this.delayMs = delayMs;
+      this.reason = reason;
+      this.isOfProgram = isOfProgram;
     }
 
     Delivery delivery() {
@@ -89,13 +101,22 @@ final class WorkerAcknowledgements {
   }
 
   /** Queues one; see {@link QueueRecord} for its future. */
-  Future<Void> add(QueueRecord record, String type, @Nullable Long delayMs) {
-    Entry entry = new Entry(record, type, delayMs);
+  Future<Void> add(QueueRecord record, String type, @Nullable Long delayMs, String reason) {
+    return enqueue(new Entry(record, type, delayMs, reason, true));
+  }
+
+  /** Queues one that the program has not asked for, so that no flush reports its failure. */
+  Future<Void> addOwn(QueueRecord record, String type, @Nullable Long delayMs, String reason) {
+    return enqueue(new Entry(record, type, delayMs, reason, false));
+  }
+
+  private Future<Void> enqueue(Entry entry) {
     synchronized (added) {
       if (isClosed) {
         return Future.failedFuture(ClientExceptions.closed("worker"));
       }
       added.add(entry);
+      programCalls += entry.isOfProgram ? 1 : 0;
       if (added.size() == 1 && loop.isCurrent()) {
         loop.execute(this::send);
       } else if (added.size() == 1) {
@@ -103,6 +124,34 @@ final class WorkerAcknowledgements {
       }
     }
     return entry.outcome.future();
+  }
+
+  long nanoTime() {
+    return loop.nanoTime();
+  }
+
+  /** The number of acknowledgements that the program has made. */
+  long programCalls() {
+    synchronized (added) {
+      return programCalls;
+    }
+  }
+
+  boolean isClosed() {
+    synchronized (added) {
+      return isClosed;
+    }
+  }
+
+  /** Whether the stream may still hold a record because the request with its outcome has failed. */
+  boolean hasLostOutcome() {
+    return hasLostOutcome;
+  }
+
+  /** A new stream holds nothing. */
+  void onNewStream() {
+    hasLostOutcome = false;
+    send();
   }
 
   /** Sends those that wait for more. */
@@ -124,8 +173,8 @@ final class WorkerAcknowledgements {
     }
     List<Entry> waiting = List.copyOf(unsent);
     unsent.clear();
-    if (stream.isOpen()) {
-      Lists.inParts(waiting, DecodeLimits.MAX_ACKNOWLEDGED_RECORDS).forEach(this::request);
+    if (stream.takesAcknowledgements()) {
+      requestByReason(waiting);
       return;
     }
     for (Entry each : waiting) {
@@ -139,7 +188,23 @@ final class WorkerAcknowledgements {
     }
   }
 
-  private void request(List<Entry> entries) {
+  /** A broker of an older release takes neither reasons nor returns. */
+  private void requestByReason(List<Entry> entries) {
+    boolean isOlder = !stream.canReturn();
+    Map<String, List<Entry>> byReason = new TreeMap<>();
+    for (Entry each : entries) {
+      if (isOlder && each.type.equals(RETURN)) {
+        each.type = RELEASE;
+      }
+      byReason.computeIfAbsent(isOlder ? "" : each.reason, first -> new ArrayList<>()).add(each);
+    }
+    byReason.forEach(
+        (reason, some) ->
+            Lists.inParts(some, DecodeLimits.MAX_ACKNOWLEDGED_RECORDS)
+                .forEach(part -> request(part, reason)));
+  }
+
+  private void request(List<Entry> entries, String reason) {
     Promise<Void> answered = Promise.promise();
     requests.add(answered.future());
     Runnable end =
@@ -150,7 +215,10 @@ final class WorkerAcknowledgements {
     stream
         .connection()
         .request(
-            id -> new Acknowledge(id, stream.streamId(), ranges(entries)),
+            id ->
+                reason.isEmpty()
+                    ? new Acknowledge(id, stream.streamId(), ranges(entries))
+                    : new AcknowledgeFailure(id, stream.streamId(), ranges(entries), reason),
             timeoutMs,
             Reply.of(
                 Acknowledged.class,
@@ -217,11 +285,18 @@ final class WorkerAcknowledgements {
         code == ErrorCode.CONNECTION_LOST
             || code == ErrorCode.REQUEST_TIMED_OUT
             || code == ErrorCode.CLOSED;
+    // The stream has failed to open, or too many requests wait.
+    boolean isEarly = code == ErrorCode.UNKNOWN_STREAM || code == ErrorCode.LIMIT_EXCEEDED;
     for (Entry each : entries) {
       each.isInDoubt |= mayHaveCounted && !each.type.equals(RENEW);
-      if (failure.retriable() && each.deadlineNanos - loop.nanoTime() > 0) {
+      boolean mayRepeat =
+          (failure.retriable() || isEarly)
+              && stream.isWanted()
+              && !(each.isInDoubt && each.type.equals(RETURN));
+      if (mayRepeat && each.deadlineNanos - loop.nanoTime() > 0) {
         unsent.add(each);
       } else {
+        hasLostOutcome |= !each.type.equals(RENEW) && !each.type.equals(RETURN);
         fail(each, code, ClientExceptions.reason(failure));
       }
     }
@@ -235,8 +310,9 @@ final class WorkerAcknowledgements {
                 "%s of %s may have counted before its answer was lost: %s"
                     .formatted(entry.type, entry.of, reason))
             : new StreamException(code, "%s of %s: %s".formatted(entry.type, entry.of, reason));
-    if (firstFailure == null && !entry.of.isDropped()) {
-      firstFailure = failure;
+    if (entry.isOfProgram) {
+      firstFailure = firstFailure == null ? failure : firstFailure;
+      stream.onRefused(failure);
     }
     entry.outcome.fail(failure);
   }

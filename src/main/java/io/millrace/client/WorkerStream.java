@@ -7,6 +7,8 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.message.CaughtUp;
 import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.Error;
+import io.millrace.protocol.stream.message.LeaveQueue;
+import io.millrace.protocol.stream.message.Position;
 import io.millrace.protocol.stream.message.QueueRecords;
 import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Subscribed;
@@ -15,7 +17,9 @@ import io.millrace.protocol.stream.message.Unsubscribed;
 import io.millrace.protocol.stream.message.Welcome;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,9 @@ final class WorkerStream implements Connection.Listener {
   private static final int TICK_MS = 50;
   private static final int NEW_TOPIC_RETRIES = 3;
 
+  /** How long a worker that closes waits for a connection, if it has something to send. */
+  private static final int CLOSE_RECONNECT_MS = 2_000;
+
   private final SettingValues settings;
   private final EventLoop loop;
   private final Connection connection;
@@ -36,13 +43,21 @@ final class WorkerStream implements Connection.Listener {
   private final ReconnectTimeout reconnectTimeout;
   private final WorkerAcknowledgements acknowledgements;
   private final QueueReceiver receiver;
+  private final WorkerLocks locks;
+  private final boolean keepsLocks;
   private final Promise<Void> opened = Promise.promise();
   private final Promise<Void> ended = Promise.promise();
+  private final Map<String, String> topicIds = new HashMap<>();
   private List<String> topics = List.of();
   private @Nullable Taker taker; // Null before the subscription, and after its end.
   private EventLoop.Timer tick = () -> {};
+  private Future<?> carriedOver = Future.succeededFuture();
+  private @Nullable StreamException unreadable;
+  private boolean isRequested; // The subscription is sent on this connection, and not refused.
   private boolean isOpen;
+  private boolean isDraining;
   private boolean isClosing;
+  private boolean isLeaving;
   private int streamId;
   private int failures;
   private int maxRecords;
@@ -51,6 +66,7 @@ final class WorkerStream implements Connection.Listener {
 
   /** The receiver of the subscription's events. */
   interface Taker {
+    /** The program may get each of them only if {@link RecordLock#give} agrees. */
     void onRecords(List<QueueRecord> records);
 
     void onCaughtUp();
@@ -60,8 +76,24 @@ final class WorkerStream implements Connection.Listener {
     /** No more records come. */
     void onEnd();
 
-    /** The connection is lost, and with it perhaps the locks. */
-    default void onLost() {}
+    /** The moment to say which locks are still needed. */
+    default void onTick(long nowNanos) {}
+
+    /** The lock of a record that the program has could not be renewed. */
+    default void onNotRenewed(QueueRecord record, StreamException failure) {}
+
+    /** An acknowledgement of the program has failed. */
+    default void onRefused(StreamException failure) {}
+
+    /** Completes when the work that is under way no longer needs the stream. */
+    default Future<Void> finish() {
+      return Future.succeededFuture();
+    }
+
+    /** The size of the records that the worker may hold. */
+    default long creditBytes(int fetchMaxBytes) {
+      return fetchMaxBytes;
+    }
 
     /** For how long the application has not asked for records. */
     default long absentMs() {
@@ -69,7 +101,16 @@ final class WorkerStream implements Connection.Listener {
     }
   }
 
-  WorkerStream(SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
+  /**
+   * @param keepsLocks whether its locks outlast a lost connection
+   */
+  WorkerStream(
+      SettingValues settings,
+      EventLoop loop,
+      Wire.Opener opener,
+      RandomGenerator random,
+      boolean keepsLocks) {
+    this.keepsLocks = keepsLocks;
     this.settings = settings;
     this.loop = loop;
     this.backoff = Backoff.ofRetries(settings, random);
@@ -80,6 +121,7 @@ final class WorkerStream implements Connection.Listener {
     this.acknowledgements =
         new WorkerAcknowledgements(loop, this, settings.get(ClientSettings.REQUEST_TIMEOUT_MS));
     this.receiver = new QueueReceiver(settings, loop, acknowledgements);
+    this.locks = new WorkerLocks(loop, acknowledgements, this::onNotRenewed);
     this.maxRecords = settings.get(QueueWorkerSettings.MAX_LOCKED_RECORDS);
   }
 
@@ -95,8 +137,24 @@ final class WorkerStream implements Connection.Listener {
     return streamId;
   }
 
-  boolean isOpen() {
+  private boolean isOpen() {
     return isOpen && connection.isReady();
+  }
+
+  /** A stream takes them while it joins its group, which can last longer than a lock. */
+  boolean takesAcknowledgements() {
+    return isRequested && connection.isReady();
+  }
+
+  /** Whether the broker takes records back without counting an attempt. */
+  boolean canReturn() {
+    Welcome welcome = connection.link().welcome();
+    return welcome != null && welcome.getFeatures().contains(Features.QUEUE_ATTEMPTS);
+  }
+
+  @Override
+  public List<String> features() {
+    return keepsLocks ? List.of(Features.KEEP_LOCKS) : List.of();
   }
 
   /** Whether there is a subscription. */
@@ -121,7 +179,8 @@ final class WorkerStream implements Connection.Listener {
 
   private void open() {
     Welcome welcome = connection.link().welcome();
-    if (!isWanted() || welcome == null) {
+    Taker told = taker;
+    if (told == null || welcome == null) {
       return;
     }
     reconnectTimeout.end();
@@ -133,6 +192,8 @@ final class WorkerStream implements Connection.Listener {
       return;
     }
     streamId++;
+    isRequested = true;
+    carriedOver = locks.carryOver();
     creditRecords = wantedCredit();
     receiver.clear();
     connection.send(
@@ -143,7 +204,8 @@ final class WorkerStream implements Connection.Listener {
             settings.get(QueueWorkerSettings.AUTO_OFFSET_RESET)
                 == ConsumerSettings.OffsetReset.EARLIEST,
             (long) creditRecords,
-            (long) settings.get(QueueWorkerSettings.FETCH_MAX_BYTES)));
+            told.creditBytes(settings.get(QueueWorkerSettings.FETCH_MAX_BYTES))));
+    acknowledgements.onNewStream();
   }
 
   /** See {@link QueueWorker#limit}. */
@@ -152,9 +214,13 @@ final class WorkerStream implements Connection.Listener {
     updateCredit();
   }
 
-  /** An application that is stuck gets no more records: each would lose an attempt. */
+  /** A stream gets no records until it knows those that the program has from an earlier one. */
   private int wantedCredit() {
-    return isClosing || taker == null || taker.absentMs() > lockMs / 2 ? 0 : maxRecords;
+    return isDraining || isStuck() || !carriedOver.isComplete() ? 0 : maxRecords;
+  }
+
+  private boolean isStuck() {
+    return taker == null || taker.absentMs() > lockMs / 2;
   }
 
   private void updateCredit() {
@@ -166,8 +232,27 @@ final class WorkerStream implements Connection.Listener {
   }
 
   private void onTick() {
+    if (taker != null) {
+      taker.onTick(loop.nanoTime());
+    }
     updateCredit();
+    if (isStuck()) {
+      locks.returnWaiting();
+    }
+    locks.onTick(takesAcknowledgements());
     acknowledgements.send();
+  }
+
+  private void onNotRenewed(QueueRecord record, StreamException failure) {
+    if (taker != null) {
+      taker.onNotRenewed(record, failure);
+    }
+  }
+
+  void onRefused(StreamException failure) {
+    if (taker != null) {
+      taker.onRefused(failure);
+    }
   }
 
   @Override
@@ -178,11 +263,15 @@ final class WorkerStream implements Connection.Listener {
   @Override
   public void onLost(StreamException cause) {
     isOpen = false;
-    if (isClosing) {
+    isRequested = false;
+    if (isLeaving) {
       end();
+    } else if (isClosing) {
+      endAfter(CLOSE_RECONNECT_MS);
     } else if (taker != null) {
       reconnectTimeout.begin();
-      taker.onLost();
+      // Their locks may have ended with the connection.
+      locks.returnWaiting();
     }
   }
 
@@ -199,7 +288,8 @@ final class WorkerStream implements Connection.Listener {
     }
     if (message instanceof QueueRecords records) {
       onRecords(records, told);
-    } else if (message instanceof Subscribed) {
+    } else if (message instanceof Subscribed subscribed) {
+      noteTopics(subscribed, told);
       isOpen = true;
       failures = 0;
       onTick();
@@ -213,18 +303,46 @@ final class WorkerStream implements Connection.Listener {
     }
   }
 
+  /** Only a stream that is open sees a topic come back, and follows it from its start. */
+  private void noteTopics(Subscribed subscribed, Taker told) {
+    for (Position each : subscribed.getPositions()) {
+      String before = topicIds.put(each.getTopic(), each.getTopicId());
+      if (before != null && !before.equals(each.getTopicId())) {
+        told.onFailure(
+            new StreamException(
+                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                "topic '%s' was deleted and created again; unless the queue begins at the earliest record, it may have skipped the first jobs"
+                    .formatted(each.getTopic())));
+      }
+    }
+  }
+
   private void onRecords(QueueRecords message, Taker told) {
     lockMs = message.getLockMs();
+    topicIds.put(message.getTopic(), message.getTopicId());
+    if (isDraining) {
+      returnUnread(message);
+      return;
+    }
     List<QueueRecord> records;
     try {
       records = receiver.add(message, told::onFailure);
     } catch (StreamException e) {
-      connection.send(new Unsubscribe(streamId));
-      giveUp(e);
+      unreadable = e;
+      drain();
+      returnUnread(message);
+      stop();
       return;
     }
-    if (!records.isEmpty() && !isClosing) {
+    if (!records.isEmpty()) {
+      locks.addAll(records);
       told.onRecords(records);
+    }
+  }
+
+  private void returnUnread(QueueRecords message) {
+    if (!isLeaving) {
+      receiver.returnUnread(message);
     }
   }
 
@@ -235,6 +353,7 @@ final class WorkerStream implements Connection.Listener {
         // A topic that was just created may take a moment to be known to every node.
         && (failure.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
             || failures < NEW_TOPIC_RETRIES)) {
+      isRequested = false;
       int failed = streamId;
       loop.schedule(backoff.delayMs(++failures), () -> reopen(failed));
     } else {
@@ -261,29 +380,60 @@ final class WorkerStream implements Connection.Listener {
     Taker told = taker;
     taker = null;
     isOpen = false;
+    isRequested = false;
     tick.cancel();
     reconnectTimeout.end();
     acknowledgements.close();
     if (!opened.tryFail(ClientExceptions.closed("subscription")) && told != null) {
+      if (unreadable != null) {
+        told.onFailure(unreadable);
+      }
       told.onEnd();
     }
     ended.tryComplete();
   }
 
-  /** Sends the acknowledgements that wait, releases the other records, and disconnects. */
+  /** Takes no more records, and returns those that the program was not given. */
+  private void drain() {
+    isDraining = true;
+    updateCredit();
+    locks.returnWaiting();
+  }
+
+  /** Takes no more records, and closes when the work that is under way is finished. */
+  Future<Void> stop() {
+    drain();
+    return taker == null ? close() : taker.finish().transform(finished -> close());
+  }
+
+  /** The broker returns what the stream still holds, so all other records are settled first. */
+  private void leave() {
+    if (!takesAcknowledgements()) {
+      end();
+      return;
+    }
+    acknowledgements.send();
+    isLeaving = true;
+    boolean returnsRest = canReturn() && !acknowledgements.hasLostOutcome();
+    connection.send(returnsRest ? new LeaveQueue(streamId) : new Unsubscribe(streamId));
+    if (!isOpen) {
+      end();
+    }
+  }
+
+  private void endAfter(int delayMs) {
+    EventLoop.Timer limit = loop.schedule(delayMs, this::end);
+    ended.future().onComplete(done -> limit.cancel());
+  }
+
+  /** Sends the acknowledgements that wait, lets go of the other records, and disconnects. */
   Future<Void> close() {
     if (!isClosing) {
       isClosing = true;
-      if (isOpen()) {
-        onTick();
-        // The broker answers it after the acknowledgements.
-        connection.send(new Unsubscribe(streamId));
-        EventLoop.Timer limit =
-            loop.schedule(settings.get(ClientSettings.REQUEST_TIMEOUT_MS), this::end);
-        ended.future().onComplete(done -> limit.cancel());
-      } else {
-        end();
-      }
+      drain();
+      locks.releaseAll();
+      endAfter(isOpen() ? settings.get(ClientSettings.REQUEST_TIMEOUT_MS) : CLOSE_RECONNECT_MS);
+      acknowledgements.answered().onComplete(answered -> leave());
     }
     return ended
         .future()

@@ -9,6 +9,7 @@
 const BUFFER_BYTES = 32 << 20;
 const MAX_BLOCK_MS = 60_000;
 const MAX_REPLY_MS = 60_000;
+const HOUR_MS = 3_600_000;
 
 /** @type {Kind} */
 export const TEXT = { name: 'a string of whole characters', fits: (value) => typeof value === 'string' && !/\p{Surrogate}/u.test(value) };
@@ -33,6 +34,9 @@ const allOf = (kind, names) => Object.fromEntries(names.split(' ').map((name) =>
 export const CONDITIONS = allOf(WHOLE, 'ifKeyOffset ifEndOffset');
 const OF_STREAMS = { topics: listOf('strings', TEXT.fits), group: TEXT, decode: CODING, ...allOf(WHOLE, 'creditRecords creditBytes') };
 const OF_QUEUES = { ...OF_STREAMS, fromEarliest: ofType('boolean'), onError: ofType('function') };
+/** @type {(least: number) => Kind} */
+const intFrom = (least) => ({ name: `a whole number from ${least} to 2147483647`, fits: (value) => typeof value === 'number' && INT.fits(value) && value >= least });
+const OF_JOBS = { ...OF_QUEUES, ...allOf(intFrom(1), 'concurrency jobTimeoutMs'), ...allOf(intFrom(0), 'backoffMs backoffMaxMs') };
 const OF_SUBSCRIPTIONS = {
   ...OF_STREAMS,
   partitions: listOf('whole numbers', INT.fits),
@@ -154,6 +158,22 @@ export function queueOptions(options) {
   requireKind('group', options.group, TEXT);
   requireKind('topics', options.topics, OF_QUEUES.topics);
   return withoutNulls(options);
+}
+
+/** @type {(error: unknown, job?: Members) => void} */
+const logError = (error, job) => console.error(job ? `millrace: job ${job.topic}-${job.partition}@${job.offset}, attempt ${job.deliveryCount}:` : 'millrace:', error);
+
+/**
+ * The options of a worker with a handler, with their defaults.
+ * @type {(options: Members) => {subscription: Members, settings: Members}}
+ */
+export function jobOptions(options) {
+  requireKind('the subscription', options, OBJECT);
+  check(options, OF_JOBS);
+  if (options.creditRecords != null) throw new TypeError('creditRecords has no effect with a handler; set concurrency');
+  const { concurrency = 1, jobTimeoutMs = HOUR_MS, backoffMs = 1_000, backoffMaxMs = Math.max(backoffMs, HOUR_MS), onError = logError, ...rest } = withoutNulls(options);
+  const subscription = queueOptions({ creditBytes: concurrency * 2 ** 20, ...rest, creditRecords: concurrency, onError });
+  return { subscription, settings: { concurrency, jobTimeoutMs, backoffMs, backoffMaxMs, onError } };
 }
 
 /**

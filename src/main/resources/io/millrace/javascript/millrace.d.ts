@@ -182,7 +182,7 @@ export interface QueueSubscription {
   fromEarliest?: boolean;
   /** As in a Subscription. */
   decode?: 'schema' | 'none';
-  /** How many records the worker holds, including those that wait for the loop: by default 1. It must finish so many within a lock. */
+  /** How many records the worker holds, including those that wait for the loop: by default 1. Waiting uses up neither lock nor attempt. */
   creditRecords?: number;
   creditBytes?: number;
   /** Called with errors after which the worker goes on, such as that of a partition without a leader. */
@@ -190,7 +190,7 @@ export interface QueueSubscription {
 }
 
 /**
- * A record that is locked for this worker. Accept, release or reject it once, within lockMs; otherwise it is delivered again. Each call resolves
+ * A record that is locked for this worker. Accept, release, postpone or reject it once, within lockMs; otherwise it is delivered again. Each call resolves
  * when it is committed, and fails with INVALID_RECORD_STATE if the lock had ended, or with UNKNOWN_OUTCOME.
  */
 export interface QueueRecord extends ReceivedRecord {
@@ -199,18 +199,52 @@ export interface QueueRecord extends ReceivedRecord {
   deliveryCount: number;
   lockMs: number;
   accept(): Promise<void>;
-  /** Has it delivered again, after this delay or else the group's backoff, unless this was its last attempt. */
-  release(delayMs?: number): Promise<void>;
-  /** Makes it a dead letter. */
-  reject(): Promise<void>;
+  /** Has it delivered again, after this delay or else the group's backoff, unless this was its last attempt: then its dead letter has the reason. */
+  release(delayMs?: number, reason?: unknown): Promise<void>;
+  /** Has it delivered again after this delay, and uses no attempt. Until all brokers are upgraded to a release that has this, it is a release. */
+  postpone(delayMs: number): Promise<void>;
+  /** Makes it a dead letter, with the first 1,000 characters of the reason: a text or an error. */
+  reject(reason?: unknown): Promise<void>;
   /** Begins its lock again. */
   renew(): Promise<void>;
 }
 
 /** The records of a queue, for one loop. Nothing is accepted by itself. After a lost connection, those that it held may be delivered again. */
 export interface QueueWorker<Item = QueueRecord> extends AsyncIterable<Item> {
-  /** Ends the loop and releases the records that are not acknowledged; leaving the loop does the same. */
+  /** Takes no more records. The loop ends, and this resolves, when those that it was given are acknowledged. Do not await it inside the loop. */
+  stop(): Promise<void>;
+  /** Ends the loop at once and releases the records that it was given; leaving the loop does the same. Those that waited keep their attempt. */
   close(): void;
+}
+
+/** The options of a worker with a handler. */
+export interface JobOptions {
+  /** The most jobs that run at once: by default 1. */
+  concurrency?: number;
+  /** How long the lock of a job is renewed: by default an hour. Then its signal is aborted with JOB_TIMED_OUT, and the attempt has failed. */
+  jobTimeoutMs?: number;
+  /** The delay of a job whose handler has thrown, which doubles with every attempt: by default 1,000. With 0, the queue's share.retry.backoff.ms applies. */
+  backoffMs?: number;
+  /** The longest such delay: by default an hour. */
+  backoffMaxMs?: number;
+  /** Called with what a handler has thrown, and with other errors after which the worker goes on. By default they go to console.error. */
+  onError?: (error: Error, job?: QueueRecord) => void;
+}
+
+export type JobSubscription = Omit<QueueSubscription, 'creditRecords' | 'onError'> & JobOptions;
+
+/**
+ * The work for one job. The job is accepted when the handler returns or resolves, unless the handler has answered for it. If the handler throws,
+ * the job is tried again later. The signal is aborted if the job loses its lock, reaches jobTimeoutMs, or the client is closed.
+ */
+export type JobHandler<Job = QueueRecord> = (job: Job, signal: AbortSignal) => unknown;
+
+/** A worker that calls a handler. It has a connection of its own, and keeps the locks of running jobs across lost connections. */
+export interface JobWorker {
+  /** Resolves when the worker was stopped or its client closed. Rejects if an error has ended it, such as a lost right or a deleted topic. */
+  readonly done: Promise<void>;
+  /** Takes no more jobs, finishes and acknowledges the running ones, and returns done. Do not await it inside the handler. */
+  stop(): Promise<void>;
 }
 
 export class MillraceError extends Error {
@@ -230,7 +264,9 @@ export class Millrace {
   subscribe<Value = unknown, Key = unknown>(subscription: Subscription & Decoding): Reader<ReceivedRecord & Decoded<Value, Key>>;
   subscribe(subscription: Subscription): Reader;
 
-  /** Works on a queue, whose workers share its records one by one. */
+  /** Works on a queue, whose workers share its records one by one: with a handler, or else in a loop. */
+  work<Value = unknown, Key = unknown>(subscription: JobSubscription & Decoding, handler: JobHandler<QueueRecord & Decoded<Value, Key>>): JobWorker;
+  work(subscription: JobSubscription, handler: JobHandler): JobWorker;
   work<Value = unknown, Key = unknown>(subscription: QueueSubscription & Decoding): QueueWorker<QueueRecord & Decoded<Value, Key>>;
   work(subscription: QueueSubscription): QueueWorker;
 

@@ -4,10 +4,12 @@
  *
  * In the sources it consists of several modules. A broker serves them as one file, /millrace.js, which can be copied on its own.
  */
-import { clientOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
+import { clientOptions, jobOptions, lookupOptions, queueOptions, refuseSurplus, subscriptionOptions, toJson } from './arguments.js';
 import { MillraceError, unsupported } from './errors.js';
+import { QueueStream } from './queue.js';
 import { parseExactly, toLookup, toRecord } from './records.js';
-import { Requests, sizeOf, tooLarge } from './requests.js';
+import { Requests, backoffDelayMs, sizeOf, tooLarge } from './requests.js';
+import { JobWorker, QueueWorker } from './workers.js';
 import { Writes, randomId } from './writes.js';
 
 export { MillraceError };
@@ -17,8 +19,6 @@ const RETRY_MAX_MS = 10_000;
 const PING_MS = 3_000;
 const MAX_SILENT_PINGS = 3;
 const COMMIT_MS = 5_000;
-const MAX_ACKNOWLEDGED_RECORDS = 10_000;
-const MAX_DELAY_MS = 3_650 * 86_400_000;
 
 /** Close codes after which the same would fail again: wrong messages, no common version, a refused log-in. */
 const FINAL_CODES = [4000, 4001, 4002, 4003, 4013];
@@ -32,12 +32,17 @@ export class Millrace {
   #closed = null;
   #error = null;
   #attempts = 0;
-  #retryMs = RETRY_MS;
+  #failures = 0;
   #retry = null;
   #lastId = 0;
   #readers = new Map();
   #requests;
   #writes;
+
+  /** Each worker with a handler has a client of its own, since its locks outlast a lost connection and those of a loop do not. */
+  #ofHandlers = new Set();
+  #features = [];
+
   #leave = () => {
     this.#readers.forEach((reader) => reader.leave());
     this.#socket?.close();
@@ -61,9 +66,20 @@ export class Millrace {
     return this.#addReader(Reader, subscriptionOptions(options));
   }
 
-  work(options, surplus) {
+  work(options, handler, surplus) {
+    refuseSurplus(handler);
     refuseSurplus(surplus);
-    return this.#addReader(QueueWorker, queueOptions(options));
+    if (typeof handler !== 'function') return new QueueWorker(this.#addReader(QueueStream, queueOptions(options)), Number(options.creditRecords ?? 1));
+    const { subscription, settings } = jobOptions(options);
+    if (this.#closed) throw this.#closed;
+    const client = new Millrace(this.#urls, this.#options);
+    client.#features.push('keepLocks');
+    this.#ofHandlers.add(client);
+    return new JobWorker(client.#addReader(QueueStream, subscription), settings, handler, () => {
+      this.#ofHandlers.delete(client);
+      client.close();
+      return this.#closed !== null;
+    });
   }
 
   #addReader(Kind, { decode, ...options }) {
@@ -71,7 +87,7 @@ export class Millrace {
     const streamId = ++this.#lastId;
     const isDecoded = decode === 'schema';
     const send = (message) => this.#send({ ...message, streamId });
-    const has = (feature) => this.#welcomed.features.includes(feature);
+    const has = (feature) => this.#welcomed?.features.includes(feature) ?? false;
     const reader = new Kind(options, {
       isDecoded,
       send,
@@ -82,7 +98,8 @@ export class Millrace {
         if (isDecoded) send({ type: 'decodeStream' });
         send(message);
       },
-      request: (message) => this.#requests.add({ ...message, streamId }),
+      request: (message, traits) => this.#requests.add({ ...message, streamId }, performance.now(), traits),
+      resume: () => this.#requests.resume(),
       forget: () => this.#readers.delete(streamId),
     });
     this.#readers.set(streamId, reader);
@@ -119,6 +136,7 @@ export class Millrace {
     clearTimeout(this.#retry);
     globalThis.removeEventListener?.('pagehide', this.#leave);
     for (const reader of this.#readers.values()) reader.end(reason.name === 'CLOSED' ? null : reason);
+    for (const client of this.#ofHandlers) client.#end(reason);
     this.#requests.close(reason);
     this.#socket?.close(1000);
   }
@@ -158,7 +176,7 @@ export class Millrace {
       this.#disconnected(this.#error ?? new MillraceError('CONNECTION_LOST', `${url}: ${cause}`, true), code);
     };
     socket.onopen = () => {
-      const features = user === undefined ? [] : ['auth'];
+      const features = user === undefined ? this.#features : [...this.#features, 'auth'];
       socket.send(toJson({ type: 'hello', minVersion: 1, maxVersion: 1, clientId, features }));
     };
     socket.onmessage = ({ data }) => {
@@ -177,8 +195,7 @@ export class Millrace {
     if (isFinal) return void this.#end(error);
     for (const reader of this.#readers.values()) reader.disconnected();
     this.#requests.onDisconnected(error);
-    this.#retry = setTimeout(() => this.#connect(), this.#retryMs * (0.5 + Math.random() / 2));
-    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MAX_MS);
+    this.#retry = setTimeout(() => this.#connect(), backoffDelayMs(RETRY_MS, RETRY_MAX_MS, ++this.#failures));
     this.#options.onDisconnected?.(error);
   }
 
@@ -197,11 +214,12 @@ export class Millrace {
       if (!message.done) this.#logIn(message.mechanisms);
     } else if (type === 'welcome') {
       this.#welcomed = message;
-      this.#retryMs = RETRY_MS;
+      this.#failures = 0;
       for (const reader of this.#readers.values()) reader.open();
       this.#requests.onWelcome(message);
     } else if (type === 'goaway') {
       this.#requests.onGoingAway();
+      for (const reader of this.#readers.values()) reader.goingAway?.();
     } else if (streamId != null) {
       // An error with a requestId is that of a commit, which the next one makes up for.
       if (requestId == null || type === 'committed') this.#readers.get(streamId)?.receive(message);
@@ -257,7 +275,7 @@ class Reader {
   undecodableRecords = 0;
   #undecodableOfStream = 0;
 
-  /** @param {Stream} stream */
+  /** @param {import('./queue.js').Stream} stream */
   constructor(options, stream) {
     this.#options = options;
     this.#stream = stream;
@@ -498,207 +516,5 @@ class Reader {
     this.#current = null;
     this.#release();
     if (message.type === 'records' && !message.isOfLostConnection && !this.#isEnded) this.#send({ type: 'credit', records: message.creditRecords, bytes: message.creditBytes });
-  }
-}
-
-/**
- * @typedef {object} Stream the messages of one stream
- * @property {boolean} isDecoded whether its records come by their schema
- * @property {(message: object) => void} open sends the subscription, or ends the stream if the server cannot take it
- * @property {(message: object) => void} send drops the message if there is no connection
- * @property {(message: object) => Promise<any>} request sends it again on the next connection
- * @property {() => void} forget
- * @property {(feature: string) => boolean} has whether the server that is connected has a feature
- *
- * @typedef {object} Item the acknowledgement of a range of records, as in the message acknowledge
- * @property {string} topic
- * @property {string} topicId
- * @property {number} partition
- * @property {bigint} first
- * @property {bigint} last
- * @property {number} deliveryCount
- * @property {string} type
- * @property {number} [delayMs]
- */
-
-/** @type {(one: Item, other: Item) => boolean} */
-const isAlike = (one, other) => keyOf(one) === keyOf(other) && one.deliveryCount === other.deliveryCount && one.type === other.type;
-
-/** The records of a queue that are locked for one loop. Acknowledgements that are made together share a request, and none waits for another. */
-class QueueWorker {
-  #options;
-  #stream;
-  #isOpen = false;
-  #isEnded = false;
-  #error = null;
-  #retry;
-  #wake = () => {};
-  #lostConnections = 0;
-
-  /** @type {{record: import('./millrace.js').QueueRecord, lockMs: number, endMs: number}[]} */
-  #queue = [];
-
-  /** @type {{item: Item, resolve: () => void, reject: (error: Error) => void}[]} */
-  #unsent = [];
-
-  /** A loop that is stuck gets no more records, since each would lose an attempt. */
-  #isStuck = false;
-  #stuckTimer;
-  #credit = 0;
-
-  /**
-   * @param {import('./millrace.js').QueueSubscription} options
-   * @param {Stream} stream
-   */
-  constructor(options, stream) {
-    this.#options = { ...options, creditRecords: Number(options.creditRecords ?? 1) };
-    this.#stream = stream;
-  }
-
-  open() {
-    clearTimeout(this.#retry);
-    if (!this.#stream.has('queues')) return void this.end(new MillraceError('UNSUPPORTED_VERSION', 'the cluster has no queues: upgrade all of its brokers'));
-    this.#credit = this.#isStuck ? 0 : this.#options.creditRecords;
-    this.#stream.open({ type: 'subscribeQueue', ...this.#options, creditRecords: this.#credit });
-  }
-
-  disconnected() {
-    clearTimeout(this.#retry);
-    this.#isOpen = false;
-    this.#lostConnections++;
-    // In key order, or if the broker has died, they would stay locked. Otherwise they are free already, and this is refused.
-    for (const { record } of this.#queue.splice(0)) record.release(0).catch(() => {});
-  }
-
-  /** @param {any} message */
-  receive(message) {
-    const { type, topic, topicId, partition, lockMs } = message;
-    if (type === 'subscribed') {
-      this.#isOpen = true;
-      this.#setStuck(this.#isStuck);
-    } else if (type === 'queueRecords') {
-      const endMs = performance.now() + lockMs;
-      for (const fields of message.records) this.#queue.push({ record: this.#record({ topic, topicId, partition }, fields, lockMs), lockMs, endMs });
-      this.#wake();
-    } else if (type === 'unsubscribed') {
-      this.end(null);
-    } else if (type === 'error') {
-      this.#failed(new MillraceError(message.name, message.message, message.retriable));
-    }
-  }
-
-  /** @param {MillraceError} error */
-  #failed(error) {
-    if (this.#isOpen && (error.retriable || error.name === 'CORRUPT_MESSAGE')) this.#options.onError?.(error); // the server goes on
-    else if (!error.retriable || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') this.end(error);
-    else this.#retry = setTimeout(() => this.open(), 1000);
-  }
-
-  /** @param {boolean} isStuck */
-  #setStuck(isStuck) {
-    this.#isStuck = isStuck;
-    const records = (isStuck ? 0 : this.#options.creditRecords) - this.#credit;
-    if (!this.#isOpen || !records) return;
-    this.#credit += records;
-    this.#stream.send({ type: 'credit', records, bytes: 0 });
-  }
-
-  /** @type {(place: {topic: string, topicId: string, partition: number}, fields: any, lockMs: number) => import('./millrace.js').QueueRecord} */
-  #record = (place, fields, lockMs) => {
-    const offset = BigInt(fields.offset);
-    const { deliveryCount } = fields;
-    let isSettled = false;
-    /** @type {(type: string, delayMs?: number) => Promise<void>} */
-    const acknowledge = async (type, delayMs) => {
-      if (delayMs !== undefined && !(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS)) {
-        throw new RangeError(`delayMs is ${delayMs}, expected a whole number from 0 to ten years`);
-      }
-      if (isSettled) throw new MillraceError('INVALID_RECORD_STATE', 'the record was accepted, released or rejected before');
-      isSettled = type !== 'renew';
-      return this.#add({ ...place, first: offset, last: offset, deliveryCount, type, delayMs });
-    };
-    return {
-      ...toRecord({ ...place, offset }, fields, this.#stream.isDecoded),
-      deliveryCount,
-      lockMs,
-      accept: () => acknowledge('accept'),
-      release: (delayMs) => acknowledge('release', delayMs),
-      reject: () => acknowledge('reject'),
-      renew: () => acknowledge('renew'),
-    };
-  };
-
-  /** @type {(item: Item) => Promise<void>} */
-  #add = (item) =>
-    new Promise((resolve, reject) => {
-      if (this.#isEnded) return void reject(new MillraceError('CLOSED', 'the worker has ended, and its records were released'));
-      const count = this.#unsent.push({ item, resolve, reject });
-      if (count === 1) queueMicrotask(() => this.#flush());
-      else if (count === MAX_ACKNOWLEDGED_RECORDS) this.#flush();
-    });
-
-  async #flush() {
-    const sent = this.#unsent.splice(0);
-    if (!sent.length) return;
-    /** @type {Item[]} */
-    const items = [];
-    for (const { item } of sent) {
-      const before = items.at(-1);
-      const isNext = before?.topicId === item.topicId && isAlike(before, item) && before.delayMs === item.delayMs && before.last + 1n === item.first;
-      if (isNext) before.last = item.last;
-      else items.push({ ...item });
-    }
-    const lostBefore = this.#lostConnections;
-    try {
-      const { refused } = await this.#stream.request({ type: 'acknowledge', items });
-      for (const { item, resolve, reject } of sent) {
-        const refusal = refused.find((range) => isAlike(range, item) && BigInt(range.first) <= item.first && item.first <= BigInt(range.last));
-        if (!refusal) resolve();
-        else if (lostBefore === this.#lostConnections || item.type === 'renew') reject(new MillraceError(refusal.name, refusal.message));
-        else reject(new MillraceError('UNKNOWN_OUTCOME', `it may have counted before the connection ended: ${refusal.message}`));
-      }
-    } catch (error) {
-      for (const { reject } of sent) reject(error);
-    }
-  }
-
-  /** The end of the connection releases the records. */
-  leave() {
-    this.#flush();
-  }
-
-  close = () => this.end(null);
-
-  /** @param {Error | null} error */
-  end(error) {
-    if (this.#isEnded) return;
-    this.#isEnded = true;
-    this.#isOpen = false;
-    this.#error = error;
-    clearTimeout(this.#retry);
-    clearTimeout(this.#stuckTimer);
-    this.#flush();
-    this.#stream.send({ type: 'unsubscribe' });
-    this.#stream.forget();
-    this.#wake();
-  }
-
-  async *[Symbol.asyncIterator]() {
-    try {
-      while (!this.#isEnded) {
-        const next = this.#queue.shift();
-        if (!next) {
-          await new Promise((wake) => (this.#wake = wake));
-        } else if (performance.now() < next.endMs) {
-          this.#stuckTimer = setTimeout(() => this.#setStuck(true), next.lockMs / 2);
-          yield next.record;
-          clearTimeout(this.#stuckTimer);
-          this.#setStuck(false);
-        }
-      }
-      if (this.#error) throw this.#error;
-    } finally {
-      this.close();
-    }
   }
 }

@@ -17,6 +17,7 @@ const REQUESTS = {
   produceIf: { changes: 'the records', feature: 'keys' },
   produceTransaction: { changes: 'the transaction', isIdempotent: true },
   acknowledge: { changes: 'the acknowledgement', isIdempotent: true },
+  acknowledgeFailure: { changes: 'the acknowledgement', isIdempotent: true },
   getLatest: { feature: 'keys' },
   getLatestDecoded: { feature: 'recordSchemas' },
   encodeRecords: { feature: 'recordSchemas' },
@@ -27,9 +28,14 @@ const REQUESTS = {
  * @typedef {{maxFrameBytes: number, features: string[]}} Welcome
  * @typedef {{bytes: number, items: number}} Size
  *
+ * @typedef {object} Traits the rules of a request of a stream, beside those of its kind
+ * @property {boolean} [isIdempotent]
+ * @property {() => boolean} [isReady] whether the server has its stream; if not, it waits for resume
+ * @property {(features: string[]) => Message | null} [adapt] the members that differ for a server with these features
+ *
  * @typedef {object} Pending
  * @property {string} requestId
- * @property {typeof REQUESTS[string]} kind
+ * @property {typeof REQUESTS[string] & Traits} kind
  * @property {string} text
  * @property {Size} size
  * @property {number} sinceMs when the application made its call
@@ -62,6 +68,12 @@ export function tooLarge({ bytes, items }, { maxFrameBytes }) {
   return items > MAX_ITEMS ? new MillraceError('FRAME_TOO_LARGE', `the call has ${items} records, headers or other entries, the server takes ${MAX_ITEMS}`) : null;
 }
 
+/**
+ * The wait after so many failures in a row. It doubles from the first to the longest, and is drawn from the upper half.
+ * @type {(firstMs: number, longestMs: number, failures: number) => number}
+ */
+export const backoffDelayMs = (firstMs, longestMs, failures) => Math.ceil(Math.min(longestMs, firstMs * 2 ** (failures - 1)) * (0.5 + Math.random() / 2));
+
 export class Requests {
   #limits;
   #write;
@@ -92,13 +104,14 @@ export class Requests {
    * Sends a request as soon as there is a connection, and resolves with its reply.
    * @param {Message} message
    * @param {number} sinceMs the start of its time limits
+   * @param {Traits} traits
    * @returns {Promise<Message>}
    */
-  add(message, sinceMs = performance.now()) {
+  add(message, sinceMs = performance.now(), traits = {}) {
     return new Promise((resolve, reject) => {
       const requestId = String(++this.#lastId);
       const text = toJson({ ...message, requestId });
-      const request = { requestId, kind: REQUESTS[message.type], text, size: sizeOf(message, text), sinceMs, resolve, reject };
+      const request = { requestId, kind: { ...REQUESTS[message.type], ...traits }, text, size: sizeOf(message, text), sinceMs, resolve, reject };
       this.#reserve(request.size.bytes);
       this.#pending.set(requestId, request);
       this.#post(request);
@@ -129,6 +142,11 @@ export class Requests {
   onWelcome(welcome) {
     this.#welcome = welcome;
     for (const request of this.#pending.values()) this.#post(request);
+  }
+
+  /** Sends the requests that have waited for their stream. */
+  resume() {
+    for (const request of this.#pending.values()) if (request.kind.isReady && !request.isUnanswered) this.#post(request);
   }
 
   /** A server that stops answers the requests that it has. New ones wait for the next connection. */
@@ -173,6 +191,7 @@ export class Requests {
    * @param {MillraceError} error
    */
   #onRefusal(request, error) {
+    if (error.name === 'UNKNOWN_STREAM' && request.kind.isReady?.() === false) return;
     const isUnknown = error.name === 'UNKNOWN_OUTCOME';
     if (!request.kind.isIdempotent || !(error.retriable || isUnknown) || error.name === 'UNKNOWN_TOPIC_OR_PARTITION') return this.#fail(request, error);
     request.isInDoubt ||= isUnknown;
@@ -202,12 +221,13 @@ export class Requests {
     const leftMs = Math.min(request.sinceMs + timeoutMs, blockedUntilMs) - performance.now();
     if (leftMs <= 0) return this.#expire(request);
     request.expiry = setTimeout(() => this.#expire(request), Math.min(Math.ceil(leftMs), MAX_TIMER_MS));
-    if (!welcome) return;
+    if (!welcome || request.kind.isReady?.() === false) return;
     const { feature } = request.kind;
     const error = feature && !welcome.features.includes(feature) ? unsupported(feature) : tooLarge(request.size, welcome);
     if (error) return this.#fail(request, error);
     request.isUnanswered = true;
-    this.#write(request.text);
+    const adapted = request.kind.adapt?.(welcome.features);
+    this.#write(adapted ? toJson({ ...JSON.parse(request.text), ...adapted }) : request.text);
   }
 
   /** @param {Pending} request */

@@ -660,7 +660,7 @@ class QueueWorkersIT {
           }
         });
 
-    // then: the deliveries that the server could not send have used no attempt
-    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a2");
+    // then
+    assertThat(take("zstd", "'waitMs':20000")).containsExactly("a1");
   }
 }

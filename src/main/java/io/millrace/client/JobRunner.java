@@ -1,0 +1,272 @@
+package io.millrace.client;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The logic of a {@link JobWorker}: it passes records to the handler's threads, keeps their locks,
+ * and answers for them. A handler that runs on without a lock still takes up its thread, so the
+ * worker's credit is lower meanwhile.
+ *
+ * <p>Threading: the loop; only the handler runs on the executor.
+ */
+final class JobRunner implements WorkerStream.Taker {
+  private static final Logger LOG = LoggerFactory.getLogger(JobWorker.class);
+
+  private final EventLoop loop;
+  private final WorkerStream stream;
+  private final int concurrency;
+  private final Executor threads;
+  private final JobHandler handler;
+  private final int timeoutMs;
+  private final Backoff backoff;
+  private final ArrayDeque<QueueRecord> waiting = new ArrayDeque<>();
+  private final Map<QueueRecord, Job> running = new LinkedHashMap<>();
+  private final Promise<Void> idle = Promise.promise();
+  private final Promise<Void> ended = Promise.promise();
+  private @Nullable StreamException lastFailure;
+  private int withoutLock;
+  private long lastBegunNanos;
+  private boolean isFinishing;
+  private boolean isStopped;
+
+  JobRunner(
+      SettingValues settings,
+      EventLoop loop,
+      Wire.Opener opener,
+      RandomGenerator random,
+      int concurrency,
+      Executor threads,
+      JobHandler handler) {
+    this.loop = loop;
+    this.stream = new WorkerStream(settings, loop, opener, random, true);
+    this.concurrency = concurrency;
+    this.threads = threads;
+    this.handler = handler;
+    this.timeoutMs = settings.get(QueueWorkerSettings.JOB_TIMEOUT_MS);
+    this.backoff =
+        new Backoff(
+            settings.get(QueueWorkerSettings.JOB_BACKOFF_MS),
+            settings.get(QueueWorkerSettings.JOB_BACKOFF_MAX_MS),
+            random);
+  }
+
+  /** Connects; completes when the worker has joined its queue. */
+  Future<Void> start(List<String> topics) {
+    stream.connection().start();
+    stream.limit(concurrency);
+    return stream.subscribe(topics, this).onFailure(this::end);
+  }
+
+  void stop() {
+    isStopped = true;
+    stream.stop();
+  }
+
+  /** Completes when the connection is closed; fails unless {@link #stop} was the cause. */
+  Future<Void> ended() {
+    return ended.future();
+  }
+
+  @Override
+  public void onRecords(List<QueueRecord> records) {
+    lastFailure = null;
+    waiting.addAll(records);
+    beginWaiting();
+  }
+
+  private void beginWaiting() {
+    long nowNanos = loop.nanoTime();
+    while (running.size() < concurrency && !waiting.isEmpty()) {
+      QueueRecord record = waiting.remove();
+      if (record.lock().give(nowNanos)) {
+        Job job = new Job(record, nowNanos);
+        running.put(record, job);
+        lastBegunNanos = nowNanos;
+        threads.execute(job::run);
+      }
+    }
+  }
+
+  private void onReturned(Job job, @Nullable Throwable failure) {
+    QueueRecord record = job.record;
+    running.remove(record);
+    withoutLock -= job.isWithoutLock ? 1 : 0;
+    if (failure != null) {
+      LOG.warn("Job {} has failed in attempt {}", record, record.deliveryCount(), failure);
+    }
+    if (!record.lock().isSettled()) {
+      answer(job, failure);
+    }
+    beginWaiting();
+    stream.limit(concurrency - withoutLock);
+  }
+
+  /** A handler that returns after its interrupt may have left the job unfinished. */
+  private void answer(Job job, @Nullable Throwable failure) {
+    if (failure == null && job.cancellation == null) {
+      job.record.accept();
+      return;
+    }
+    long delayMs = backoff.delayMs(job.record.deliveryCount());
+    String text = job.cancellation == null ? String.valueOf(failure) : job.cancellation;
+    job.record.release(delayMs == 0 ? null : Duration.ofMillis(delayMs), text);
+  }
+
+  @Override
+  public void onTick(long nowNanos) {
+    for (Job job : running.values()) {
+      if (TimeUnit.NANOSECONDS.toMillis(nowNanos - job.begunNanos) >= timeoutMs) {
+        job.cancel("the job has run for job.timeout.ms, " + timeoutMs + " ms");
+      }
+      if (job.cancellation == null) {
+        job.record.lock().needFrom(nowNanos);
+      }
+      if (!job.isWithoutLock && (job.cancellation != null || job.record.lock().isSettled())) {
+        job.isWithoutLock = true;
+        withoutLock++;
+      }
+    }
+    stream.limit(concurrency - withoutLock);
+    if (isFinishing
+        && running.keySet().stream().noneMatch(each -> each.lock().isNeeded(nowNanos))) {
+      idle.tryComplete();
+    }
+  }
+
+  @Override
+  public void onNotRenewed(QueueRecord record, StreamException failure) {
+    Job job = running.get(record);
+    if (job != null && WorkerLocks.isLost(failure)) {
+      record.lock().settle();
+      job.cancel("the job has lost its lock");
+    } else {
+      onRefused(failure);
+    }
+  }
+
+  @Override
+  public void onRefused(StreamException failure) {
+    LOG.warn("A job may run again: {}", failure.getMessage());
+  }
+
+  @Override
+  public Future<Void> finish() {
+    isFinishing = true;
+    return idle.future().compose(done -> stream.acknowledgements().answered());
+  }
+
+  @Override
+  public long creditBytes(int fetchMaxBytes) {
+    return (long) fetchMaxBytes * concurrency;
+  }
+
+  @Override
+  public long absentMs() {
+    return running.size() < concurrency
+        ? 0
+        : TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastBegunNanos);
+  }
+
+  @Override
+  public void onCaughtUp() {
+    lastFailure = null;
+  }
+
+  @Override
+  public void onFailure(StreamException failure) {
+    lastFailure = failure;
+    LOG.warn("A worker met an error: {}", failure.getMessage());
+  }
+
+  @Override
+  public void onEnd() {
+    waiting.clear();
+    running.values().forEach(job -> job.cancel("the worker has ended"));
+    if (isStopped) {
+      end(null);
+      return;
+    }
+    StreamException cause =
+        lastFailure != null
+            ? lastFailure
+            : new StreamException(
+                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "the worker's topics are deleted");
+    LOG.error("A worker has ended: {}", cause.getMessage());
+    end(cause);
+  }
+
+  private void end(@Nullable Throwable cause) {
+    Future<Void> outcome = cause == null ? Future.succeededFuture() : Future.failedFuture(cause);
+    loop.execute(() -> stream.close().transform(closed -> outcome).onComplete(ended));
+  }
+
+  /** One call of the handler. */
+  private final class Job {
+    private final QueueRecord record;
+    private final long begunNanos;
+    private boolean isWithoutLock;
+    private @Nullable String cancellation; // Written on the loop, under this.
+    private @Nullable Thread thread; // Guarded by this.
+
+    Job(QueueRecord record, long begunNanos) {
+      this.record = record;
+      this.begunNanos = begunNanos;
+    }
+
+    void run() {
+      Throwable failure = callHandler();
+      if (!ended.future().isComplete()) {
+        loop.execute(() -> onReturned(this, failure));
+      }
+    }
+
+    /** An error such as a stack overflow is a failure of the job too. */
+    private @Nullable Throwable callHandler() {
+      try {
+        enter();
+        handler.handle(record);
+        return null;
+      } catch (Throwable e) {
+        return e;
+      } finally {
+        exit();
+      }
+    }
+
+    private synchronized void enter() throws InterruptedException {
+      if (cancellation != null) {
+        throw new InterruptedException("the handler was not called");
+      }
+      thread = Thread.currentThread();
+    }
+
+    private synchronized void exit() {
+      thread = null;
+    }
+
+    synchronized void cancel(String reason) {
+      if (cancellation == null) {
+        cancellation = reason;
+        LOG.warn("The handler of {} is interrupted: {}", record, reason);
+        if (thread != null) {
+          thread.interrupt();
+        }
+      }
+    }
+  }
+}
