@@ -3,12 +3,28 @@ groups:
   - name: millrace
     rules:
       - alert: MillraceNodeDown
-        expr: up{job="millrace"} == 0
+        # Under another job's name, a target is a node if it has had a node's metrics.
+        expr: up{job="millrace"} == 0 or (up == 0 and on (job, instance) last_over_time(millrace_controller_lease_lapsed_seconds[1d]))
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: "Other nodes lead its partitions. Look at its log, and at 'millrace cluster nodes'."
+      - alert: MillraceNoNodes
+        # Pods that are gone leave no target. The first part finds one cluster among several, for a day.
+        expr: (count by (job, namespace) (last_over_time(millrace_controller_lease_lapsed_seconds[1d])) unless on (job, namespace) millrace_controller_lease_lapsed_seconds) or on () absent(millrace_controller_lease_lapsed_seconds)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: No node of the cluster reports metrics
+          description: All nodes are down, or Prometheus does not find them. The other alerts cannot fire meanwhile.
+      - alert: MillraceNodesFenced
+        expr: sum(millrace_controller_fenced_brokers) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} nodes are down"
+          description: "The controller gets no heartbeats from them. 'millrace cluster nodes' shows which."
       - alert: MillraceNoController
         expr: sum(millrace_controller_active) < 1
         for: 1m

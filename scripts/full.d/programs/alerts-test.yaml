@@ -5,6 +5,7 @@ tests:
   - name: a group is behind, also while its coordinator changes
     interval: 1m
     input_series:
+      - &running {series: 'millrace_controller_lease_lapsed_seconds{instance="running"}', values: 0x1440}
       - {series: 'millrace_group_lag_seconds{instance="1", group="late", topic="t"}', values: 960x3 stale}
       - {series: 'millrace_group_lag_seconds{instance="2", group="late", topic="t"}', values: _x3 1200x5}
       - {series: 'millrace_group_lag_seconds{instance="1", group="peak", topic="t"}', values: 0x3 2000x5}
@@ -21,6 +22,7 @@ tests:
   - name: a transaction does not end, while others follow each other
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_group_behind_transaction_records{group="held", topic="t"}', values: 10+10x16}
       - {series: 'millrace_group_behind_transaction_records{group="busy", topic="u"}', values: 5+5x3 5+5x3 5+5x3 5+5x3 5}
       - {series: 'millrace_group_behind_transaction_records{group="idle", topic="v"}', values: 0x16}
@@ -33,6 +35,7 @@ tests:
   - name: lags are left out
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_group_lag_omitted{instance="1"}', values: 3x31}
       - {series: 'millrace_group_lag_unknown{instance="1"}', values: 0x31}
       - {series: 'millrace_group_lag_omitted{instance="2"}', values: 0x31}
@@ -46,6 +49,7 @@ tests:
   - name: links are behind or stopped, also while a leader changes, each reported once
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_link_lag_seconds{instance="1", link="late"}', values: 400x2 stale}
       - {series: 'millrace_link_lag_seconds{instance="2", link="late"}', values: _x3 600x3}
       - {series: 'millrace_link_partitions{instance="2", link="late", cause="stopped"}', values: _x5 1x1}
@@ -67,6 +71,7 @@ tests:
   - name: disks fill up
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_disk_free_bytes{instance="1"}', values: 50x6}
       - {series: 'millrace_disk_free_bytes{instance="2"}', values: 10x6}
       - {series: 'millrace_disk_free_bytes{instance="3"}', values: 50x3 0x2}
@@ -83,6 +88,7 @@ tests:
   - name: writes are slow, and fetches wait for records
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_request_duration_seconds_bucket{instance="1", api="Produce", le="2.0"}', values: 0+90x15}
       - {series: 'millrace_request_duration_seconds_bucket{instance="1", api="Produce", le="10.0"}', values: 0+100x15}
       - {series: 'millrace_request_duration_seconds_bucket{instance="1", api="Produce", le="+Inf"}', values: 0+100x15}
@@ -98,6 +104,7 @@ tests:
   - name: writes fail, and joins get the errors of their protocol
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_request_duration_seconds_count{api="Produce"}', values: 0+100x15}
       - {series: 'millrace_request_errors_total{api="Produce", error="NOT_ENOUGH_REPLICAS"}', values: 0+4x15}
       - {series: 'millrace_request_errors_total{api="Produce", error="REQUEST_TIMED_OUT"}', values: 0+4x15}
@@ -114,6 +121,7 @@ tests:
   - name: certificates expire, each reported once for all listeners
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_certificate_expiry_days{listener="tcp", subject="CN=soon"}', values: 10x2}
       - {series: 'millrace_certificate_expiry_days{listener="kafka", subject="CN=soon"}', values: 10x2}
       - {series: 'millrace_certificate_expiry_days{listener="bus", subject="CN=over"}', values: -1x2}
@@ -129,6 +137,7 @@ tests:
   - name: a node is down and a partition with it
     interval: 1m
     input_series:
+      - *running
       - {series: 'up{job="millrace", instance="1"}', values: 1x2}
       - {series: 'up{job="millrace", instance="2"}', values: 0x2}
       - {series: 'millrace_controller_active{instance="1"}', values: 1x2}
@@ -143,6 +152,7 @@ tests:
   - name: the object store fails for one node, while the other uploads in rounds
     interval: 1m
     input_series:
+      - *running
       - {series: 'millrace_remote_failing_seconds{instance="1"}', values: 0+60x40}
       - {series: 'millrace_remote_failing_seconds{instance="2"}', values: _x39 20 80}
       - {series: 'millrace_remote_upload_lag_seconds{instance="1"}', values: 0+60x40}
@@ -164,3 +174,31 @@ tests:
           - {labels: '{alertname="MillraceDiskFillsWithoutUploads", instance="1"}', value: 1}
           - {labels: '{alertname="MillraceBackupBehind"}', value: 1}
           - {labels: '{alertname="MillraceHistoryDamaged", instance="2"}', value: 1}
+
+  - name: pods are gone or fail under another job, beside a healthy cluster and another program
+    interval: 1m
+    input_series:
+      - *running
+      - {series: 'millrace_controller_lease_lapsed_seconds{job="pods", namespace="a", instance="gone"}', values: 0x5 stale}
+      - {series: 'millrace_controller_lease_lapsed_seconds{job="pods", namespace="b", instance="fails"}', values: 0x5 stale}
+      - {series: 'up{job="pods", namespace="b", instance="fails"}', values: 1x5 0x20}
+      - {series: 'up{job="pods", namespace="b", instance="other"}', values: 0x25}
+      - {series: 'millrace_controller_fenced_brokers{instance="running"}', values: 0x5 1x20}
+    promql_expr_test:
+      - eval_time: 5m
+        expr: *firing
+        exp_samples: []
+      - eval_time: 20m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="MillraceNoNodes"}', value: 2}
+          - {labels: '{alertname="MillraceNodeDown", instance="fails"}', value: 1}
+          - {labels: '{alertname="MillraceNodesFenced"}', value: 1}
+
+  - name: Prometheus has never found a node
+    interval: 1m
+    promql_expr_test:
+      - eval_time: 3m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="MillraceNoNodes"}', value: 1}

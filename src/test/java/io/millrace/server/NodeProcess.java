@@ -348,7 +348,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
             log.recovered(),
             world.random());
     startShards(ReplicationEnvironment.ALONE);
-    return deploy(new MetadataVerticle(environment(log, membership)))
+    return deploy(new MetadataVerticle(environment(log, membership), Metrics.NONE))
         .compose(
             active ->
                 step(

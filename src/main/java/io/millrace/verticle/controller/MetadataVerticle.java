@@ -1,5 +1,6 @@
 package io.millrace.verticle.controller;
 
+import io.millrace.model.Metrics;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
@@ -33,11 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataVerticle extends VerticleBase {
   private final MetadataEnvironment environment;
+private final ClusterMeters meters;
   private @Nullable LoopBus loop;
   private TypedBus.@Nullable Registration registration;
 
-  public MetadataVerticle(MetadataEnvironment environment) {
-    this.environment = environment;
+  public MetadataVerticle(MetadataEnvironment environment, Metrics metrics) {
+this.environment = environment;
+this.meters = new ClusterMeters(environment.membership().nodeId(), metrics);
   }
 
   @Override
@@ -56,7 +59,7 @@ public final class MetadataVerticle extends VerticleBase {
             environment.log(),
             new Controller(
                 settings, environment.random(), environment.memory(), environment.ignoresCase()),
-            state -> publications.committed(state.cluster()),
+            state -> { meters.onCommitted(state.cluster(), true); publications.committed(state.cluster()); },
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);
     ControllerService service =
@@ -128,6 +131,7 @@ public final class MetadataVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+meters.close();
     if (registration != null) {
       registration.close();
     }

@@ -3,6 +3,7 @@ package io.millrace.verticle.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.model.Metrics;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.log.segment.LogLimits;
@@ -85,7 +86,7 @@ class MetadataVerticleIT {
                 TimeSource.SYSTEM,
                 new Random(1),
                 owner::set,
-                failures::add));
+                failures::add), Metrics.NONE);
     deployment = TestNode.get(node.vertx.deployVerticle(verticle));
     metadata = node.call(() -> new BusMetadataClient(node.loopBus, node.latest, 20_000));
   }
