@@ -1,5 +1,9 @@
 package io.millrace.server;
 
+import java.util.stream.Stream;
+import ch.qos.logback.classic.spi.ThrowableProxy;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -76,7 +80,19 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
   private static final List<String> OF_SOURCES =
       List.of("org.apache.kafka.clients.NetworkClient", "org.apache.kafka.common.network.Selector");
 
-  private static PatternLayoutEncoder text() {
+  /**
+ * The filter for Netty's warning about a connection that no event loop takes. Vert.x gives a port its loops just after binding it, and takes them away just before closing it. The connection is closed, and its client tries again as after a refused one.
+ */
+private static final class EarlyConnections extends Filter<ILoggingEvent> {
+@Override public FilterReply decide(ILoggingEvent event) {
+boolean isEarly = event.getLoggerName().equals("io.netty.bootstrap.ServerBootstrap")
+ && event.getThrowableProxy() instanceof ThrowableProxy thrown
+ && Stream.of(thrown.getThrowable().getStackTrace()).limit(1).anyMatch(top -> top.getClassName().endsWith(".VertxEventLoopGroup"));
+return isEarly ? FilterReply.DENY : FilterReply.NEUTRAL;
+}
+}
+
+private static PatternLayoutEncoder text() {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setPattern(PATTERN);
     return encoder;
@@ -105,7 +121,8 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
     appender.setContext(context);
     appender.setTarget("System.err");
     appender.setEncoder(encoder);
-    appender.start();
+    appender.addFilter(new EarlyConnections());
+appender.start();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.addAppender(appender);
     root.setLevel(Level.toLevel(level, Level.INFO));

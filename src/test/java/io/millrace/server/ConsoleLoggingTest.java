@@ -1,7 +1,12 @@
 package io.millrace.server;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.net.impl.VertxEventLoopGroup;
+import io.netty.bootstrap.ServerBootstrap;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -123,4 +128,21 @@ class ConsoleLoggingTest {
     assertThat(levelOf(NetworkClient.class.getName())).isEqualTo(Level.WARN);
     assertThat(levelOf("io.millrace.bus.PeerOutage")).isEqualTo(Level.DEBUG);
   }
+
+@Test void shouldNotWarnOfAConnectionThatComesBeforeAPortHasItsLoops() {
+// given
+ConsoleLogging.configure(context, null, null);
+
+// when
+Throwable early = catchThrowable(() -> new VertxEventLoopGroup().next());
+
+// then
+assertThat(decisionOn(early)).isEqualTo(FilterReply.DENY);
+assertThat(decisionOn(new IllegalStateException())).isEqualTo(FilterReply.NEUTRAL);
+}
+
+private FilterReply decisionOn(Throwable cause) {
+LoggingEvent event = new LoggingEvent("", context.getLogger(ServerBootstrap.class), Level.WARN, "", cause, null);
+return context.getLogger("ROOT").iteratorForAppenders().next().getFilterChainDecision(event);
+}
 }
