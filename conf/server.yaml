@@ -830,7 +830,7 @@
 # Maximum number of partitions in one transaction. [int, 1 to 100000]
 #transaction.max.partitions: 2000
 
-# A transactional id without a transaction for this long is forgotten. [int, ms, 1 to 2147483647]
+# A transactional id without a transaction for this long is forgotten. [int, ms, 1 to 2147483647; live]
 #transactional.id.expiration.ms: 604800000
 
 # Interval at which expired transactional ids are removed. [int, ms, 1 to 2147483647]

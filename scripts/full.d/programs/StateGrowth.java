@@ -203,7 +203,7 @@ final class StateGrowth {
       case "groups" -> isAccepted(kafka(heartbeat(name, 0).setRebalanceTimeoutMs(60_000)
           .setSubscribedTopicNames(List.of(TOPIC)).setTopicPartitions(List.of()), 1));
       case "classic-groups" -> join(name);
-      case "transactions" -> isAccepted(kafka(new InitProducerIdRequestData().setTransactionalId(name).setTransactionTimeoutMs(60_000), 4));
+      case "transactions" -> isAccepted(kafka(new InitProducerIdRequestData().setTransactionalId(name).setTransactionTimeoutMs(900_000), 4));
       case "schemas" -> isAccepted(send("POST", "/registry/subjects/" + name + "-value/versions", schema(number)));
       case "topics" -> createTopic(name, 1);
       case "partitions" -> createTopic(name, 20);

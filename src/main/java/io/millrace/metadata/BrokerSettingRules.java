@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.model.config.TransactionSettings;
 import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
@@ -115,7 +116,9 @@ final class BrokerSettingRules {
     if (Boolean.parseBoolean(changes.get(tiered))) {
       TierSettingRules.requireStore(image, next);
     }
-    String overrides = ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name();
+    String expiry = TransactionSettings.TRANSACTIONAL_ID_EXPIRATION_MS.name();
+if (isSet(changes, expiry)) { image.require(Feature.LIVE_ID_EXPIRY, "change " + expiry); }
+String overrides = ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name();
     if (isSet(changes, overrides)) {
       ListenerSettings.connectionOverrides(
           BrokerSettings.of(Map.of(overrides, changes.getOrDefault(overrides, ""))));

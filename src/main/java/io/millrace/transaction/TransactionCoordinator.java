@@ -34,6 +34,7 @@ public final class TransactionCoordinator
   private final OpenTransactions open;
   private final TransactionRequests requests;
   private final IdExpiry expiry;
+private final IdAdmission admission;
   private final TransactionMemory memory;
   private final CommitClock clock = new CommitClock();
   private boolean isLoaded;
@@ -48,9 +49,10 @@ public final class TransactionCoordinator
   public TransactionCoordinator(
       TransactionConfig config, LongSupplier producerIds, StateMemory budget) {
     this.memory = new TransactionMemory(budget);
-    this.open = new OpenTransactions(markers, producerIds);
+    this.admission = new IdAdmission(values, budget, config.maxIds());
+this.open = new OpenTransactions(markers, producerIds);
     this.requests =
-        new TransactionRequests(config, producerIds, open, waiting, () -> values.size(), memory);
+        new TransactionRequests(config, producerIds, open, waiting, () -> values.size(), memory, admission);
     this.expiry = new IdExpiry(config);
   }
 
@@ -102,7 +104,8 @@ public final class TransactionCoordinator
   public CoordinatorResult<TransactionRecord, TransactionReply> onImage(
       ClusterImage image, long nowNanos, long nowMs) {
     markers.onImage(image);
-    expiry.onImage(image);
+    expiry.onImage(image, nowNanos);
+admission.onImage(image);
     return isLoaded ? end(begin(nowNanos, nowMs)) : CoordinatorResult.nothing();
   }
 

@@ -37,6 +37,7 @@ final class TransactionRequests {
   private final WaitingRequests waiting;
   private final IntSupplier idCount;
   private final TransactionMemory memory;
+private final IdAdmission admission;
 
   /**
    * Creates the rules.
@@ -50,13 +51,14 @@ final class TransactionRequests {
       OpenTransactions open,
       WaitingRequests waiting,
       IntSupplier idCount,
-      TransactionMemory memory) {
+      TransactionMemory memory, IdAdmission admission) {
     this.config = config;
     this.producerIds = producerIds;
     this.open = open;
     this.waiting = waiting;
     this.idCount = idCount;
     this.memory = memory;
+this.admission = admission;
   }
 
   void handle(TransactionBatch batch, long requestId, TransactionRequest<?> request) {
@@ -147,7 +149,8 @@ final class TransactionRequests {
   }
 
   private void create(TransactionBatch batch, long requestId, InitProducerId request) {
-    Refusal refusal = memory.refuseId(request.transactionalId());
+    Refusal refusal = admission.admit(batch, request.transactionalId());
+if (refusal == null) { refusal = memory.refuseId(request.transactionalId()); }
     if (refusal != null) {
       refuse(batch, requestId, request, refusal.error(), refusal.reason());
     } else if (idCount.getAsInt() < config.maxIds()) {
