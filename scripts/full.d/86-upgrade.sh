@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # A cluster of each release is upgraded node by node under load: two nodes, back again while the third still is of that release,
-# then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand.
+# then all three. Nothing acknowledged may be missing or twice, and nothing is written by hand. Then each node gets a second Kafka listener.
 #
 # Environment: RELEASE, the commit of one release instead of all; RELEASED_JAR, its jar (built from the commit if this is not set);
 # RATE (500) values a second; BASE_PORT (25000); UPGRADE_LIMIT_MS (10000), the longest time without an acknowledgement.
+# With the argument "listeners", only that last part runs, on a new cluster.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-if [[ -z ${RELEASE:-} ]]; then
+if [[ -z ${RELEASE:-} && ${1:-} != listeners ]]; then
   [[ -z ${RELEASED_JAR:-} ]] || { echo 'RELEASED_JAR needs RELEASE, the commit that it was built from' >&2; exit 2; }
   for release in src/test/resources/released/*; do RELEASE=${release##*/} bash scripts/full.d/86-upgrade.sh; done
   exit
@@ -76,7 +77,49 @@ transfers() {
 # offers_queues yes|no|blocked
 offers_queues() { queue_program QueueOffer "$(addresses kafka 1 2 3)" "$1"; }
 
+outside() { echo "127.0.0.1:$(($(node_port "$1" bus) + 1))"; }
+
+# tells ADDRESSES: whether each of these Kafka listeners names just these brokers.
+tells() {
+  local address
+  for address in ${1//,/ }; do
+    [[ $(kcat -b "$address" -L -J | jq -r '[.brokers[].name] | sort | join(",")') == "$1" ]] || return 1
+  done
+}
+
+run_with_listeners() {
+  SETTINGS=("listeners=INSIDE://$(addresses kafka "$1"),OUTSIDE://$(outside "$1")" 'listener.security.protocol.map=INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT')
+  run_as "$current" "$1"
+}
+
+# add_listeners: node by node, while Kafka's producers write on the first listener. Then a node restarts with producers on both.
+add_listeners() {
+  local i inside added='' RATE=100
+  inside=$(addresses kafka 1 2 3)
+  TOPICS+=(inside)
+  start_load inside "$(bootstrap 1 2 3)" --transactions "$inside"
+  for i in 1 2 3; do
+    run_with_listeners "$i"
+    added+=${added:+,}$(outside "$i")
+    await_that 30 'the first listener names all nodes' tells "$inside"
+    await_that 30 "the second listener names $added" tells "$added"
+  done
+  TOPICS+=(outside)
+  start_load outside "$(bootstrap 1 2 3)" --transactions "$added"
+  run_with_listeners 1
+  stop_load outside
+  stop_load inside
+}
+
 require_run
+command -v kcat >/dev/null || install_or_fail kcat kcat
+if [[ ${1:-} == listeners ]]; then
+  start_nodes 3 1 2 3
+  add_listeners
+  for topic in "${TOPICS[@]}"; do finish "$topic" 1 2 3; done
+  run_held=yes
+  exit
+fi
 compile_queue_programs
 [[ -n ${RELEASED_JAR:-} ]] || build_release
 for i in 1 2 3; do MILLRACE_JAR=$RELEASED_JAR start_node "$i" 3; done
@@ -121,7 +164,9 @@ fi
 offers_queues yes
 say 'queues are offered'
 
-finish "$TOPIC" 1 2 3
+stop_load "$TOPIC"
+add_listeners
+for topic in "${TOPICS[@]}"; do finish "$topic" 1 2 3; done
 gap=$(jq .longestAckGapMs "$NODES_DIR/$TOPIC.report.json")
 [[ $gap -le ${UPGRADE_LIMIT_MS:-10000} ]] || { say 'the gap is too long'; exit 1; }
 run_held=yes

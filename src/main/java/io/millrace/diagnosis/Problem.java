@@ -114,6 +114,7 @@ public record Problem(
     GROUP_MISSED_RECORDS("a group missed records", "groups missed records"),
     NO_MEMBERS("a group has no members", "groups have no members"),
     NO_WORKERS("a queue has no workers", "queues have no workers"),
+    ADVERTISED_ADDRESS("an advertised address may be wrong", "advertised addresses may be wrong"),
     DRAINING("a node is being drained", "nodes are being drained"),
     MOVING("a topic's replicas are moving", "topics' replicas are moving"),
     SHARED_RACK("a topic is not spread over the racks", "topics are not spread over the racks"),
@@ -142,6 +143,7 @@ public record Problem(
               || this == UNNAMED_FOLDERS
               || this == UNCONFIRMED_RECORDS
               || this == NO_BACKUP
+              || this == ADVERTISED_ADDRESS
               || this == DRAINING
               || this == MOVING
               || this == SHARED_RACK

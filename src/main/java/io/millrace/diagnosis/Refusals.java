@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The record of what clients of this node were refused lately: log-ins, operations that no ACL
- * allows, records that a topic does not take or has no longer. Only requests that are refused cost
- * anything.
+ * The record of what clients of this node were refused lately: connections, log-ins, operations
+ * that no ACL allows, records that a topic does not take or has no longer. Only requests that are
+ * refused cost anything.
  *
  * <p>Threading: thread-safe.
  */
@@ -36,16 +36,25 @@ public final class Refusals {
       Set.of(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP);
 
   private static final String LOG_IN = "log in";
+  private static final String CONNECT = "connect";
+  private static final String NEW_ID = "take a transactional id";
   private static final String READ_ONLY = "write to a read-only topic";
 
   /** Clients can name themselves as they like. */
   private static final int MAX_NAME = 100;
 
   private final TimeSource time;
+  private final UnusedAddresses addresses;
   private final Map<Refusal, Count> counts = new LinkedHashMap<>(16, 0.75f, true);
 
   public Refusals(TimeSource time) {
     this.time = time;
+    this.addresses = new UnusedAddresses(time);
+  }
+
+  /** The record of clients that do not arrive, whose problems are told with these. */
+  public UnusedAddresses addresses() {
+    return addresses;
   }
 
   /** Something that a client was refused. */
@@ -74,6 +83,16 @@ public final class Refusals {
    */
   public void onLogin(String user, String address, String reason) {
     add(new Refusal(Kind.CLIENT_REFUSED, user, address, LOG_IN, Resource.CLUSTER), reason);
+  }
+
+  /** A connection was closed for a limit, which the reason names. */
+  public void onConnection(String address, String reason) {
+    add(new Refusal(Kind.CLIENT_REFUSED, "", address, CONNECT, Resource.CLUSTER), reason);
+  }
+
+  /** A producer got no new transactional id for a limit, which the reason names. */
+  public void onTransactionalId(String address, String reason) {
+    add(new Refusal(Kind.CLIENT_REFUSED, "", address, NEW_ID, Resource.CLUSTER), reason);
   }
 
   /** No ACL allows a user to do this. */
@@ -155,6 +174,9 @@ public final class Refusals {
             problems.merge(newer.id(), newer, (older, same) -> newer.with(older));
           }
         });
+    addresses.problems().stream()
+        .filter(each -> subject.isEmpty() || each.isAbout(subject))
+        .forEach(each -> problems.merge(each.id(), each, Problem::with));
     return List.copyOf(problems.values());
   }
 
@@ -182,9 +204,12 @@ public final class Refusals {
           case RECORDS_REFUSED -> ofRecords(name, refusal, count.reason);
           case RECORDS_MISSED -> ofDeletedRecords(name, resource.name(), count.reason);
           default ->
-              refusal.what().equals(LOG_IN)
-                  ? ofLogin(name, count.reason, refusal.client(), isUser)
-                  : ofOperation(name, refusal);
+              switch (refusal.what()) {
+                case LOG_IN -> ofLogin(name, count.reason, refusal.client(), isUser);
+                case CONNECT -> ofConnection(name, count.reason);
+                case NEW_ID -> ofTransactionalId(name, count.reason);
+                default -> ofOperation(name, refusal);
+              };
         };
     return new Problem(
         refusal.kind(),
@@ -201,6 +226,24 @@ public final class Refusals {
   }
 
   private record Wording(String text, String cause, String todo, String command) {}
+
+  private static Wording ofConnection(String client, String reason) {
+    return new Wording(
+        "Client %s cannot connect.".formatted(client),
+        sentence(reason.replace("your address", "its address")),
+        "Raise the limit, unless the client leaks connections. Behind a published port or a load"
+            + " balancer, all clients have one address: see max.connections.per.ip.overrides.",
+        "millrace config list");
+  }
+
+  private static Wording ofTransactionalId(String client, String reason) {
+    return new Wording(
+        "Client %s gets no new transactional id.".formatted(client),
+        sentence(reason),
+        "Finished ids stay until they expire. 'millrace config set' changes the expiry at once; keep"
+            + " it longer than any producer is idle or down.",
+        "millrace config list");
+  }
 
   private static Wording ofRecords(String client, Refusal refusal, String reason) {
     String topic = refusal.resource().name();

@@ -46,7 +46,10 @@ public final class StateNearBudget implements ProblemSource {
             "Topics, groups, offsets, transactional ids and schemas stay in memory, and must fit on"
                 + " the smallest node. At the limit, new ones are refused with POLICY_VIOLATION.",
             evidence,
-            (memory.bytes(StateMemory.Kind.TRANSACTIONS) > memory.limitBytes() / 10 ? "Let producers use their transactional ids again, or lower transactional.id.expiration.ms. " : "") + "Delete topics, groups and schemas that are not needed, or raise state.memory.bytes, which is half of the heap by default.",
+            (memory.bytes(StateMemory.Kind.TRANSACTIONS) > memory.limitBytes() / 10
+                    ? "Let producers use their transactional ids again, or lower transactional.id.expiration.ms. "
+                    : "")
+                + "Delete topics, groups and schemas that are not needed, or raise state.memory.bytes, which is half of the heap by default.",
             "millrace group list",
             List.of()));
   }

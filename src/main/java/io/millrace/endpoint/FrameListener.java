@@ -165,7 +165,7 @@ public abstract class FrameListener extends ListenerVerticle {
    * at once if it were not closed late (KIP-612).
    */
   private void closeLater(NetSocket connection, String peer, int delayMs) {
-    refused.add(1);
+    onRefused(peer, "its address opens too many connections per second");
     connection.pause();
     try {
       ConnectionLimits.Slot slot = services.limits().open(peer);
@@ -183,10 +183,15 @@ public abstract class FrameListener extends ListenerVerticle {
     try {
       return services.limits().open(peer);
     } catch (StreamException e) {
-      refused.add(1);
+      onRefused(peer, String.valueOf(e.getMessage()));
       handler.onMalformed(e);
       return null;
     }
+  }
+
+  private void onRefused(String peer, String reason) {
+    refused.add(1);
+    services.logins().journal().refusals().onConnection(peer, reason);
   }
 
   @Override

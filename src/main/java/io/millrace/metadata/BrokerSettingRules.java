@@ -1,6 +1,5 @@
 package io.millrace.metadata;
 
-import io.millrace.model.config.TransactionSettings;
 import io.millrace.metadata.MetadataRecord.BrokerSettingsChanged;
 import io.millrace.metadata.RuleResult.Deny;
 import io.millrace.metadata.RuleResult.Grant;
@@ -17,6 +16,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.TransactionSettings;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
@@ -117,8 +117,10 @@ final class BrokerSettingRules {
       TierSettingRules.requireStore(image, next);
     }
     String expiry = TransactionSettings.TRANSACTIONAL_ID_EXPIRATION_MS.name();
-if (isSet(changes, expiry)) { image.require(Feature.LIVE_ID_EXPIRY, "change " + expiry); }
-String overrides = ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name();
+    if (isSet(changes, expiry)) {
+      image.require(Feature.LIVE_ID_EXPIRY, "change " + expiry);
+    }
+    String overrides = ListenerSettings.MAX_CONNECTIONS_PER_IP_OVERRIDES.name();
     if (isSet(changes, overrides)) {
       ListenerSettings.connectionOverrides(
           BrokerSettings.of(Map.of(overrides, changes.getOrDefault(overrides, ""))));

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** The endpoints that this node advertises to the other nodes of a cluster and to their clients. */
 final class AdvertisedEndpoints {
-  private static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+  static final Set<String> EVERY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
   private static final int NO_LISTENER = -1;
   private static final int ANY_PORT = 0;
 

@@ -1,19 +1,19 @@
 package io.millrace.server;
 
-import java.util.stream.Stream;
-import ch.qos.logback.classic.spi.ThrowableProxy;
-import ch.qos.logback.core.filter.Filter;
-import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,18 +81,24 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
       List.of("org.apache.kafka.clients.NetworkClient", "org.apache.kafka.common.network.Selector");
 
   /**
- * The filter for Netty's warning about a connection that no event loop takes. Vert.x gives a port its loops just after binding it, and takes them away just before closing it. The connection is closed, and its client tries again as after a refused one.
- */
-private static final class EarlyConnections extends Filter<ILoggingEvent> {
-@Override public FilterReply decide(ILoggingEvent event) {
-boolean isEarly = event.getLoggerName().equals("io.netty.bootstrap.ServerBootstrap")
- && event.getThrowableProxy() instanceof ThrowableProxy thrown
- && Stream.of(thrown.getThrowable().getStackTrace()).limit(1).anyMatch(top -> top.getClassName().endsWith(".VertxEventLoopGroup"));
-return isEarly ? FilterReply.DENY : FilterReply.NEUTRAL;
-}
-}
+   * The filter for Netty's warning about a connection that no event loop takes. Vert.x gives a port
+   * its loops just after binding it, and takes them away just before closing it. The connection is
+   * closed, and its client tries again as after a refused one.
+   */
+  private static final class EarlyConnections extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      boolean isEarly =
+          event.getLoggerName().equals("io.netty.bootstrap.ServerBootstrap")
+              && event.getThrowableProxy() instanceof ThrowableProxy thrown
+              && Stream.of(thrown.getThrowable().getStackTrace())
+                  .limit(1)
+                  .anyMatch(top -> top.getClassName().endsWith(".VertxEventLoopGroup"));
+      return isEarly ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+  }
 
-private static PatternLayoutEncoder text() {
+  private static PatternLayoutEncoder text() {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
     encoder.setPattern(PATTERN);
     return encoder;
@@ -122,7 +128,7 @@ private static PatternLayoutEncoder text() {
     appender.setTarget("System.err");
     appender.setEncoder(encoder);
     appender.addFilter(new EarlyConnections());
-appender.start();
+    appender.start();
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.addAppender(appender);
     root.setLevel(Level.toLevel(level, Level.INFO));

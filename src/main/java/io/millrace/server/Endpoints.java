@@ -30,6 +30,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaListener;
 import io.millrace.model.config.SchemaSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.model.image.BrokerEndpoint;
@@ -39,6 +40,10 @@ import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
 import io.millrace.verticle.restore.NodeRestores;
 import io.vertx.core.Future;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -168,8 +173,14 @@ final class Endpoints {
             readers,
             KafkaGroupRecords::new,
             logLevels::all,
+            () -> loops.vertx().executeBlocking(this::diskSpace, false),
             this::nodeId),
         listener);
+  }
+
+  private KafkaServices.DiskSpace diskSpace() throws IOException {
+    FileStore disk = Files.getFileStore(Path.of(settings.get(ServerSettings.DATA_DIR)));
+    return new KafkaServices.DiskSpace(disk.getTotalSpace(), disk.getUsableSpace());
   }
 
   private ListenerServices listenerServices() {

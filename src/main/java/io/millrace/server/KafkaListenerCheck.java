@@ -51,7 +51,7 @@ final class KafkaListenerCheck {
     return problems;
   }
 
-  /** A sentence for each listener that is less protected than it may seem. */
+  /** A sentence for each listener that is less protected than it may seem, or cannot be reached. */
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     for (KafkaListener listener : named) {
@@ -68,6 +68,15 @@ final class KafkaListenerCheck {
                     : ", and whoever reaches it can read and write everything"));
       }
     }
+    KafkaListeners.of(settings).stream()
+        .flatMap(listener -> listener.advertised().stream())
+        .filter(at -> AdvertisedEndpoints.EVERY_ADDRESS.contains(at.host()))
+        .forEach(
+            at ->
+                warnings.add(
+                    "advertised.listeners has "
+                        + at.host()
+                        + ", which clients cannot connect to; name the host at which they reach this node"));
     return warnings;
   }
 

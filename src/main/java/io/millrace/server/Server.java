@@ -13,6 +13,7 @@ import io.millrace.bus.report.TrashReport;
 import io.millrace.cli.ServerStarter;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.KeyIndexProblems;
+import io.millrace.diagnosis.ListenerProblems;
 import io.millrace.diagnosis.MissingReplicas;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
@@ -299,6 +300,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     loops.vertx().runOnContext(now -> clients.current().abandoned().abort());
     endpoints.measure();
     memory.measure(loops.metrics());
+    new ListenerProblems(metadataLog.self())
+        .problems(image())
+        .forEach(problem -> LOG.warn("{} {}", problem.text(), problem.todo()));
     journal.onReady();
     state.toReady();
     readyMs = (System.nanoTime() - createdNanos) / 1_000_000;
@@ -398,6 +402,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     sources.add(new MissingReplicas());
     sources.add(new UnleasedLeader(metadataLog.self(), replication().lease()));
     sources.add(new RetentionProblems());
+    sources.add(new ListenerProblems(metadataLog.self()));
     sources.add(new StrayRecords(metadataLog.self(), data.directory().kept()::strays));
     sources.add(new StateNearBudget(memory, metadataLog::self));
     sources.add(new KeyIndexProblems(metadataLog.self(), keys::statuses, keys.limitBytes()));

@@ -138,7 +138,8 @@ final class IdAdmission {
         .forEach(
             (prefix, ids) -> {
               if (ids.size() >= MIN_SERIES && ids.size() * 10L >= values.size()) {
-                large.put(prefix, new Series((double) ids.size() / values.size(), unused(batch, ids)));
+                large.put(
+                    prefix, new Series((double) ids.size() / values.size(), unused(batch, ids)));
               }
             });
     census = large;

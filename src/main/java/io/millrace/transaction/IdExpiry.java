@@ -12,28 +12,30 @@ import org.jspecify.annotations.Nullable;
 final class IdExpiry {
   private static final long MIN_INTERVAL_MS = 1_000;
 
-private final long expirationMs;
+  private final long expirationMs;
   private final long intervalNanos;
   private long keptMs;
   private long nextNanos = Long.MAX_VALUE;
 
   IdExpiry(TransactionConfig config) {
     this.expirationMs = config.idExpirationMs();
-this.keptMs = expirationMs;
+    this.keptMs = expirationMs;
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(config.idCheckIntervalMs());
   }
 
   /** Takes the newest image, which has the retention of the other nodes and any changed one. */
-void onImage(ClusterImage image, long nowNanos) {
-long beforeMs = keptMs;
-keptMs = new ClusterRetention(image).transactionalIdExpirationMs(expirationMs);
-if (keptMs < beforeMs && nextNanos != Long.MAX_VALUE) { nextNanos = nowNanos; }
-}
+  void onImage(ClusterImage image, long nowNanos) {
+    long beforeMs = keptMs;
+    keptMs = new ClusterRetention(image).transactionalIdExpirationMs(expirationMs);
+    if (keptMs < beforeMs && nextNanos != Long.MAX_VALUE) {
+      nextNanos = nowNanos;
+    }
+  }
 
   /** Begins after loading. */
   void start(long nowNanos) {
     long keptNanos = TimeUnit.MILLISECONDS.toNanos(Math.max(MIN_INTERVAL_MS, keptMs));
-nextNanos = nowNanos + Math.min(intervalNanos, keptNanos);
+    nextNanos = nowNanos + Math.min(intervalNanos, keptNanos);
   }
 
   /** Deletes expired ids if it is time for a look. */
@@ -41,7 +43,7 @@ nextNanos = nowNanos + Math.min(intervalNanos, keptNanos);
     if (nextNanos == Long.MAX_VALUE || nextNanos - batch.nowNanos() > 0) {
       return;
     }
-    
+
     for (Map.Entry<String, TransactionValue> entry : values.entrySet()) {
       if (batch.isFull()) {
         return; // The next batch looks again.

@@ -34,7 +34,7 @@ public final class TransactionCoordinator
   private final OpenTransactions open;
   private final TransactionRequests requests;
   private final IdExpiry expiry;
-private final IdAdmission admission;
+  private final IdAdmission admission;
   private final TransactionMemory memory;
   private final CommitClock clock = new CommitClock();
   private boolean isLoaded;
@@ -50,9 +50,10 @@ private final IdAdmission admission;
       TransactionConfig config, LongSupplier producerIds, StateMemory budget) {
     this.memory = new TransactionMemory(budget);
     this.admission = new IdAdmission(values, budget, config.maxIds());
-this.open = new OpenTransactions(markers, producerIds);
+    this.open = new OpenTransactions(markers, producerIds);
     this.requests =
-        new TransactionRequests(config, producerIds, open, waiting, () -> values.size(), memory, admission);
+        new TransactionRequests(
+            config, producerIds, open, waiting, () -> values.size(), memory, admission);
     this.expiry = new IdExpiry(config);
   }
 
@@ -105,7 +106,7 @@ this.open = new OpenTransactions(markers, producerIds);
       ClusterImage image, long nowNanos, long nowMs) {
     markers.onImage(image);
     expiry.onImage(image, nowNanos);
-admission.onImage(image);
+    admission.onImage(image);
     return isLoaded ? end(begin(nowNanos, nowMs)) : CoordinatorResult.nothing();
   }
 

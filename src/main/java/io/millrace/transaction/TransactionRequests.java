@@ -37,7 +37,7 @@ final class TransactionRequests {
   private final WaitingRequests waiting;
   private final IntSupplier idCount;
   private final TransactionMemory memory;
-private final IdAdmission admission;
+  private final IdAdmission admission;
 
   /**
    * Creates the rules.
@@ -51,14 +51,15 @@ private final IdAdmission admission;
       OpenTransactions open,
       WaitingRequests waiting,
       IntSupplier idCount,
-      TransactionMemory memory, IdAdmission admission) {
+      TransactionMemory memory,
+      IdAdmission admission) {
     this.config = config;
     this.producerIds = producerIds;
     this.open = open;
     this.waiting = waiting;
     this.idCount = idCount;
     this.memory = memory;
-this.admission = admission;
+    this.admission = admission;
   }
 
   void handle(TransactionBatch batch, long requestId, TransactionRequest<?> request) {
@@ -150,7 +151,9 @@ this.admission = admission;
 
   private void create(TransactionBatch batch, long requestId, InitProducerId request) {
     Refusal refusal = admission.admit(batch, request.transactionalId());
-if (refusal == null) { refusal = memory.refuseId(request.transactionalId()); }
+    if (refusal == null) {
+      refusal = memory.refuseId(request.transactionalId());
+    }
     if (refusal != null) {
       refuse(batch, requestId, request, refusal.error(), refusal.reason());
     } else if (idCount.getAsInt() < config.maxIds()) {

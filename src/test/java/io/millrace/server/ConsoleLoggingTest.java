@@ -1,20 +1,19 @@
 package io.millrace.server;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.vertx.core.net.impl.VertxEventLoopGroup;
-import io.netty.bootstrap.ServerBootstrap;
-import ch.qos.logback.classic.spi.LoggingEvent;
-import ch.qos.logback.core.spi.FilterReply;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.spi.FilterReply;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.util.concurrent.DefaultPromise;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.impl.VertxEventLoopGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -129,20 +128,22 @@ class ConsoleLoggingTest {
     assertThat(levelOf("io.millrace.bus.PeerOutage")).isEqualTo(Level.DEBUG);
   }
 
-@Test void shouldNotWarnOfAConnectionThatComesBeforeAPortHasItsLoops() {
-// given
-ConsoleLogging.configure(context, null, null);
+  @Test
+  void shouldNotWarnOfAConnectionThatComesBeforeAPortHasItsLoops() {
+    // given
+    ConsoleLogging.configure(context, null, null);
 
-// when
-Throwable early = catchThrowable(() -> new VertxEventLoopGroup().next());
+    // when
+    Throwable early = catchThrowable(() -> new VertxEventLoopGroup().next());
 
-// then
-assertThat(decisionOn(early)).isEqualTo(FilterReply.DENY);
-assertThat(decisionOn(new IllegalStateException())).isEqualTo(FilterReply.NEUTRAL);
-}
+    // then
+    assertThat(decisionOn(early)).isEqualTo(FilterReply.DENY);
+    assertThat(decisionOn(new IllegalStateException())).isEqualTo(FilterReply.NEUTRAL);
+  }
 
-private FilterReply decisionOn(Throwable cause) {
-LoggingEvent event = new LoggingEvent("", context.getLogger(ServerBootstrap.class), Level.WARN, "", cause, null);
-return context.getLogger("ROOT").iteratorForAppenders().next().getFilterChainDecision(event);
-}
+  private FilterReply decisionOn(Throwable cause) {
+    LoggingEvent event =
+        new LoggingEvent("", context.getLogger(ServerBootstrap.class), Level.WARN, "", cause, null);
+    return context.getLogger("ROOT").iteratorForAppenders().next().getFilterChainDecision(event);
+  }
 }

@@ -55,6 +55,14 @@ class KafkaListenerCheckTest {
         .contains("listener PLAINTEXT", "User:ANONYMOUS");
   }
 
+  @Test
+  void shouldWarnOfAdvertisingEveryAddress() {
+    assertThat(SettingsCheck.warnings(settings("advertised.listeners=PLAINTEXT://0.0.0.0:1")))
+        .singleElement()
+        .asString()
+        .contains("cannot connect");
+  }
+
   private static SettingValues settings(String given) {
     return BrokerSettings.of(SettingPairs.of(given.split("[ =]", -1)));
   }

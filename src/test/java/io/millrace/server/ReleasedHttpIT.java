@@ -82,9 +82,16 @@ class ReleasedHttpIT {
     Released.assertKept("metrics.txt", today);
   }
 
-@Test void shouldHaveTheMetricsOfTheDashboardOnASingleNode() throws Exception {
-assertThat(String.join("\n", ScrapedMetrics.types(server.port(Listener.HTTP)))).contains("millrace_controller_active ", "millrace_controller_fenced_brokers", "millrace_controller_offline_partitions", "millrace_controller_unclean_elections", "millrace_replica_under_replicated_partitions");
-}
+  @Test
+  void shouldHaveTheMetricsOfTheDashboardOnASingleNode() throws Exception {
+    assertThat(String.join("\n", ScrapedMetrics.types(server.port(Listener.HTTP))))
+        .contains(
+            "millrace_controller_active ",
+            "millrace_controller_fenced_brokers",
+            "millrace_controller_offline_partitions",
+            "millrace_controller_unclean_elections",
+            "millrace_replica_under_replicated_partitions");
+  }
 
   @Test
   void shouldAnswerEveryReleasedMember() throws Exception {

@@ -2,9 +2,6 @@ package io.millrace.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.IntFunction;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
@@ -17,8 +14,11 @@ import io.millrace.model.transaction.TransactionRequest;
 import io.millrace.model.transaction.TransactionVersion;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Transactional ids within {@code state.memory.bytes}. */
 class TransactionMemoryTest {
@@ -31,7 +31,7 @@ class TransactionMemoryTest {
 
   private long nowMs;
 
-private TransactionReply ask(TransactionRequest<?> request) {
+  private TransactionReply ask(TransactionRequest<?> request) {
     var result = coordinator.handle(1, request, nowMs * 1_000_000, nowMs);
     result.records().forEach(coordinator::replay);
     return result.replies().get(0).response();
@@ -78,60 +78,77 @@ private TransactionReply ask(TransactionRequest<?> request) {
     assertThat(memory.bytes(StateMemory.Kind.TRANSACTIONS)).isZero();
   }
 
-private int fill(IntFunction<String> ids) {
-int count = 0;
-while (init(ids.apply(count)).error() == ErrorCode.NONE) { count++; nowMs++; }
-return count;
-}
+  private int fill(IntFunction<String> ids) {
+    int count = 0;
+    while (init(ids.apply(count)).error() == ErrorCode.NONE) {
+      count++;
+      nowMs++;
+    }
+    return count;
+  }
 
-private boolean isKnown(String id) { return ask(new TransactionRequest.Describe(id)).error() == ErrorCode.NONE; }
+  private boolean isKnown(String id) {
+    return ask(new TransactionRequest.Describe(id)).error() == ErrorCode.NONE;
+  }
 
-@Test void shouldKeepRoomForOthersBesideOneSeriesOfIds() {
-// given
-coordinator.loaded(0);
+  @Test
+  void shouldKeepRoomForOthersBesideOneSeriesOfIds() {
+    // given
+    coordinator.loaded(0);
 
-// when
-int count = fill(i -> "sink-0-" + i);
+    // when
+    int count = fill(i -> "sink-0-" + i);
 
-// then
-assertThat(init("sink-1-" + count).reason()).contains("'sink-'", "POOLING");
-assertThat(init("billing-1").error()).isEqualTo(ErrorCode.NONE);
-assertThat(memory.refuseNew(StateMemory.Kind.TOPICS, 190_000)).isNull();
-}
+    // then
+    assertThat(init("sink-1-" + count).reason()).contains("'sink-'", "POOLING");
+    assertThat(init("billing-1").error()).isEqualTo(ErrorCode.NONE);
+    assertThat(memory.refuseNew(StateMemory.Kind.TOPICS, 190_000)).isNull();
+  }
 
-@Test void shouldKeepRoomForTopicsBesideIdsWithoutACommonPrefix() {
-// given
-coordinator.loaded(0);
+  @Test
+  void shouldKeepRoomForTopicsBesideIdsWithoutACommonPrefix() {
+    // given
+    coordinator.loaded(0);
 
-// when
-fill(i -> i + "-sink");
+    // when
+    fill(i -> i + "-sink");
 
-// then
-assertThat(memory.refuseNew(StateMemory.Kind.TOPICS, 90_000)).isNull();
-}
+    // then
+    assertThat(memory.refuseNew(StateMemory.Kind.TOPICS, 90_000)).isNull();
+  }
 
-@Test void shouldReplaceOnlyTheOldestIdsOfTheSeriesThatWereNeverUsed() {
-// given: another client's id, one that has fenced a producer, and two with transactions
-coordinator.loaded(0);
-List<String> kept = List.of("idle", "sink-1-0", "sink-1-0", "sink-1-1", "sink-1-2");
-kept.forEach(this::init);
-add("sink-1-1", 1);
-add("sink-1-2", 1);
-ask(new TransactionRequest.EndTransaction("sink-1-2", PRODUCER, true, TransactionVersion.V1));
-nowMs++;
-int count = fill(i -> "sink-0-" + i);
-nowMs += 60_000;
+  @Test
+  void shouldReplaceOnlyTheOldestIdsOfTheSeriesThatWereNeverUsed() {
+    // given: another client's id, one that has fenced a producer, and two with transactions
+    coordinator.loaded(0);
+    List<String> kept = List.of("idle", "sink-1-0", "sink-1-0", "sink-1-1", "sink-1-2");
+    kept.forEach(this::init);
+    add("sink-1-1", 1);
+    add("sink-1-2", 1);
+    ask(new TransactionRequest.EndTransaction("sink-1-2", PRODUCER, true, TransactionVersion.V1));
+    nowMs++;
+    int count = fill(i -> "sink-0-" + i);
+    nowMs += 60_000;
 
-// when
-TransactionReply reply = init("sink-0-" + count);
+    // when
+    TransactionReply reply = init("sink-0-" + count);
 
-// then
-assertThat(reply.error()).isEqualTo(ErrorCode.NONE);
-assertThat(kept).allMatch(this::isKnown);
-assertThat(IntStream.range(0, count).filter(i -> !isKnown("sink-0-" + i))).containsExactly(0, 1);
-}
+    // then
+    assertThat(reply.error()).isEqualTo(ErrorCode.NONE);
+    assertThat(kept).allMatch(this::isKnown);
+    assertThat(IntStream.range(0, count).filter(i -> !isKnown("sink-0-" + i)))
+        .containsExactly(0, 1);
+  }
 
-@ParameterizedTest
-@CsvSource({"job1-0-17, job1-", "tx17, tx", "app-3fa85f64-5717-4562-b3fc-2c963f66afa6-1, app-", "3fa85f64-5717, ''", "pay, pay"})
-void shouldFindThePrefixOfASeries(String id, String prefix) { assertThat(IdAdmission.prefixOf(id)).isEqualTo(prefix); }
+  @ParameterizedTest
+  @CsvSource({
+    "job1-0-17, job1-",
+    "tx17, tx",
+    "app-3fa85f64-5717-4562-b3fc-2c963f66afa6-1, app-",
+    "3fa85f64-5717, ''",
+    "pay, pay"
+  })
+  void shouldFindThePrefixOfASeries(String id, String prefix) {
+    assertThat(IdAdmission.prefixOf(id)).isEqualTo(prefix);
+  }
 }

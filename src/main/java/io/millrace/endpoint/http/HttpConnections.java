@@ -1,5 +1,6 @@
 package io.millrace.endpoint.http;
 
+import io.millrace.diagnosis.Refusals;
 import io.millrace.endpoint.ConnectionLimits;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.OutboundLimit;
@@ -47,6 +48,7 @@ final class HttpConnections implements AutoCloseable {
   private final long handshakeTimeoutNanos;
   private final long requestTimeoutNanos;
   private final boolean loginRequired;
+  private final Refusals diagnosis;
   private final Map<HttpConnection, Entry> entries = new HashMap<>();
   private final RefusedConnections refusals = new RefusedConnections();
   private final Metrics.Counter refused;
@@ -58,6 +60,7 @@ final class HttpConnections implements AutoCloseable {
     SettingValues settings = services.settings();
     Metrics metrics = services.metrics();
     this.limits = services.limits();
+    this.diagnosis = services.logins().journal().refusals();
     this.quotas = services.quotas();
     this.memory = services.memory().outgoing();
     this.outstandingBytes = settings.get(ListenerSettings.CONNECTION_OUTSTANDING_BYTES);
@@ -108,6 +111,7 @@ final class HttpConnections implements AutoCloseable {
       slot = limits.open(address);
     } catch (StreamException e) {
       refused.add(1);
+      diagnosis.onConnection(address, String.valueOf(e.getMessage()));
       refusals.add(connection, e, time.monotonicNanos());
       channel(connection).closeFuture().addListener(closed -> refusals.remove(connection));
       return;

@@ -57,6 +57,7 @@ public final class KafkaConnection implements FrameHandler {
   private final FrameSocket socket;
   private final String peer;
   private final ClientAddress address;
+  private final AddressUse addressUse;
   private final KafkaLogin login;
   private final HeaderlessLogin headerlessLogin;
   private final RequestThrottle throttle = new RequestThrottle(this);
@@ -81,6 +82,7 @@ public final class KafkaConnection implements FrameHandler {
     this.socket = socket;
     this.peer = peer;
     this.address = address;
+    this.addressUse = new AddressUse(loop, peer, address);
     this.login = new KafkaLogin(identity);
     this.headerlessLogin = new HeaderlessLogin(this, socket);
     this.access = loop.access().of(identity, peer, Needs.NOTHING);
@@ -98,6 +100,10 @@ public final class KafkaConnection implements FrameHandler {
   /** The address that the client connected to. */
   ClientAddress address() {
     return address;
+  }
+
+  public AddressUse addressUse() {
+    return addressUse;
   }
 
   public KafkaLogin login() {
@@ -175,6 +181,7 @@ public final class KafkaConnection implements FrameHandler {
     if (phase == Phase.HANDSHAKE && !mustLogIn()) {
       toOpen();
     }
+    addressUse.onRequest(call.head().api());
     calls.add(call);
     waiting.add(call);
     inFlightBytes += call.sizeBytes();

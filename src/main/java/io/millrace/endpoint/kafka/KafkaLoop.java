@@ -29,6 +29,7 @@ import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.kafka.RequestDecoder;
+import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +159,10 @@ public final class KafkaLoop {
     return limits.isEnforced()
         && (listener.protocol().requiresLogin()
             || image().access().acls().contains(Acl.LOGIN_REQUIRED));
+  }
+
+  public Future<KafkaServices.DiskSpace> diskSpace() {
+    return services.disk().get();
   }
 
   KafkaLimits limits() {

@@ -10,6 +10,7 @@ import io.millrace.endpoint.ListenerServices;
 import io.millrace.model.RecordConverter;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.image.ClusterImage;
+import io.vertx.core.Future;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -26,6 +27,7 @@ import java.util.function.Supplier;
  * @param readers is told where to ask who reads
  * @param offsetsFormat converts the records of {@code __consumer_offsets} to Kafka's format
  * @param loggers returns the loggers of this node with their levels
+ * @param disk measures the file system of the data directory
  * @param nodeId this node's number
  */
 public record KafkaServices(
@@ -41,4 +43,8 @@ public record KafkaServices(
     Readers readers,
     Function<ClusterImage, RecordConverter> offsetsFormat,
     Supplier<Map<String, LoggerSettings.LogLevel>> loggers,
-    IntSupplier nodeId) {}
+    Supplier<Future<DiskSpace>> disk,
+    IntSupplier nodeId) {
+  /** The size of a file system, and what can still be written to it. */
+  public record DiskSpace(long totalBytes, long usableBytes) {}
+}

@@ -11,7 +11,8 @@ public final class TransactionSettings {
       Setting.integer("transaction.max.partitions", 2_000, 1, 100_000)
           .doc("Maximum number of partitions in one transaction.");
   public static final Setting<Integer> TRANSACTIONAL_ID_EXPIRATION_MS =
-      Setting.integer("transactional.id.expiration.ms", 604_800_000, 1, Integer.MAX_VALUE).live(SettingScope.CLUSTER)
+      Setting.integer("transactional.id.expiration.ms", 604_800_000, 1, Integer.MAX_VALUE)
+          .live(SettingScope.CLUSTER)
           .doc("A transactional id without a transaction for this long is forgotten.");
   public static final Setting<Integer> TRANSACTIONAL_ID_CLEANUP_INTERVAL_MS =
       Setting.integer(

@@ -52,6 +52,20 @@ public record BrokerImage(
     return endpoints.stream().filter(endpoint -> endpoint.listener() == listener).findFirst();
   }
 
+  /**
+   * The address for the Kafka clients of another broker's listener: that with the same name. A
+   * listener without a name matches the first one, so that clients keep working while the nodes get
+   * names in turn.
+   *
+   * @param isFirst whether it is the other broker's first listener
+   */
+  public Optional<BrokerEndpoint> kafkaEndpoint(String name, boolean isFirst) {
+    return endpoints.stream()
+        .filter(at -> at.listener() == BrokerListener.KAFKA)
+        .filter(at -> at.name().isEmpty() ? isFirst : (name.isEmpty() || name.equals(at.name())))
+        .findFirst();
+  }
+
   /** The same registration with these states. */
   public BrokerImage marked(boolean nowFenced, boolean nowDraining) {
     return new BrokerImage(

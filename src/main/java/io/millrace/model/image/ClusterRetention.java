@@ -1,12 +1,12 @@
 package io.millrace.model.image;
 
-import io.millrace.model.config.TransactionSettings;
-import io.millrace.model.config.Setting;
 import io.millrace.model.Feature;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.RetentionSettings;
+import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.config.TransactionSettings;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,11 +94,16 @@ public final class ClusterRetention {
     return expiryMs(ownMs, RetentionSettings.offsetsRetentionMs(settings()));
   }
 
-  /** How long unused transactional ids are kept, like {@link #offsetsRetentionMs}. A value that is set for the cluster wins. */
+  /**
+   * How long unused transactional ids are kept, like {@link #offsetsRetentionMs}. A value that is
+   * set for the cluster wins.
+   */
   public long transactionalIdExpirationMs(long ownMs) {
     Setting<Integer> setting = TransactionSettings.TRANSACTIONAL_ID_EXPIRATION_MS;
-String stored = image.storedSettings().ofCluster().get(setting.name());
-return stored != null ? expiryMs(setting.parse(stored), 0) : expiryMs(ownMs, RetentionSettings.transactionalIdExpirationMs(settings()));
+    String stored = image.storedSettings().ofCluster().get(setting.name());
+    return stored != null
+        ? expiryMs(setting.parse(stored), 0)
+        : expiryMs(ownMs, RetentionSettings.transactionalIdExpirationMs(settings()));
   }
 
   private long expiryMs(long ownMs, long longestMs) {

@@ -1,6 +1,5 @@
 package io.millrace.verticle.controller;
 
-import io.millrace.model.Metrics;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.TypedBus;
 import io.millrace.bus.client.BusPartitionClient;
@@ -10,6 +9,7 @@ import io.millrace.metadata.BrokerSupervisor;
 import io.millrace.metadata.Controller;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ControllerSettings;
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataVerticle extends VerticleBase {
   private final MetadataEnvironment environment;
-private final ClusterMeters meters;
+  private final ClusterMeters meters;
   private @Nullable LoopBus loop;
   private TypedBus.@Nullable Registration registration;
 
   public MetadataVerticle(MetadataEnvironment environment, Metrics metrics) {
-this.environment = environment;
-this.meters = new ClusterMeters(environment.membership().nodeId(), metrics);
+    this.environment = environment;
+    this.meters = new ClusterMeters(environment.membership().nodeId(), metrics);
   }
 
   @Override
@@ -59,7 +59,10 @@ this.meters = new ClusterMeters(environment.membership().nodeId(), metrics);
             environment.log(),
             new Controller(
                 settings, environment.random(), environment.memory(), environment.ignoresCase()),
-            state -> { meters.onCommitted(state.cluster(), true); publications.committed(state.cluster()); },
+            state -> {
+              meters.onCommitted(state.cluster(), true);
+              publications.committed(state.cluster());
+            },
             environment.onFailure());
     int sessionMs = settings.get(ControllerSettings.BROKER_SESSION_TIMEOUT_MS);
     ControllerService service =
@@ -131,7 +134,7 @@ this.meters = new ClusterMeters(environment.membership().nodeId(), metrics);
 
   @Override
   public Future<?> stop() {
-meters.close();
+    meters.close();
     if (registration != null) {
       registration.close();
     }

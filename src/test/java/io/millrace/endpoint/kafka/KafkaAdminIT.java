@@ -349,6 +349,8 @@ class KafkaAdminIT {
     // then
     assertThat(directories).containsOnlyKeys(data.toString());
     assertThat(directories.get(data.toString()).replicaInfos().get(partition).size()).isZero();
+    assertThat(directories.get(data.toString()).totalBytes())
+        .hasValue(data.toFile().getTotalSpace());
     assertThat(producers.activeProducers()).isEmpty();
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -47,6 +48,11 @@ final class KafkaCluster implements AutoCloseable {
   private final Admin admin;
 
   KafkaCluster(Path folder, int size, String... keyValues) {
+    this(folder, size, node -> List.of(keyValues));
+  }
+
+  /** A cluster whose settings depend on the node's number. */
+  KafkaCluster(Path folder, int size, IntFunction<List<String>> keyValues) {
     this.folder = folder;
     List<Integer> ports = FreePorts.next(5 * size);
     StringBuilder seeds = new StringBuilder();
@@ -56,7 +62,7 @@ final class KafkaCluster implements AutoCloseable {
     List<Callable<KafkaBroker>> starts = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       List<String> settings = new ArrayList<>(QUICK);
-      settings.addAll(List.of(keyValues));
+      settings.addAll(keyValues.apply(i + 1));
       settings.addAll(List.of("node.id", Integer.toString(i + 1), "broker.rack", rack(i + 1)));
       settings.addAll(List.of("cluster.seeds", seeds.toString()));
       settings.addAll(List.of("cluster.port", ports.get(i).toString()));
@@ -107,11 +113,11 @@ final class KafkaCluster implements AutoCloseable {
   }
 
   /** Starts a stopped broker again where it was, as often as it takes, like a supervisor. */
-  void start(int node, String... keyValues) {
+  void start(int node) {
     until(
         "node " + node + " is back",
         () -> {
-          brokers.get(node - 1).reopen(keyValues);
+          brokers.get(node - 1).reopen();
           return true;
         });
   }

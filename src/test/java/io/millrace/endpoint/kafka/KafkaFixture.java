@@ -10,6 +10,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.KafkaListeners;
 import io.millrace.model.image.TopicImage;
 import io.millrace.testing.SettingPairs;
+import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -45,6 +46,7 @@ final class KafkaFixture extends EndpointFixture {
             new Readers(),
             KafkaGroupRecords::new,
             Map::of,
+            () -> Future.succeededFuture(new KafkaServices.DiskSpace(2, 1)),
             () -> 0);
     endpoint = new KafkaEndpoint(services, KafkaListeners.first(services.listener().settings()));
     deploy(endpoint);

@@ -8,12 +8,16 @@ import io.millrace.endpoint.TestTls;
 import io.millrace.model.access.Acl;
 import io.millrace.testing.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
@@ -22,6 +26,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.ApiMessageType;
+import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -94,41 +99,72 @@ final class KafkaListenersIT {
   }
 
   @Test
-  void shouldNameOnlyTheBrokersWithTheListenerWhileItIsAddedNodeByNode() throws Exception {
+  void shouldNameOnlyTheBrokersWithTheClientsListener() throws Exception {
     // given
-    try (KafkaCluster cluster = new KafkaCluster(data, 2, "cluster.balance.enable", "false")) {
+    List<Integer> inside = FreePorts.next(2);
+    List<Integer> outside = FreePorts.next(2);
+    int extra = FreePorts.next();
+    IntFunction<List<String>> settings =
+        node ->
+            List.of(
+                "listeners",
+                "PLAINTEXT://127.0.0.1:%s,OUT://127.0.0.1:%s%s"
+                    .formatted(
+                        inside.get(node - 1),
+                        outside.get(node - 1),
+                        node == 2 ? ",EXTRA://127.0.0.1:" + extra : ""),
+                "listener.security.protocol.map",
+                "OUT:PLAINTEXT,EXTRA:PLAINTEXT",
+                "cluster.balance.enable",
+                "false");
+    try (KafkaCluster cluster = new KafkaCluster(data, 2, settings)) {
+      // when
       await(cluster.admin().createTopics(List.of(topic("t", 1))).all());
-      List<Integer> inside = List.of(cluster.port(1), cluster.port(2));
-      List<Integer> outside = FreePorts.next(2);
-
-      // when
-      addListener(cluster, 2, outside.get(1));
-
-      // then
-      awaitTold(inside);
-      cluster.partition("t", led -> led.leaderId() == 1);
-      assertThat(ports(outside.get(1))).containsExactly(outside.get(1));
-      MetadataResponsePartition lacking = partition(outside.get(1), 6);
-      assertThat(lacking.errorCode()).isEqualTo(Errors.LISTENER_NOT_FOUND.code());
-      assertThat(lacking.leaderId()).isEqualTo(-1);
-      assertThat(lacking.offlineReplicas()).containsExactly(1);
-      assertThat(partition(outside.get(1), 5).errorCode())
-          .isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
-
-      // when
-      addListener(cluster, 1, outside.get(0));
 
       // then
       awaitTold(inside);
       awaitTold(outside);
+      cluster.partition("t", led -> led.leaderId() == 1);
+      assertThat(ports(extra)).containsExactly(extra);
+      MetadataResponsePartition lacking = partition(extra, 6);
+      assertThat(lacking.errorCode()).isEqualTo(Errors.LISTENER_NOT_FOUND.code());
+      assertThat(lacking.leaderId()).isEqualTo(-1);
+      assertThat(lacking.offlineReplicas()).containsExactly(1);
+      assertThat(partition(extra, 5).errorCode()).isEqualTo(Errors.LEADER_NOT_AVAILABLE.code());
     }
   }
 
-  private static void addListener(KafkaCluster cluster, int node, int port) {
-    String listeners =
-        "PLAINTEXT://127.0.0.1:%s,OUT://127.0.0.1:%s".formatted(cluster.port(node), port);
-    cluster.stop(node);
-    cluster.start(node, "listeners", listeners, "listener.security.protocol.map", "OUT:PLAINTEXT");
+  @Test
+  void shouldExplainAnAddressThatClientsAreToldAndNeverUse() throws Exception {
+    // given
+    try (KafkaBroker broker =
+            new KafkaBroker(data, "advertised.listeners", "127.0.0.2:19092", "http.port", "0");
+        RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
+      // when
+      for (int i = 0; i < 3; i++) {
+        client.send(ApiMessageType.METADATA, 9, i, new MetadataRequestData());
+        client.receive(ApiMessageType.METADATA, 9, i);
+      }
+
+      // then
+      KafkaCluster.until(
+          "why tells",
+          () -> get(broker, "/v1/problems").contains("told to connect to 127.0.0.2:19092"));
+
+      // when
+      client.send(ApiMessageType.LIST_GROUPS, 0, 3, new ListGroupsRequestData());
+      client.receive(ApiMessageType.LIST_GROUPS, 0, 3);
+
+      // then
+      assertThat(get(broker, "/v1/problems")).doesNotContain("19092");
+    }
+  }
+
+  private static String get(KafkaBroker broker, String path) throws IOException {
+    try (InputStream answer =
+        URI.create("http://127.0.0.1:" + broker.httpPort() + path).toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private static void awaitTold(List<Integer> ports) {

@@ -98,6 +98,8 @@ class LiveSettingsIT {
           "192.0.2.1:1",
           "log.checkpoint.interval.ms",
           "1",
+          "transaction.state.log.num.partitions",
+          "1",
           "log.hot.bytes",
           "0",
           "remote.upload.interval.ms",
@@ -301,12 +303,24 @@ class LiveSettingsIT {
     return Stream.of(ofRecords(), ofFiles(), ofKeeping(), ofTiers()).flatMap(changes -> changes);
   }
 
+  private static Stream<Change> ofRequests() {
+    Step expires =
+        id -> {
+          await(admin.fenceProducers(List.of(id)).all());
+          until("the id expires", () -> await(admin.listTransactions().all()).isEmpty());
+        };
+    return Stream.concat(
+        ofLimits(), Stream.of(new Change("transactional.id.expiration.ms", "1", "", expires)));
+  }
+
   private static Stream<Change> ofLimits() {
     Step noConnection =
         any -> {
           try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
             assertThat(client.isClosedByPeer()).isTrue();
           }
+          assertThat(http("GET", "/v1/problems", ""))
+              .contains("cannot connect", "(max.connections");
         };
     return Stream.of(
         new Change(
@@ -413,7 +427,7 @@ class LiveSettingsIT {
   void shouldChangeEveryLiveSettingInSomeTest() {
     assertThat(
             Stream.concat(
-                Stream.concat(ofLogs(), ofLimits()).map(Change::name), OF_CLUSTERS.stream()))
+                Stream.concat(ofLogs(), ofRequests()).map(Change::name), OF_CLUSTERS.stream()))
         .containsAll(
             BrokerSettings.all().stream()
                 .filter(setting -> setting.scope() != SettingScope.RESTART)
@@ -428,7 +442,7 @@ class LiveSettingsIT {
   }
 
   @ParameterizedTest
-  @MethodSource("ofLimits")
+  @MethodSource("ofRequests")
   void shouldFollowWithTheNextRequest(Change change) throws Exception {
     // when
     set(Map.of(change.name(), change.value()));

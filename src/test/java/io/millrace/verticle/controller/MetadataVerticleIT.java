@@ -3,7 +3,6 @@ package io.millrace.verticle.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.model.Metrics;
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.log.segment.LogLimits;
@@ -13,6 +12,7 @@ import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
@@ -86,7 +86,8 @@ class MetadataVerticleIT {
                 TimeSource.SYSTEM,
                 new Random(1),
                 owner::set,
-                failures::add), Metrics.NONE);
+                failures::add),
+            Metrics.NONE);
     deployment = TestNode.get(node.vertx.deployVerticle(verticle));
     metadata = node.call(() -> new BusMetadataClient(node.loopBus, node.latest, 20_000));
   }

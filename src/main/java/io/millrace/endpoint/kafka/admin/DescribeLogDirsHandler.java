@@ -9,10 +9,12 @@ import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.endpoint.kafka.KafkaServices.DiskSpace;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.image.TopicImage;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,10 +26,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 
-/**
- * Returns the size of the logs in this node's only data directory. The size of its file system is
- * not reported: -1.
- */
+/** Returns the size of the logs in this node's only data directory, and of its file system. */
 final class DescribeLogDirsHandler extends ApiHandler<DescribeLogDirsRequestData> {
   DescribeLogDirsHandler(KafkaLoop loop) {
     super(
@@ -51,9 +50,12 @@ final class DescribeLogDirsHandler extends ApiHandler<DescribeLogDirsRequestData
     for (Asked topic : asked) {
       topic.partitions().forEach(number -> partitions.add(topic.topic().partitionId(number)));
     }
+    // The protocol has -1 for a size that is unknown.
+    Future<DiskSpace> disk = loop.diskSpace().otherwise(new DiskSpace(-1, -1));
     call.answerWith(
-        loop.partitions().describeReplicas(partitions, loop.deadlineNanos()),
-        reply -> response(asked, reply));
+        disk.compose(
+            measured -> loop.partitions().describeReplicas(partitions, loop.deadlineNanos())),
+        reply -> response(asked, reply, disk.result()));
   }
 
   private static List<Asked> all(ClientAccess access) {
@@ -76,7 +78,7 @@ final class DescribeLogDirsHandler extends ApiHandler<DescribeLogDirsRequestData
     return asked;
   }
 
-  private DescribeLogDirsResponseData response(List<Asked> asked, LogsReply reply) {
+  private DescribeLogDirsResponseData response(List<Asked> asked, LogsReply reply, DiskSpace disk) {
     List<DescribeLogDirsTopic> topics = new ArrayList<>();
     int next = 0;
     for (Asked topic : asked) {
@@ -98,6 +100,8 @@ final class DescribeLogDirsHandler extends ApiHandler<DescribeLogDirsRequestData
     DescribeLogDirsResult directory =
         new DescribeLogDirsResult()
             .setLogDir(loop.settings().get(ServerSettings.DATA_DIR))
+            .setTotalBytes(disk.totalBytes())
+            .setUsableBytes(disk.usableBytes())
             .setTopics(topics);
     return new DescribeLogDirsResponseData().setResults(List.of(directory));
   }

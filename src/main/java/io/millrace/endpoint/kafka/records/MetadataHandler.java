@@ -73,6 +73,7 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
       List<MetadataResponseTopic> topics = new ArrayList<>();
       call.access().topics(DESCRIBE).forEach(topic -> topics.add(described(topic)));
       call.answer(response(request, call, topics));
+      call.connection().addressUse().onListed();
       return;
     }
     long creationEndNanos = loop.inMs(CREATION_TIME_MS);
@@ -191,6 +192,9 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
         }
       }
     }
+    if (brokers.size() == 1 || found.stream().anyMatch(this::isLedHere)) {
+      call.connection().addressUse().onTold();
+    }
     return new MetadataResponseData()
         .setBrokers(brokers)
         .setClusterId(loop.image().clusterId())
@@ -200,5 +204,9 @@ final class MetadataHandler extends ApiHandler<MetadataRequestData> {
             request.includeClusterAuthorizedOperations()
                 ? AuthorizedOperations.ofCluster(call.access())
                 : AuthorizedOperations.NOT_ASKED);
+  }
+
+  private boolean isLedHere(MetadataResponseTopic topic) {
+    return topic.partitions().stream().anyMatch(each -> each.leaderId() == loop.nodeId());
   }
 }

@@ -83,6 +83,9 @@ final class FindCoordinatorHandler extends ApiHandler<FindCoordinatorRequestData
   }
 
   private Coordinator found(String key, NodeId node, KafkaCall call) {
+    if (node.value() == loop.nodeId()) {
+      call.connection().addressUse().onTold();
+    }
     return Brokers.of(call)
         .address(node)
         .map(

@@ -11,6 +11,7 @@ import io.millrace.endpoint.kafka.ApiHandler;
 import io.millrace.endpoint.kafka.KafkaCall;
 import io.millrace.endpoint.kafka.KafkaErrors;
 import io.millrace.endpoint.kafka.KafkaLoop;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.transaction.ProducerIdAndEpoch;
 import io.millrace.model.transaction.TransactionReply;
@@ -88,7 +89,16 @@ final class InitProducerIdHandler extends ApiHandler<InitProducerIdRequestData> 
             transactionalId,
             request.transactionTimeoutMs(),
             current.id() < 0 ? ProducerIdAndEpoch.NONE : current),
-        reply -> response(reply, call.version()));
+        reply -> {
+          if (reply.error()
+              == ErrorCode.POLICY_VIOLATION) { // The response has no room for the reason.
+            loop.logins()
+                .journal()
+                .refusals()
+                .onTransactionalId(call.connection().peer(), reply.reason());
+          }
+          return response(reply, call.version());
+        });
   }
 
   private static InitProducerIdResponseData response(
