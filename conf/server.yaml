@@ -772,6 +772,9 @@
 # Heap for the state of queues, within state.memory.bytes; beyond it, those with much state look at no new records. [long, bytes, 1024 or more]
 #share.state.max.bytes: 67108864
 
+# Heap in which a queue remembers the dead letters of one partition; beyond it, the oldest cannot be delivered again. [long, bytes, 1024 or more]
+#share.dead.letters.max.bytes: 2097152
+
 # Number of partitions of __share_group_state when it is created; each has one coordinator. [int, 1 to 10000]
 #share.coordinator.state.topic.num.partitions: 50
 

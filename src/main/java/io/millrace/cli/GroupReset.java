@@ -6,6 +6,10 @@ import io.millrace.client.GroupDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.share.QueueDescription;
+import io.millrace.model.share.QueuePartition;
+import io.millrace.model.share.QueueRange;
+import io.millrace.model.share.ShareInspection;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
@@ -29,12 +33,38 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
       throws InterruptedException {
     requireNoMembers(admin);
     List<Change> changes = changes(admin, chosen);
+    long dropped = dropped(admin, changes);
     if (!dryRun) {
       Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
       changes.forEach(each -> offsets.put(each.partition(), each.offset()));
       AdminSession.await(admin.resetOffsets(group, offsets));
     }
-    show(changes, output, out);
+    show(changes, dropped, output, out);
+  }
+
+  /** The number of a queue's unfinished records below the new offsets; 0 for other groups. */
+  private long dropped(Admin admin, List<Change> changes) throws InterruptedException {
+    if (AdminSession.unless(ErrorCode.GROUP_ID_NOT_FOUND, admin.describeGroup(group))
+        .filter(GroupReport::isQueue)
+        .isEmpty()) {
+      return 0;
+    }
+    long dropped = 0;
+    for (Change each : changes) {
+      if (each.was() >= 0 && each.was() < each.offset()) {
+        QueueRange below =
+            new QueueRange(
+                each.partition().topic().value(),
+                each.partition().partition(),
+                0,
+                each.offset() - 1);
+        for (QueuePartition found :
+            AdminSession.await(admin.queues().peek(group, below, ShareInspection.MAX_RECORDS))) {
+          dropped += found.status().unfinishedBelow(each.offset());
+        }
+      }
+    }
+    return dropped;
   }
 
   /**
@@ -86,7 +116,7 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
     return offsets.getOrDefault(partition, -1L);
   }
 
-  private void show(List<Change> changes, OutputOption output, PrintWriter out) {
+  private void show(List<Change> changes, long dropped, OutputOption output, PrintWriter out) {
     if (output.isJson()) {
       JsonArray rows = new JsonArray();
       changes.forEach(
@@ -97,12 +127,9 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
                       .put("offset", each.offset())
                       .put("end", each.endOffset())
                       .put("lag", each.lag())));
-      out.println(
-          new JsonObject()
-              .put("group", group)
-              .put("dryRun", dryRun)
-              .put("partitions", rows)
-              .encode());
+      JsonObject json =
+          new JsonObject().put("group", group).put("dryRun", dryRun).put("partitions", rows);
+      out.println((dropped > 0 ? json.put("dropped", dropped) : json).encode());
     } else {
       Instant time = target.time();
       out.println(
@@ -120,6 +147,9 @@ record GroupReset(String group, ResetTarget target, boolean dryRun) {
                   each.endOffset(),
                   each.lag()));
       table.lines().forEach(out::println);
+      if (dropped > 0) {
+        out.println(QueueDescription.dropping(dropped));
+      }
     }
   }
 }

@@ -2,18 +2,22 @@ package io.millrace.cli;
 
 import io.millrace.client.Admin;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.OwnShareSettings;
+import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueueJson;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.QueueRange;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareInspection;
+import io.millrace.model.share.ShareObstacle;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +28,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,7 +44,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "queue",
     description =
-        "List, describe and configure work queues; look at, requeue and purge their records.",
+        "List, describe and configure work queues; look at, redeliver, requeue and purge their records.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = QueueRequeueCommand.class,
     sortOptions = false,
@@ -73,7 +79,7 @@ final class QueueCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "queue needs a command: list, describe, set, unset, peek, requeue or purge");
+        "queue needs a command: list, describe, set, unset, peek, redeliver, requeue or purge");
   }
 
   @Command(name = "list", aliases = "ls", description = "List all queues.", sortOptions = false)
@@ -141,13 +147,14 @@ final class QueueCommand implements Runnable {
     OwnGroupSettings.none().with(changes);
     try (AdminSession session = new AdminSession(client)) {
       if (deadLetters != null) {
-        acceptDeadLetters(session.admin(), new TopicName(deadLetters));
+        acceptDeadLetters(session.admin(), group, new TopicName(deadLetters));
       }
       return alter(session.admin(), group, changes);
     }
   }
 
-  private void acceptDeadLetters(Admin admin, TopicName topic) throws InterruptedException {
+  private void acceptDeadLetters(Admin admin, String group, TopicName topic)
+      throws InterruptedException {
     AdminSession.unless(
             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
             admin.describeTopics(List.of(topic)).map(all -> all.get(0)))
@@ -168,9 +175,47 @@ final class QueueCommand implements Runnable {
     if (AdminSession.unless(
             ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, admin.alterTopic(topic, accepting))
         .isEmpty()) {
-      AdminSession.await(admin.createTopic(topic, -1, accepting, false));
+      Map<String, String> settings = new TreeMap<>(accepting);
+      settings.putAll(largerLimits(admin, group));
+      AdminSession.await(admin.createTopic(topic, -1, settings, false));
       print(List.of("created: " + topic));
+      for (Setting<?> limit :
+          List.of(TopicSettings.RETENTION_MS, TopicSettings.MAX_MESSAGE_BYTES)) {
+        String value = settings.get(limit.name());
+        print(
+            List.of(
+                value == null
+                    ? "  %s: the brokers' default (%s unless changed)"
+                        .formatted(limit, limit.defaultValue())
+                    : "  %s=%s, as in the queue's topics".formatted(limit, value)));
+      }
     }
+  }
+
+  /** The limits in which the topics that a queue has read allow more than the defaults. */
+  private static Map<String, String> largerLimits(Admin admin, String group)
+      throws InterruptedException {
+    List<String> read =
+        AdminSession.await(admin.queues().list()).contains(group)
+            ? AdminSession.await(admin.queues().describe(group)).topics()
+            : List.of();
+    List<TopicDetails> topics =
+        read.isEmpty()
+            ? List.of()
+            : AdminSession.await(admin.describeTopics(read.stream().map(TopicName::new).toList()));
+    Map<String, String> larger = new HashMap<>();
+    for (Setting<? extends Number> limit :
+        List.of(TopicSettings.RETENTION_MS, TopicSettings.MAX_MESSAGE_BYTES)) {
+      // Without a sign, -1 for no limit is the largest.
+      topics.stream()
+          .map(each -> each.settings().get(limit.name()))
+          .filter(Objects::nonNull)
+          .map(text -> limit.parse(text).longValue())
+          .filter(value -> Long.compareUnsigned(value, limit.defaultValue().longValue()) > 0)
+          .max(Long::compareUnsigned)
+          .ifPresent(value -> larger.put(limit.name(), value.toString()));
+    }
+    return larger;
   }
 
   @Command(
@@ -221,6 +266,10 @@ final class QueueCommand implements Runnable {
               defaultValue = "10",
               description = "So many, up to 1000 (default: ${DEFAULT-VALUE}).")
           int max,
+      @Option(
+              names = "--dead",
+              description = "Show the dead letters that can be delivered again, instead.")
+          boolean dead,
       @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
       throws InterruptedException, IOException {
     QueueRange range = chosen.range();
@@ -230,7 +279,11 @@ final class QueueCommand implements Runnable {
     List<QueuePartition> found;
     try (AdminSession session = new AdminSession(client);
         RecordLookup log = new RecordLookup(client)) {
-      found = AdminSession.await(session.admin().queues().peek(group, range, max));
+      found =
+          AdminSession.await(
+              dead
+                  ? session.admin().queues().peekDead(group, range, max)
+                  : session.admin().queues().peek(group, range, max));
       for (QueuePartition each : found) {
         for (Run run : each.status().runs()) {
           for (long offset = run.firstOffset(); offset <= run.lastOffset(); offset++) {
@@ -254,6 +307,7 @@ final class QueueCommand implements Runnable {
       }
     }
     print(output.isJson() ? List.of(records.encode()) : table.lines());
+    noteGone(found);
     requireAnswers(found);
     return ExitCode.OK;
   }
@@ -276,6 +330,11 @@ final class QueueCommand implements Runnable {
       @Mixin OutputOption output,
       @Mixin RangeOptions chosen,
       @Option(names = "--all", description = "In all of its topics that you may read.") boolean all,
+      @Option(
+              names = "--dead",
+              description =
+                  "Give up dead letters instead, so that neither redeliver nor requeue brings them back.")
+          boolean dead,
       @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
       throws InterruptedException {
     QueueRange range = chosen.range();
@@ -284,16 +343,20 @@ final class QueueCommand implements Runnable {
     }
     try (AdminSession session = new AdminSession(client)) {
       List<QueuePartition> results =
-          AdminSession.await(session.admin().queues().purge(group, range));
+          AdminSession.await(
+              dead
+                  ? session.admin().queues().changeDead(group, range, DeadLetterAction.PURGE, 0, 0)
+                  : session.admin().queues().purge(group, range));
       long purged = results.stream().mapToLong(each -> each.status().purged()).sum();
-      if (chosen.offset != null && purged == 0) {
+      if (chosen.offset != null && purged == 0 && !dead) {
         requireAnswers(results);
         throw new StreamException(
             ErrorCode.NOT_FOUND,
             "offset %s was not purged: it is finished, a worker has it, or it is not written yet"
                 .formatted(chosen.offset));
       }
-      long locked = chosen.offset == null ? QueueDescription.countsOf(results).locked() : 0;
+      long locked =
+          chosen.offset == null && !dead ? QueueDescription.countsOf(results).locked() : 0;
       print(
           output.isJson()
               ? json(QueueJson.purged(results))
@@ -302,6 +365,52 @@ final class QueueCommand implements Runnable {
       requireAnswers(results);
     }
     return ExitCode.OK;
+  }
+
+  @Command(
+      name = "redeliver",
+      description =
+          "Deliver dead letters again, with new attempts, to this queue alone. Nothing is written to the topic, and a repeated command doubles nothing.",
+      sortOptions = false)
+  int redeliver(
+      @Mixin ClientOptions client,
+      @Mixin OutputOption output,
+      @Mixin RangeOptions chosen,
+      @Option(names = "--all", description = "In all of its topics that you may read.") boolean all,
+      @Option(
+              names = "--force",
+              description = "In key order, also if the topic has got more partitions since.")
+          boolean force,
+      @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
+      throws InterruptedException {
+    QueueRange range = chosen.range();
+    if (all != range.topic().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "redeliver needs either --topic or --all");
+    }
+    DeadLetterAction action = force ? DeadLetterAction.FORCE_REDELIVER : DeadLetterAction.REDELIVER;
+    try (AdminSession session = new AdminSession(client)) {
+      List<QueuePartition> results =
+          AdminSession.await(session.admin().queues().changeDead(group, range, action, 0, 0));
+      long count = results.stream().mapToLong(each -> each.status().purged()).sum();
+      print(
+          output.isJson()
+              ? json(QueueJson.redelivered(results))
+              : List.of("redelivered: " + count));
+      noteGone(results);
+      requireAnswers(results);
+    }
+    return ExitCode.OK;
+  }
+
+  private void noteGone(List<QueuePartition> results) {
+    for (QueuePartition each : results) {
+      String gone = each.status().obstacles().get(ShareObstacle.GONE_DEAD_LETTERS);
+      if (gone != null) {
+        spec.commandLine()
+            .getErr()
+            .println("millrace: " + each.partition() + ": " + Escapes.show(gone));
+      }
+    }
   }
 
   private static void requireAnswers(List<QueuePartition> results) {

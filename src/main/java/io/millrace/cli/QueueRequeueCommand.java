@@ -3,32 +3,24 @@ package io.millrace.cli;
 import io.millrace.client.Admin;
 import io.millrace.client.BlockingConsumer;
 import io.millrace.client.BlockingProducer;
-import io.millrace.client.CommittedOffset;
 import io.millrace.client.Consumer;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.GroupListing;
 import io.millrace.client.GroupOffset;
 import io.millrace.client.GroupPositions;
-import io.millrace.client.ProducerRecord;
 import io.millrace.client.Subscription;
-import io.millrace.client.Transaction;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.OwnShareSettings;
-import io.millrace.model.share.DeadLetterCause;
-import io.millrace.model.share.QueueHeaders;
-import io.millrace.record.RecordHeader;
 import io.vertx.core.Vertx;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -41,20 +33,16 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * The {@code queue requeue} command: writes dead letters to their original partitions. It reads
- * them as a consumer group, whose positions are in the same transactions as the records, so that
- * none is written twice or left out.
+ * The {@code queue requeue} command: reads dead letters as a consumer group, for {@link Requeue} to
+ * write them to their original topics.
  */
 @Command(
     name = "requeue",
     description =
-        "Write the dead letters of a queue to their original topics, each once: the group QUEUE.requeue remembers how far it came. Every reader of these topics gets them again.",
+        "Write the dead letters of a queue to their original topics, each once: the group QUEUE.requeue remembers how far it came. Every reader of these topics gets them again; with 'queue redeliver' only this queue does.",
     sortOptions = false)
 final class QueueRequeueCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofMillis(200);
-
-  /** The size from which a transaction takes no further record. */
-  private static final int TRANSACTION_BYTES = 256 << 10;
 
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -76,38 +64,58 @@ final class QueueRequeueCommand implements Callable<Integer> {
 
   @Option(
       names = "--skip-missing",
-      description = "Leave out a dead letter that is no whole copy if its original is gone.")
+      description =
+          "Leave out a dead letter that cannot be written, such as one that is no whole copy if its original is gone.")
   private boolean skipsMissing;
 
+  @Option(
+      names = "--force",
+      description =
+          "Also write a dead letter of which it can no longer be checked whether it was redelivered or aborted.")
+  private boolean force;
+
   private final AtomicBoolean caughtUp = new AtomicBoolean();
-  private final List<ProducerRecord> unsent = new ArrayList<>();
-  private final Map<TopicPartition, CommittedOffset> reached = new HashMap<>();
-  private long unsentBytes;
-  private long requeued;
 
   @Override
   public Integer call() throws InterruptedException {
     if (max < 1) {
       throw new ParameterException(spec.commandLine(), "--max is " + max + ", expected 1 or more");
     }
-    TopicName topic;
-    Map<TopicPartition, Long> ends;
     try (AdminSession session = new AdminSession(client)) {
-      topic = deadLetterTopic(session.admin());
-      ends = unreadEnds(session.admin(), topic);
-    }
-    try {
-      if (!ends.isEmpty()) {
-        requeue(topic, ends);
+      Admin admin = session.admin();
+      TopicName topic = deadLetterTopic(admin);
+      Map<TopicPartition, Long> ends = unreadEnds(admin, topic);
+      Map<String, String> writing = AdminSession.common(client.settings(Map.of()));
+      writing.put("transactional.id", readerGroup());
+      try (BlockingProducer producer = BlockingProducer.open(writing);
+          RequeueSource source = new RequeueSource(admin, client, force)) {
+        Requeue requeue =
+            new Requeue(
+                new Requeue.Options(group, skipsMissing, force),
+                admin,
+                source,
+                producer,
+                this::warn);
+        try {
+          if (!ends.isEmpty()) {
+            read(topic, ends, requeue);
+          }
+        } finally {
+          spec.commandLine().getOut().println("requeued: " + requeue.requeued());
+          if (requeue.settled() > 0) {
+            warn(
+                "left out, since they were already requeued, redelivered or purged: "
+                    + requeue.settled());
+          }
+          nameOtherReaders(admin, requeue.topics());
+        }
       }
-    } finally {
-      spec.commandLine().getOut().println("requeued: " + requeued);
     }
     return ExitCode.OK;
   }
 
   private String readerGroup() {
-    return group + ".requeue";
+    return group + OwnShareSettings.REQUEUE_SUFFIX;
   }
 
   private TopicName deadLetterTopic(Admin admin) throws InterruptedException {
@@ -142,10 +150,9 @@ final class QueueRequeueCommand implements Callable<Integer> {
     return ends;
   }
 
-  private void requeue(TopicName topic, Map<TopicPartition, Long> ends)
+  private void read(TopicName topic, Map<TopicPartition, Long> ends, Requeue requeue)
       throws InterruptedException {
-    Map<String, String> common = AdminSession.common(client.settings(Map.of()));
-    Map<String, String> reading = new HashMap<>(common);
+    Map<String, String> reading = AdminSession.common(client.settings(Map.of()));
     reading.putAll(
         Map.of(
             "group.id",
@@ -158,18 +165,16 @@ final class QueueRequeueCommand implements Callable<Integer> {
             "10000"));
     Vertx vertx = CommandVertx.open();
     try (BlockingConsumer consumer =
-            BlockingConsumer.of(
-                Consumer.create(vertx, reading).caughtUpHandler(end -> caughtUp.set(true)));
-        BlockingProducer producer = BlockingProducer.open(common);
-        RecordLookup log = new RecordLookup(client)) {
+        BlockingConsumer.of(
+            Consumer.create(vertx, reading).caughtUpHandler(end -> caughtUp.set(true)))) {
       consumer.subscribe(Subscription.topics(topic.value()));
       boolean atEnd = false;
-      while (!atEnd && !ends.isEmpty() && requeued < max) {
+      while (!atEnd && !ends.isEmpty() && requeue.requeued() < max) {
         boolean endSeen = caughtUp.get();
         List<ConsumerRecord> letters = consumer.poll(PATIENCE);
         atEnd = endSeen && letters.isEmpty();
         if (!letters.isEmpty()) {
-          requeue(letters, ends, consumer.groupPositions(), producer, log);
+          write(letters, ends, consumer.groupPositions(), requeue);
         }
       }
     } finally {
@@ -177,132 +182,55 @@ final class QueueRequeueCommand implements Callable<Integer> {
     }
   }
 
-  private void requeue(
-      List<ConsumerRecord> letters,
+  private void write(
+      List<ConsumerRecord> polled,
       Map<TopicPartition, Long> ends,
       GroupPositions member,
-      BlockingProducer producer,
-      RecordLookup log)
+      Requeue requeue)
       throws InterruptedException {
-    for (ConsumerRecord letter : letters) {
-      TopicPartition place = TopicPartition.of(letter.topic(), letter.partition());
-      long end = ends.getOrDefault(place, 0L);
-      if (letter.offset() < end && requeued + unsent.size() < max) {
-        Optional<ProducerRecord> record;
-        try {
-          record =
-              group.equals(header(letter, QueueHeaders.GROUP))
-                  ? original(letter, log)
-                  : Optional.empty();
-        } catch (StreamException e) {
-          send(member, producer);
-          throw e;
+    List<DeadLetter> letters = new ArrayList<>();
+    for (ConsumerRecord copy : polled) {
+      DeadLetter letter = new DeadLetter(copy);
+      long end = ends.getOrDefault(letter.partition(), 0L);
+      if (copy.offset() < end) {
+        letters.add(letter);
+      }
+      if (copy.offset() + 1 >= end) {
+        ends.remove(letter.partition());
+      }
+    }
+    int next = 0;
+    while (next < letters.size() && requeue.requeued() < max) {
+      int count = (int) Math.min(letters.size() - next, max - requeue.requeued());
+      requeue.write(letters.subList(next, next + count), member);
+      next += count;
+    }
+  }
+
+  private void nameOtherReaders(Admin admin, Set<String> topics) throws InterruptedException {
+    if (topics.isEmpty()) {
+      return;
+    }
+    Set<String> others = new TreeSet<>();
+    try {
+      for (GroupListing each : AdminSession.await(admin.listGroups())) {
+        if (!each.group().equals(group)
+            && GroupReport.positions(admin, each.group(), List.of()).keySet().stream()
+                .anyMatch(partition -> topics.contains(partition.topic().value()))) {
+          others.add(each.group());
         }
-        long bytes = record.map(QueueRequeueCommand::sizeOf).orElse(0L);
-        if (unsentBytes + bytes > TRANSACTION_BYTES) {
-          send(member, producer);
-        }
-        record.ifPresent(unsent::add);
-        unsentBytes += bytes;
-        reached.put(place, new CommittedOffset(letter.offset() + 1, -1, ""));
       }
-      if (letter.offset() + 1 >= end) {
-        ends.remove(place);
-      }
+    } catch (StreamException e) {
+      warn("cannot find all other groups that get these records again: " + e.getMessage());
     }
-    send(member, producer);
-  }
-
-  private void send(GroupPositions member, BlockingProducer producer) throws InterruptedException {
-    if (!reached.isEmpty()) {
-      producer.sendTransaction(
-          Transaction.of(unsent)
-              .withPositions(
-                  new GroupPositions(
-                      member.group(), member.memberId(), member.memberEpoch(), reached)));
-      requeued += unsent.size();
-      unsent.clear();
-      reached.clear();
-      unsentBytes = 0;
+    if (!others.isEmpty()) {
+      warn(
+          "these groups get the records again too: %s; 'queue redeliver' reaches only one queue"
+              .formatted(String.join(", ", others)));
     }
   }
 
-  /** The record that became a dead letter; empty if it is gone and may be skipped. */
-  private Optional<ProducerRecord> original(ConsumerRecord letter, RecordLookup log)
-      throws InterruptedException {
-    String topic = String.valueOf(header(letter, QueueHeaders.TOPIC));
-    String partition = String.valueOf(header(letter, QueueHeaders.PARTITION));
-    String offset = String.valueOf(header(letter, QueueHeaders.OFFSET));
-    String omitted = header(letter, QueueHeaders.OMITTED);
-    boolean hasOrigin =
-        header(letter, QueueHeaders.TOPIC) != null
-            && TopicName.isValid(topic)
-            && partition.matches("\\d{1,9}")
-            && offset.matches("\\d{1,18}");
-    Optional<ConsumerRecord> whole =
-        !hasOrigin
-            ? Optional.empty()
-            : omitted == null
-                ? Optional.of(letter)
-                : log.at(
-                        TopicPartition.of(topic, Integer.parseInt(partition)),
-                        Long.parseLong(offset))
-                    .filter(
-                        found ->
-                            !omitted.equals("value") || Objects.equals(found.key(), letter.key()));
-    if (whole.isEmpty()) {
-      String problem =
-          "the dead letter at offset %s of %s-%s %s"
-              .formatted(
-                  letter.offset(),
-                  letter.topic(),
-                  letter.partition(),
-                  hasOrigin
-                      ? "is no whole copy, and offset %s of %s-%s is gone"
-                          .formatted(offset, topic, partition)
-                      : "does not name its origin");
-      if (!skipsMissing) {
-        throw new StreamException(ErrorCode.NOT_FOUND, problem + "; --skip-missing leaves it out");
-      }
-      spec.commandLine().getErr().println("millrace: left out: " + problem);
-    }
-    // With that header the record would be a dead letter again at once.
-    boolean hadInvalidTime =
-        DeadLetterCause.INVALID_DUE_TIME.sentence().equals(header(letter, QueueHeaders.MESSAGE));
-    return whole.map(
-        record ->
-            new ProducerRecord(
-                topic,
-                Integer.parseInt(partition),
-                ProducerRecord.NOW,
-                record.key(),
-                record.value(),
-                record.headers().stream()
-                    .filter(
-                        header -> !hadInvalidTime || !header.key().equals(QueueHeaders.DELIVER_AT))
-                    .filter(header -> !header.key().startsWith(QueueHeaders.DEAD_LETTER_PREFIX))
-                    .toList()));
-  }
-
-  private static @Nullable String header(ConsumerRecord record, String name) {
-    for (RecordHeader header : record.headers()) {
-      ByteBuffer value = header.value();
-      if (value != null && header.key().equals(name)) {
-        return StandardCharsets.UTF_8.decode(value.duplicate()).toString();
-      }
-    }
-    return null;
-  }
-
-  private static long sizeOf(ProducerRecord record) {
-    return sizeOf(record.key())
-        + sizeOf(record.value())
-        + record.headers().stream()
-            .mapToLong(header -> header.key().length() + sizeOf(header.value()))
-            .sum();
-  }
-
-  private static long sizeOf(@Nullable ByteBuffer bytes) {
-    return bytes == null ? 0 : bytes.remaining();
+  private void warn(String text) {
+    spec.commandLine().getErr().println("millrace: " + Escapes.show(text));
   }
 }

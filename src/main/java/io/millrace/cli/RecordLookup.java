@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A reader of single records by their offsets, whether or not their transactions are committed. */
+/** A reader of single records by their offsets. */
 final class RecordLookup implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -33,20 +33,30 @@ final class RecordLookup implements AutoCloseable {
   private long lastAsked;
   private @Nullable ConsumerRecord lastRead;
 
+  /** A reader of all records, whether or not their transactions are committed. */
   RecordLookup(ClientOptions client) {
-    Map<String, String> settings =
-        AdminSession.common(client.settings(Map.of("isolation.level", "read_uncommitted")));
+    this(client, "read_uncommitted");
+  }
+
+  RecordLookup(ClientOptions client, String isolationLevel) {
+    Map<String, String> settings = AdminSession.common(client.settings(Map.of()));
+    settings.put("isolation.level", isolationLevel);
     admin = Admin.create(vertx, settings);
     settings.put("auto.offset.reset", "earliest");
     reader = Consumer.create(vertx, settings);
     consumer = BlockingConsumer.of(reader);
   }
 
+  /** Whether the offset is below the end of what this reader can read. */
+  boolean reaches(TopicPartition partition, long offset) throws InterruptedException {
+    return offset
+        < AdminSession.offsets(admin, List.of(partition), Admin.LATEST).getOrDefault(partition, 0L);
+  }
+
   /** The record at an offset; empty if the log has none there. */
   Optional<ConsumerRecord> at(TopicPartition partition, long offset) throws InterruptedException {
     if (!partition.equals(current) || offset <= lastAsked || offset > lastAsked + NEAR) {
-      if (AdminSession.offsets(admin, List.of(partition), Admin.LATEST).getOrDefault(partition, 0L)
-          <= offset) {
+      if (!reaches(partition, offset)) {
         return Optional.empty();
       }
       consumer.subscribe(

@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.QueueRange;
@@ -7,6 +8,7 @@ import io.millrace.protocol.stream.Features;
 import io.millrace.protocol.stream.QueueEntries;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.DescribeQueue;
+import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
@@ -28,10 +30,13 @@ import org.apache.avro.specific.SpecificRecord;
  */
 public final class QueuesAdmin {
   private final AdminRequests.OfFeature requests;
+  private final AdminRequests.OfFeature ofDeadLetters;
   private final AdminGroupRequests groups;
 
   QueuesAdmin(AdminRequests requests, AdminGroupRequests groups) {
     this.requests = requests.requiring(Features.QUEUE_ADMIN, "queues");
+    this.ofDeadLetters =
+        requests.requiring(Features.DEAD_LETTERS, "the redelivery of dead letters");
     this.groups = groups;
   }
 
@@ -93,6 +98,59 @@ public final class QueuesAdmin {
                 range.firstOffset(),
                 range.lastOffset()),
         false);
+  }
+
+  /**
+   * Lists the dead letters that can be delivered again.
+   *
+   * @param maxRecords 1 to 1,000, in all partitions together
+   */
+  public Future<List<QueuePartition>> peekDead(String group, QueueRange range, int maxRecords) {
+    return deadLetters(group, range, DeadLetterAction.LIST, maxRecords, 0, 0);
+  }
+
+  /**
+   * Delivers dead letters again, to this queue alone. Each partition has its own result, with their
+   * number in {@code status().purged()}. A repeated call doubles nothing.
+   */
+  public Future<List<QueuePartition>> redeliver(String group, QueueRange range) {
+    return changeDead(group, range, DeadLetterAction.REDELIVER, 0, 0);
+  }
+
+  /**
+   * Changes dead letters, with results as those of {@link #redeliver}.
+   *
+   * @param deliveryCount for CLAIM and UNCLAIM, the count at which they died
+   * @param claim for those two, a number that is the same only for the same copies
+   */
+  public Future<List<QueuePartition>> changeDead(
+      String group, QueueRange range, DeadLetterAction action, int deliveryCount, long claim) {
+    return deadLetters(group, range, action, 0, deliveryCount, claim);
+  }
+
+  private Future<List<QueuePartition>> deadLetters(
+      String group,
+      QueueRange range,
+      DeadLetterAction action,
+      int maxRecords,
+      int deliveryCount,
+      long claim) {
+    return ofDeadLetters.ask(
+        id ->
+            new HandleDeadLetters(
+                id,
+                group,
+                range.topic(),
+                range.partition(),
+                range.firstOffset(),
+                range.lastOffset(),
+                action.name(),
+                maxRecords,
+                deliveryCount,
+                claim),
+        action == DeadLetterAction.LIST || action == DeadLetterAction.CLAIM,
+        QueueInspected.class,
+        reply -> QueueEntries.toPartitions(reply.getPartitions()));
   }
 
   private Future<List<QueuePartition>> inspect(

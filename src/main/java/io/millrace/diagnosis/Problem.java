@@ -99,6 +99,11 @@ public record Problem(
     GROUP_BEHIND("a group falls behind", "groups fall behind"),
     QUEUE_STATE_UNWRITTEN("a queue cannot store its state", "queues cannot store their state"),
     QUEUE_UNREADABLE("a queue cannot read its records", "queues cannot read their records"),
+    QUEUE_RECORDS_REMOVED(
+        "a queue has lost unfinished records", "queues have lost unfinished records"),
+    QUEUE_RETENTION(
+        "retention is going to delete a queue's records",
+        "retention is going to delete queues' records"),
     QUEUE_STATE_LIMIT("a queue's state is at its limit", "queues' state is at its limit"),
     QUEUE_DEAD_LETTERS_REFUSED(
         "a queue cannot write dead letters", "queues cannot write dead letters"),
@@ -106,6 +111,8 @@ public record Problem(
     QUEUE_LOCKS_EXPIRE("a queue's locks end unacknowledged", "queues' locks end unacknowledged"),
     QUEUE_LOCK_LIMIT("a queue is at its limit of locks", "queues are at their limit of locks"),
     QUEUE_INVALID_DUE_TIME("a queue gets invalid due times", "queues get invalid due times"),
+    QUEUE_DEAD_LETTERS("a queue has dead letters", "queues have dead letters"),
+    QUEUE_COMPACTED("a queue reads a compacted topic", "queues read compacted topics"),
     QUEUE_BEHIND("a queue falls behind", "queues fall behind"),
     RECORDS_MISSED("a consumer missed records", "consumers missed records"),
     CLIENT_REFUSED("a client is refused", "clients are refused"),

@@ -13,12 +13,22 @@ import io.millrace.model.share.ShareCounts;
 import io.millrace.model.share.ShareObstacle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules that find out what is wrong with a queue: what its leaders report, nobody works, or its
  * workers are too slow.
  */
 final class QueueRules {
+  /** The problems that do not explain why a queue is behind. */
+  private static final Set<Kind> LOSSES =
+      Set.of(
+          Kind.QUEUE_DEAD_LETTERS,
+          Kind.QUEUE_RECORDS_REMOVED,
+          Kind.QUEUE_RETENTION,
+          Kind.QUEUE_COMPACTED);
+
   private final long delayMs;
 
   /**
@@ -36,8 +46,9 @@ final class QueueRules {
     boolean isLate = QueueDescription.behindMsOf(group.queue()) >= delayMs;
     List<Problem> problems = new ArrayList<>();
     for (ShareObstacle obstacle : ShareObstacle.values()) {
+      Advice advice = advice(obstacle);
       // Busy workers reach the limit of locks all the time.
-      if (obstacle != ShareObstacle.LOCK_LIMIT || isLate) {
+      if (advice != null && (obstacle != ShareObstacle.LOCK_LIMIT || isLate)) {
         group.queue().stream()
             .filter(each -> each.status().obstacles().containsKey(obstacle))
             .findFirst()
@@ -46,7 +57,7 @@ final class QueueRules {
                     problems.add(
                         problem(
                             group,
-                            advice(obstacle),
+                            advice,
                             "In %s: %s."
                                 .formatted(
                                     first.partition(), first.status().obstacles().get(obstacle)),
@@ -63,7 +74,7 @@ final class QueueRules {
                   "Nothing, if its workers run only from time to time, or ask over HTTP. Otherwise start them again."),
               "It has no members, and no record is locked.",
               group.queue()));
-    } else if (problems.isEmpty() && isLate) {
+    } else if (isLate && problems.stream().map(Problem::kind).allMatch(LOSSES::contains)) {
       problems.add(
           problem(
               group,
@@ -79,7 +90,8 @@ final class QueueRules {
     return problems;
   }
 
-  private static Advice advice(ShareObstacle obstacle) {
+  /** The advice on an obstacle; null if it is no problem. */
+  private static @Nullable Advice advice(ShareObstacle obstacle) {
     return switch (obstacle) {
       case LOCK_LIMIT ->
           new Advice(
@@ -123,6 +135,27 @@ final class QueueRules {
               Kind.QUEUE_INVALID_DUE_TIME,
               "gets records whose deliver-at is no time",
               "Correct the header in the producer.");
+      case DEAD_LETTERS ->
+          new Advice(
+              Kind.QUEUE_DEAD_LETTERS,
+              "has dead letters",
+              "See them with 'millrace queue peek --dead'. Mend the cause and run 'millrace queue redeliver', or give them up with 'millrace queue purge --dead'.");
+      case REMOVED_RECORDS ->
+          new Advice(
+              Kind.QUEUE_RECORDS_REMOVED,
+              "has lost records that it had not finished",
+              "'millrace why topic' tells what has removed them. Retention by time waits for queues up to the topic's queue.retention.ms.");
+      case RETENTION ->
+          new Advice(
+              Kind.QUEUE_RETENTION,
+              "has unfinished records that retention is going to delete",
+              "Raise the topic's queue.retention.ms, the age up to which retention waits for queues, with 'millrace topic alter'. retention.bytes never waits.");
+      case COMPACTION ->
+          new Advice(
+              Kind.QUEUE_COMPACTED,
+              "has unfinished records in a compacted topic",
+              "Nothing, if only the last record of each key matters. Otherwise set the topic's cleanup.policy=delete.");
+      case EARLIER_REMOVALS, GONE_DEAD_LETTERS, MOVED_KEYS -> null;
     };
   }
 

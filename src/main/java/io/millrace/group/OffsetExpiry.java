@@ -2,6 +2,7 @@ package io.millrace.group;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.image.ClusterRetention;
 import io.millrace.model.image.ImageChanges;
 import io.millrace.model.image.TopicImage;
@@ -81,11 +82,14 @@ final class OffsetExpiry {
     Group group = groups.find(groupId);
     Map<PartitionId, OffsetCommitValue> positions = offsets.of(groupId);
     Set<PartitionId> unstable = offsets.unstable(groupId);
+    // Without its position, "queue requeue" would run finished jobs again.
+    boolean expires = !groupId.endsWith(OwnShareSettings.REQUEUE_SUFFIX);
     List<PartitionId> expired = new ArrayList<>();
     positions.forEach(
         (partition, position) -> {
           if (Offsets.isOrphan(batch.image(), partition)
               || (!unstable.contains(partition)
+                  && expires
                   && isExpired(group, position, batch.judgeMs(), retentionMs))) {
             expired.add(partition);
           }

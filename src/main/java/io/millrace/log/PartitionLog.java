@@ -213,8 +213,15 @@ public interface PartitionLog {
   /**
    * Applies retention.ms and retention.bytes below the last stable offset; the returned task
    * deletes files.
+   *
+   * @param neededOffset the first offset that a queue may need, from which queue.retention.ms holds
    */
-  LogTask<?> enforceRetention(long nowMs, long lastStableOffset);
+  LogTask<?> enforceRetention(long nowMs, long lastStableOffset, long neededOffset);
+
+  /** Applies retention as if queues needed every record. */
+  default LogTask<?> enforceRetention(long nowMs, long lastStableOffset) {
+    return enforceRetention(nowMs, lastStableOffset, 0);
+  }
 
   /**
    * The time, in ms since 1970, before which retention finds nothing more to do unless the log or

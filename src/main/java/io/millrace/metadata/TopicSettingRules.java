@@ -101,6 +101,10 @@ final class TopicSettingRules {
     if (indexesKeys != null && !state.cluster().supports(Feature.KEY_INDEX)) {
       throw unreadable(TopicSettings.KEY_INDEX_ENABLE.name(), indexesKeys);
     }
+    String waits = changes.get(TopicSettings.QUEUE_RETENTION_MS.name());
+    if (waits != null && !state.cluster().supports(Feature.QUEUE_RETENTION)) {
+      throw unreadable(TopicSettings.QUEUE_RETENTION_MS.name(), waits);
+    }
     String protects = changes.get(TopicSettings.DELETION_PROTECTION.name());
     if (protects != null && !state.cluster().supports(Feature.SAFE_REMOVAL)) {
       throw unreadable(TopicSettings.DELETION_PROTECTION.name(), protects);

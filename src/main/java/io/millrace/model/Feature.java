@@ -55,6 +55,9 @@ public enum Feature {
   /** Tickets may limit the keys that are written, and the fields that are read. */
   TICKET_WRITES_AND_FIELDS(8),
 
+  /** Queues remember their dead letters and their losses, and retention can wait for them. */
+  QUEUE_RETENTION(8),
+
   /** Key indexes tell deleted keys from absent ones, so that a key returns to its partition. */
   DELETED_KEYS(8),
   /** Links exclude topics and groups, bind their files to addresses, and end without a marker. */

@@ -438,7 +438,12 @@ public final class Partition {
 
   /** See {@link PartitionRetention#enforce}. */
   public LogTask<?> enforceRetention() {
-    return new PartitionRetention(this).enforce(time.wallClockMs());
+    return enforceRetention(0);
+  }
+
+  /** The same, when queues are known to need no record below this offset. */
+  public LogTask<?> enforceRetention(long neededOffset) {
+    return new PartitionRetention(this).enforce(time.wallClockMs(), neededOffset);
   }
 
   /** Makes an fsync due now, whatever flush.ms is: something waits for it. */

@@ -52,12 +52,15 @@ record PartitionRetention(Partition partition) {
   /**
    * Deletes old segments below the last stable offset that need no upload; the task removes the
    * files. If that needs an fsync first, one becomes due now.
+   *
+   * @param neededOffset the first offset that a queue may need
    */
-  LogTask<?> enforce(long nowMs) {
+  LogTask<?> enforce(long nowMs, long neededOffset) {
     PartitionLog log = partition.log();
     PartitionTier tier = partition.tier();
     LogTask<?> task =
-        log.enforceRetention(nowMs, Math.min(partition.lastStableOffset(), tier.uploadedEnd()));
+        log.enforceRetention(
+            nowMs, Math.min(partition.lastStableOffset(), tier.uploadedEnd()), neededOffset);
     partition.consumerFetches().onLogStart(tier.startOffset());
     partition.changed();
     if (log.retentionAwaitsFlush()) {

@@ -134,6 +134,10 @@ public final class PartitionTier {
       settings =
           instead(settings, TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES);
     }
+    if (keepsHistory() && !isOver() && TopicSettings.waitsForQueues(settings)) {
+      // Queues read from the store what has left the local log.
+      settings = settings.with(Map.of(TopicSettings.QUEUE_RETENTION_MS.name(), "0"));
+    }
     log.configure(settings);
   }
 
@@ -391,6 +395,15 @@ public final class PartitionTier {
       whenAnswered.accept(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     } else {
       current.commitStart(offset, whenAnswered);
+    }
+  }
+
+  /** Tells the leader's next check of the objects the first offset that a queue may need. */
+  public void onNeededByQueues(long offset) {
+    PartitionUploads current = keepsHistory() ? uploads() : null;
+    if (current != null) {
+      current.onNeededByQueues(offset);
+      partition.changed();
     }
   }
 

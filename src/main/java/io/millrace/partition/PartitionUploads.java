@@ -54,6 +54,10 @@ final class PartitionUploads {
   private boolean wasCheckLast;
   private boolean isRaisingStart;
   private long wantedStart;
+
+  /** The first offset that a queue may need. It serves one check, since a reset can lower it. */
+  private long neededOffset;
+
   private boolean isUntidy;
   private boolean isOutdated;
   private boolean isMending;
@@ -154,6 +158,10 @@ final class PartitionUploads {
     return Math.max(wantedStart, partition.tier().startOffset());
   }
 
+  void onNeededByQueues(long offset) {
+    neededOffset = offset > wantedStart() ? offset : 0;
+  }
+
   void wantStart(long offset) {
     wantedStart = Math.max(wantedStart, offset);
   }
@@ -244,6 +252,7 @@ final class PartitionUploads {
     return !pointer().manifest().isEmpty()
         && !mustReplace()
         && (checkedNanos.isEmpty()
+            || neededOffset > 0
             || now() - checkedNanos.getAsLong() >= shard.retentionCheckNanos());
   }
 
@@ -253,11 +262,13 @@ final class PartitionUploads {
     TierPointer at = pointer();
     // Within a segment the size is a guess, and one that is too large deletes records.
     long localBytes = log.sizeBytesFrom(log.segmentBoundary(firstNewOffset()));
+    long needed = neededOffset;
+    neededOffset = 0;
     isBusy = true;
     shard
         .uploads()
         .run(
-            () -> ManifestCheck.of(shard.node(), topicId, at, settings, localBytes),
+            () -> ManifestCheck.of(shard.node(), topicId, at, settings, localBytes, needed),
             found -> {
               checkedNanos = OptionalLong.of(now());
               wantStart(found.startOffset());

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unfinished records of a queue in one partition, with the order of their keys.
  *
- * <p>Invariants: {@code start <= every unfinished offset < end}; the start never goes back; in key
- * order, a record with a key is AVAILABLE only while it holds that key.
+ * <p>Invariants: {@code start <= every unfinished offset < end}; the start goes back only for a
+ * dead letter that is delivered again; in key order, a record with a key is AVAILABLE only while it
+ * holds that key.
  */
 final class Backlog {
   /** The states in which a record has its key, although a new leader does not know which. */

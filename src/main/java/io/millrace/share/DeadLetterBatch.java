@@ -1,5 +1,6 @@
 package io.millrace.share;
 
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.share.DeadLetterCause;
 import io.millrace.model.share.QueueHeaders;
@@ -33,10 +34,17 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
    * @param copies whether they have the keys, values and headers of their records
    * @param maxBytes of a batch in the dead-letter topic
    * @param nowMs their timestamp: with that of the record, retention might delete one at once
+   * @param isStable whether the batches are those of a read of committed records
+   * @param mayCompress whether the dead-letter topic keeps batches compressed
+   * @param reasons the texts that workers gave, by offset
    */
   record Form(
       String groupId,
       TopicPartition origin,
+      TopicId topicId,
+      boolean isStable,
+      boolean mayCompress,
+      Map<Long, String> reasons,
       boolean copies,
       int maxBytes,
       long nowMs,
@@ -52,17 +60,30 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
         new RecordBatchBuilder(CompressionType.NONE, BatchHeader.SIZE_BYTES)) {
       for (Batch batch : batches) {
         Map.Entry<Long, Run> last = byFirstOffset.floorEntry(batch.lastOffset());
-        if (batch.isHidden()
+        if (batch.recordCount() == 0
             || last == null
             || last.getValue().lastOffset() < batch.firstOffset()) {
           continue;
         }
-        try (RecordReader record =
-            RecordReader.of(batch.bytes(slice), 0, form.decompressionBudgetBytes())) {
+        ByteBuffer bytes = batch.bytes(slice);
+        if (BatchHeader.isControl(bytes, 0)) {
+          continue;
+        }
+        try (RecordReader record = RecordReader.of(bytes, 0, form.decompressionBudgetBytes())) {
           while (record.advance()) {
             Map.Entry<Long, Run> run = byFirstOffset.floorEntry(record.offset());
             if (run != null && run.getValue().lastOffset() >= record.offset()) {
-              if (!append(builder, record, run.getValue(), form)) {
+              List<RecordHeader> origin = origin(record.offset(), run.getValue(), form);
+              if (BatchHeader.isTransactional(bytes, 0) && (batch.isHidden() || !form.isStable())) {
+                origin.add(
+                    RecordHeader.ofText(
+                        QueueHeaders.TRANSACTION,
+                        form.isStable() ? QueueHeaders.ABORTED : QueueHeaders.UNDECIDED));
+              }
+              ByteBuffer alone = offsets.isEmpty() ? compressed(bytes, record, origin, form) : null;
+              if (alone != null) {
+                return new DeadLetterBatch(alone, List.of(record.offset()), record.offset());
+              } else if (!append(builder, record, origin, form)) {
                 return new DeadLetterBatch(builder.build(), offsets, record.offset() - 1);
               }
               offsets.add(record.offset());
@@ -82,11 +103,8 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
    * that it had.
    */
   private static boolean append(
-      RecordBatchBuilder builder, RecordReader record, Run run, Form form) {
-    List<RecordHeader> origin = origin(record.offset(), run, form);
-    List<RecordHeader> all = new ArrayList<>(record.headers());
-    all.removeIf(header -> header.key().startsWith(QueueHeaders.DEAD_LETTER_PREFIX));
-    all.addAll(origin);
+      RecordBatchBuilder builder, RecordReader record, List<RecordHeader> origin, Form form) {
+    List<RecordHeader> all = headers(record, origin);
     if (form.copies() && tryAppend(builder, record.key(), record.value(), all, form)) {
       return true;
     } else if (form.copies() && builder.recordCount() == 0) {
@@ -103,6 +121,34 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
     return true;
   }
 
+  /** The batch of a copy that fits only when compressed as its record was; else null. */
+  private static @Nullable ByteBuffer compressed(
+      ByteBuffer source, RecordReader record, List<RecordHeader> origin, Form form) {
+    CompressionType type = CompressionType.ofId(BatchHeader.compressionId(source, 0));
+    if (type == CompressionType.NONE || !form.copies() || !form.mayCompress()) {
+      return null;
+    }
+    List<RecordHeader> all = headers(record, origin);
+    long plainBytes =
+        BatchHeader.SIZE_BYTES
+            + RecordBatchBuilder.recordSizeUpperBoundBytes(record.key(), record.value(), all);
+    if (plainBytes <= form.maxBytes() || plainBytes > form.decompressionBudgetBytes()) {
+      return null;
+    }
+    try (RecordBatchBuilder builder = new RecordBatchBuilder(type, BatchHeader.SIZE_BYTES)) {
+      builder.append(form.nowMs(), record.key(), record.value(), all);
+      ByteBuffer batch = builder.build();
+      return batch.remaining() <= form.maxBytes() ? batch : null;
+    }
+  }
+
+  private static List<RecordHeader> headers(RecordReader record, List<RecordHeader> origin) {
+    List<RecordHeader> all = new ArrayList<>(record.headers());
+    all.removeIf(header -> header.key().startsWith(QueueHeaders.DEAD_LETTER_PREFIX));
+    all.addAll(origin);
+    return all;
+  }
+
   private static boolean tryAppend(
       RecordBatchBuilder builder,
       @Nullable ByteBuffer key,
@@ -117,6 +163,7 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
   }
 
   private static List<RecordHeader> origin(long offset, Run run, Form form) {
+
     return new ArrayList<>(
         List.of(
             RecordHeader.ofText(QueueHeaders.TOPIC, form.origin().topic().value()),
@@ -125,7 +172,19 @@ record DeadLetterBatch(@Nullable ByteBuffer bytes, List<Long> offsets, long last
             RecordHeader.ofText(QueueHeaders.OFFSET, Long.toString(offset)),
             RecordHeader.ofText(QueueHeaders.GROUP, form.groupId()),
             RecordHeader.ofText(QueueHeaders.DELIVERY_COUNT, Integer.toString(run.deliveryCount())),
-            RecordHeader.ofText(
-                QueueHeaders.MESSAGE, DeadLetterCause.of(run.dueMs()).orElseThrow().sentence())));
+            RecordHeader.ofText(QueueHeaders.MESSAGE, message(offset, run, form)),
+            RecordHeader.ofText(QueueHeaders.TOPIC_ID, form.topicId().toString())));
+  }
+
+  /** The cause, with as much of the worker's text as takes a quarter of a batch. */
+  private static String message(long offset, Run run, Form form) {
+    StringBuilder text =
+        new StringBuilder(DeadLetterCause.of(run.dueMs()).orElseThrow().sentence());
+    String reason = form.reasons().getOrDefault(offset, "");
+    if (!reason.isEmpty()) {
+      text.append(": ");
+      reason.codePoints().limit(form.maxBytes() / 4 / Integer.BYTES).forEach(text::appendCodePoint);
+    }
+    return text.toString();
   }
 }

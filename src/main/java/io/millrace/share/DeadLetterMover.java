@@ -3,6 +3,7 @@ package io.millrace.share;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.model.config.TopicSettings;
@@ -14,7 +15,10 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +34,7 @@ final class DeadLetterMover {
   private static final long RETRY_MS = 1_000;
 
   private final String groupId;
+  private final TopicId topicId;
   private final SharePartition partition;
   private final StateWriter writer;
   private final ShareLog log;
@@ -43,12 +48,14 @@ final class DeadLetterMover {
    */
   DeadLetterMover(
       String groupId,
+      TopicId topicId,
       SharePartition partition,
       StateWriter writer,
       ShareLog log,
       ShareContext context,
       Runnable whenMoved) {
     this.groupId = groupId;
+    this.topicId = topicId;
     this.partition = partition;
     this.writer = writer;
     this.log = log;
@@ -100,11 +107,14 @@ final class DeadLetterMover {
           "topic '%s' is compacted, which would remove dead letters; set its cleanup.policy=delete"
               .formatted(name));
     } else {
+      long first = moving.get(0).firstOffset();
+      // Only a read of committed records tells which transactions were aborted.
+      boolean isStable = first < log.end(Isolation.COMMITTED).offset();
       log.read(
-          moving.get(0).firstOffset(),
+          first,
           READ_BYTES,
-          Isolation.UNCOMMITTED,
-          result -> copy(result, moving, topic));
+          isStable ? Isolation.COMMITTED : Isolation.UNCOMMITTED,
+          result -> copy(result, isStable, moving, topic));
     }
   }
 
@@ -132,7 +142,7 @@ final class DeadLetterMover {
             });
   }
 
-  private void copy(ReadResult result, List<Run> moving, TopicImage topic) {
+  private void copy(ReadResult result, boolean isStable, List<Run> moving, TopicImage topic) {
     RecordSlice slice = result.slice().orElse(null);
     long first = moving.get(0).firstOffset();
     if (slice == null && result.logStartOffset() > first) {
@@ -154,6 +164,11 @@ final class DeadLetterMover {
         new DeadLetterBatch.Form(
             groupId,
             log.name(),
+            topicId,
+            isStable,
+            context.settings().ofTopic(topic).get(TopicSettings.COMPRESSION_TYPE)
+                == TopicSettings.BrokerCompression.PRODUCER,
+            reasonsOf(moving),
             partition.config().copiesDeadLetters(),
             maxBytes,
             context.time().wallClockMs(),
@@ -169,6 +184,12 @@ final class DeadLetterMover {
           slice.release();
           failed("cannot read offset %s: %s".formatted(first, cause.getMessage()));
         });
+  }
+
+  private Map<Long, String> reasonsOf(List<Run> moving) {
+    return moving.stream()
+        .flatMap(run -> LongStream.rangeClosed(run.firstOffset(), run.lastOffset()).boxed())
+        .collect(Collectors.toMap(offset -> offset, partition::reasonOf));
   }
 
   private void append(DeadLetterBatch batch, List<Run> moving, TopicImage topic) {

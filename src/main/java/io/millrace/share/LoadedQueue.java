@@ -1,6 +1,7 @@
 package io.millrace.share;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -8,6 +9,8 @@ import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ShareSettings;
 import io.millrace.model.group.ShareProgress;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.RecordState;
@@ -38,6 +41,10 @@ final class LoadedQueue implements StateWriter.Listener {
 
   private static final long OWN_BYTES = 3_000;
 
+  /** The heap that a partition's dead letters keep even at the node's limit. */
+  private static final long FEW_LETTERS_BYTES = 262_144;
+
+  private final PartitionId id;
   private final ShareLog log;
   private final ShareContext context;
   private final Consumer<StreamException> whenFenced;
@@ -61,6 +68,7 @@ final class LoadedQueue implements StateWriter.Listener {
       ShareLog log,
       ShareContext context,
       Consumer<StreamException> whenFenced) {
+    this.id = id;
     this.log = log;
     this.context = context;
     this.whenFenced = whenFenced;
@@ -77,9 +85,12 @@ final class LoadedQueue implements StateWriter.Listener {
     this.scan = new ShareScan(partition, context.time(), this::mayGrow);
     this.writer = new StateWriter(groupId, id, stored.stateEpoch(), partition, log, context, this);
     this.dispatcher = new Dispatcher(partition, scan, writer, log, context);
-    this.mover = new DeadLetterMover(groupId, partition, writer, log, context, this::onWritten);
+    this.mover =
+        new DeadLetterMover(
+            groupId, id.topicId(), partition, writer, log, context, this::onWritten);
     this.account = context.memory().open(StateMemory.Kind.QUEUES);
     account.loaded();
+    followImage();
   }
 
   Dispatcher dispatcher() {
@@ -88,6 +99,22 @@ final class LoadedQueue implements StateWriter.Listener {
 
   void configure(ShareConfig config) {
     partition.configure(config);
+    followImage();
+  }
+
+  private void followImage() {
+    ClusterImage image = context.image().get();
+    if (image.supports(Feature.QUEUE_RETENTION)) {
+      partition.letters().enable();
+    }
+    OffsetResult end = log.end(Isolation.UNCOMMITTED);
+    if (partition.config().isByKey() && end.error() == ErrorCode.NONE) {
+      image
+          .topic(id.topicId())
+          .ifPresent(
+              topic ->
+                  partition.letters().onPartitionCount(topic.partitions().size(), end.offset()));
+    }
   }
 
   private boolean mayGrow() {
@@ -100,7 +127,15 @@ final class LoadedQueue implements StateWriter.Listener {
     if (sizeBytes < SMALL_STATE_BYTES) {
       return false;
     }
-    account.set(OWN_BYTES + sizeBytes);
+    return isMemoryFull();
+  }
+
+  private void countMemory() {
+    account.set(OWN_BYTES + partition.sizeBytes() + partition.letters().sizeBytes());
+  }
+
+  private boolean isMemoryFull() {
+    countMemory();
     return writer.isFull()
         || context
             .memory()
@@ -165,6 +200,16 @@ final class LoadedQueue implements StateWriter.Listener {
     }
     partition.onLogStart(end.logStartOffset());
     partition.expireLocks();
+    followImage();
+    if (inspection.isOfDeadLetters()) {
+      DeadLetterRequest request = new DeadLetterRequest(partition, inspection);
+      request
+          .refusal()
+          .ifPresentOrElse(
+              reason -> whenDone.accept(ShareStatus.failed(ErrorCode.INVALID_REQUEST, reason)),
+              () -> carryOut(request, end.offset(), whenDone));
+      return;
+    }
     long purged;
     try {
       purged =
@@ -197,6 +242,43 @@ final class LoadedQueue implements StateWriter.Listener {
                     : ShareStatus.failed(failure.code(), String.valueOf(failure.getMessage()))));
   }
 
+  private void carryOut(
+      DeadLetterRequest request, long logEndOffset, Consumer<ShareStatus> whenDone) {
+    boolean isDone = request.step();
+    writer.check();
+    writer.whenWritten(
+        failure -> {
+          if (failure != null) {
+            whenDone.accept(
+                ShareStatus.failed(failure.code(), String.valueOf(failure.getMessage())));
+          } else if (isDone) {
+            long nowMs = context.time().wallClockMs();
+            whenDone.accept(
+                request.answer(
+                    ShareReport.of(
+                        partition, Map.of(), logEndOffset, ShareInspection.of(id), 0, nowMs)));
+          } else {
+            carryOut(request, logEndOffset, whenDone);
+          }
+        });
+  }
+
+  private Map<ShareObstacle, String> losses(long logEndOffset) {
+    long nowMs = context.time().wallClockMs();
+    Map<ShareObstacle, String> losses = Losses.past(partition, nowMs);
+    Backlog backlog = partition.backlog();
+    TopicImage topic = context.image().get().topic(id.topicId()).orElse(null);
+    if (topic != null && backlog.start() < logEndOffset) {
+      losses.putAll(
+          Losses.ahead(
+              backlog.runs(),
+              context.settings().ofTopic(topic),
+              log.sizeBytesFrom(backlog.start()),
+              nowMs));
+    }
+    return losses;
+  }
+
   private Map<ShareObstacle, String> obstacles(long logEndOffset) {
     Map<ShareObstacle, String> obstacles = partition.obstacles().present();
     Backlog backlog = partition.backlog();
@@ -219,12 +301,18 @@ final class LoadedQueue implements StateWriter.Listener {
           "%s records wait for their keys, from offset %s on, and fill share.key.window"
               .formatted(backlog.runs().count(RecordState.WITHHELD), backlog.start()));
     }
+    if (partition.letters().isEnabled()) {
+      obstacles.putAll(losses(logEndOffset));
+    }
     return obstacles;
   }
 
   /** Ends locks, notices due times and repeats what has failed. */
   void tick() {
     if (partition.expireLocks()) {
+      writer.flushSoon();
+    }
+    if (partition.letters().isChanged()) {
       writer.flushSoon();
     }
     writer.tick();
@@ -239,7 +327,12 @@ final class LoadedQueue implements StateWriter.Listener {
 
   @Override
   public void onWritten() {
-    account.set(OWN_BYTES + partition.sizeBytes());
+    DeadLetters letters = partition.letters();
+    if (letters.sizeBytes() > 0) {
+      long maxBytes = context.settings().get(ShareSettings.SHARE_DEAD_LETTERS_MAX_BYTES);
+      letters.shrinkTo(isMemoryFull() ? Math.min(maxBytes, FEW_LETTERS_BYTES) : maxBytes);
+    }
+    countMemory();
     dispatcher.serve();
     mover.run();
   }

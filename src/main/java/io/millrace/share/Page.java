@@ -25,6 +25,7 @@ final class Page {
   private final long number;
   private final short[] counts = new short[RecordState.values().length];
   private long earliestDueMs = NEVER;
+  private long latestDueMs;
   private @Nullable List<Run> runs;
   private @Nullable OpaqueBytes encoded;
 
@@ -46,6 +47,11 @@ final class Page {
   /** The earliest due time of its records; {@link #NEVER} if none waits for a time. */
   long earliestDueMs() {
     return earliestDueMs;
+  }
+
+  /** The latest due time of its records; 0 if none waits for a time. */
+  long latestDueMs() {
+    return latestDueMs;
   }
 
   boolean isDecoded() {
@@ -99,13 +105,15 @@ final class Page {
     encoded = null;
     int at = splitBefore(first);
     List<Run> replaced = all.subList(at, splitBefore(last + 1));
-    boolean losesEarliest = false;
+    boolean losesBound = false;
     for (Run run : replaced) {
       counts[run.state().id()] -= (short) run.length();
-      losesEarliest |= run.state().isTimed() && run.dueMs() == earliestDueMs;
+      losesBound |=
+          run.state().isTimed() && (run.dueMs() == earliestDueMs || run.dueMs() == latestDueMs);
     }
     replaced.clear();
-    if (losesEarliest) {
+    if (losesBound) {
+      latestDueMs = 0;
       earliestDueMs = NEVER;
       all.forEach(this::noteDue);
     }
@@ -149,6 +157,7 @@ final class Page {
   private void noteDue(Run run) {
     if (run.state().isTimed()) {
       earliestDueMs = Math.min(earliestDueMs, run.dueMs());
+      latestDueMs = Math.max(latestDueMs, run.dueMs());
     }
   }
 

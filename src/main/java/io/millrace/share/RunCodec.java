@@ -17,7 +17,7 @@ import java.util.List;
  * <pre>
  * +-----------+------------+----------+--------------------+-------------------------------+
  * | first (1) | length - 1 | state    | delivery count     | due time (6), if the state is |
- * | in page   | (1)        | (4 bits) | (12 bits)          | timed or MOVING               |
+ * | in page   | (1)        | (4 bits) | (12 bits)          | timed, MOVING or REQUEUED     |
  * +-----------+------------+----------+--------------------+-------------------------------+
  * </pre>
  *
@@ -73,7 +73,7 @@ final class RunCodec {
         dueMs =
             Short.toUnsignedLong(in.getShort()) << Integer.SIZE
                 | Integer.toUnsignedLong(in.getInt());
-        require(state.isTimed() || DeadLetterCause.of(dueMs).isPresent(), number);
+        require(state != RecordState.MOVING || DeadLetterCause.of(dueMs).isPresent(), number);
       }
       runs.add(
           new Run(base + first, base + last, state, stateAndCount & MAX_DELIVERY_COUNT, dueMs));
@@ -83,7 +83,7 @@ final class RunCodec {
   }
 
   private static boolean hasDue(RecordState state) {
-    return state.isTimed() || state == RecordState.MOVING;
+    return state.isTimed() || state == RecordState.MOVING || state == RecordState.REQUEUED;
   }
 
   private static void require(boolean holds, long number) {

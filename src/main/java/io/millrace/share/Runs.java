@@ -220,6 +220,22 @@ final class Runs {
     return counts[state.id()];
   }
 
+  /** The number of records in a state below an offset. It decodes at most one page. */
+  long countBelow(RecordState state, long offset) {
+    long number = pageOf(offset);
+    return byState.get(state.id()).headMap(number).values().stream()
+            .mapToLong(page -> page.count(state))
+            .sum()
+        + find(state, number * SharePage.OFFSETS, offset - 1, Long.MAX_VALUE).stream()
+            .mapToLong(Run::length)
+            .sum();
+  }
+
+  /** The latest due time; 0 if no record waits for one. */
+  long latestDueMs() {
+    return pages.values().stream().mapToLong(Page::latestDueMs).max().orElse(0);
+  }
+
   long count() {
     long all = 0;
     for (long count : counts) {

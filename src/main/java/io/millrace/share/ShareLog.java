@@ -40,4 +40,7 @@ public interface ShareLog {
 
   /** The offset at which the batches of later leader epochs begin, or the log ends. */
   long endOfEpoch(int leaderEpoch);
+
+  /** An estimate of the size of the log from this offset on. */
+  long sizeBytesFrom(long offset);
 }

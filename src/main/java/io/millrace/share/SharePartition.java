@@ -44,6 +44,7 @@ final class SharePartition {
   private static final int LOCK_BYTES = 150;
 
   private final Backlog backlog;
+  private final DeadLetters letters;
   private final Locks locks = new Locks();
   private final FailureReasons reasons = new FailureReasons();
   private final TimeSource time;
@@ -71,7 +72,9 @@ final class SharePartition {
       ShareConfig config,
       TimeSource time,
       ShareMeters meters) {
-    this.backlog = new Backlog(stored.endOffset(), pages);
+    this.backlog =
+        new Backlog(stored.endOffset(), pages.stream().filter(SharePage::isOfUnfinished).toList());
+    this.letters = new DeadLetters(pages, stored.deadLetters(), time);
     this.stored = stored;
     this.config = config;
     this.time = time;
@@ -81,12 +84,15 @@ final class SharePartition {
     this.deadLetters = stored.deadLetters();
     this.lacksLogEpoch = stored.logEpoch() < 0 && stored.endOffset() > 0;
     backlog.truncateTo(logEndOffset);
+    letters.truncateTo(backlog.end());
     backlog.order(config.isByKey());
     if (config.schedules()) {
       backlog.lookAgain(); // Schedules may have begun while no leader had the state.
     }
     long deadlineNanos = inMs(longestLockMs + graceMs);
-    for (Run run : backlog.runs().find(RecordState.GIVEN, 0, Runs.NONE, Long.MAX_VALUE)) {
+    for (Run run :
+        letters.withAttempts(
+            backlog.runs().find(RecordState.GIVEN, 0, Runs.NONE, Long.MAX_VALUE))) {
       // The last leader may have died before it sent them. A limit of 1 promises no second run.
       boolean isSpared =
           config.deliveryLimit() > 1 && run.deliveryCount() <= config.deliveryLimit();
@@ -94,7 +100,7 @@ final class SharePartition {
           new Lock(
               run.firstOffset(),
               run.lastOffset(),
-              run.deliveryCount(),
+              letters.earlierDeliveries(run.firstOffset()) + run.deliveryCount(),
               isSpared,
               null,
               true,
@@ -104,6 +110,10 @@ final class SharePartition {
 
   Backlog backlog() {
     return backlog;
+  }
+
+  DeadLetters letters() {
+    return letters;
   }
 
   ShareConfig config() {
@@ -133,12 +143,19 @@ final class SharePartition {
    * ends.
    */
   void onLogStart(long offset) {
+    letters.onLogStart(offset);
     if (backlog.start() < offset) {
       long unread = Math.max(0, offset - backlog.end());
-      meters.add(Event.DELETED, unread + backlog.finishExcept(0, offset - 1, ONLY_GIVEN));
+      onRemoved(unread + backlog.finishExcept(0, offset - 1, ONLY_GIVEN));
       backlog.extendTo(offset);
       backlog.onKeysKnown(offset);
     }
+  }
+
+  /** Counts unfinished offsets that the log has removed. */
+  void onRemoved(long count) {
+    meters.add(Event.DELETED, count);
+    letters.onRemoved(count);
   }
 
   /** The number of records that may still be locked. */
@@ -151,7 +168,7 @@ final class SharePartition {
     long last = Math.min(until, batches.get(batches.size() - 1).lastOffset());
     List<Run> available = backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE);
     List<AcquiredRecords> locked = new ArrayList<>(2);
-    for (Run run : demand.choose(available, batches, config, freeLocks())) {
+    for (Run run : demand.choose(letters.withAttempts(available), batches, config, freeLocks())) {
       locked.add(lock(demand, run));
     }
     return locked;
@@ -161,7 +178,10 @@ final class SharePartition {
     long last = run.lastOffset();
     // The limit may be lowered while the record has neighbours.
     boolean isSpared = demand.limits().hand() != Hand.UNKNOWN && !demand.hasMetLastAttempt();
-    int count = Math.min(run.deliveryCount() + 1, RunCodec.MAX_DELIVERY_COUNT);
+    int count =
+        Math.min(
+            letters.earlierDeliveries(run.firstOffset()) + run.deliveryCount() + 1,
+            RunCodec.MAX_DELIVERY_COUNT);
     longestLockMs = locks.size() == 0 ? config.lockMs() : Math.max(longestLockMs, config.lockMs());
     backlog.runs().put(new Run(run.firstOffset(), last, RecordState.GIVEN, count));
     locks.put(new Lock(run.firstOffset(), last, count, isSpared, demand.worker(), false, 0));
@@ -219,7 +239,7 @@ final class SharePartition {
       }
       case RELEASE -> {
         meters.add(Event.RELEASED, lock.length());
-        if (lock.deliveryCount() >= config.deliveryLimit()) {
+        if (attemptsOf(lock) >= config.deliveryLimit()) {
           giveUp(runOf(lock), DeadLetterCause.RELEASED, by.reason());
         } else {
           retry(lock, lock.deliveryCount(), by.delayMs());
@@ -270,8 +290,12 @@ final class SharePartition {
     return !ended.isEmpty();
   }
 
+  private int attemptsOf(Lock lock) {
+    return lock.deliveryCount() - letters.earlierDeliveries(lock.firstOffset());
+  }
+
   private void onUnanswered(Lock lock, DeadLetterCause atLimit) {
-    if (lock.deliveryCount() >= config.deliveryLimit() && !lock.isSpared()) {
+    if (attemptsOf(lock) >= config.deliveryLimit() && !lock.isSpared()) {
       giveUp(runOf(lock), atLimit);
     } else {
       retry(lock, lock.deliveryCount(), Acknowledgement.BACKOFF);
@@ -279,7 +303,8 @@ final class SharePartition {
   }
 
   private void retry(Lock lock, int count, long askedMs) {
-    long delayMs = askedMs == Acknowledgement.BACKOFF ? config.retryDelayMs(count) : askedMs;
+    long delayMs =
+        askedMs == Acknowledgement.BACKOFF ? config.retryDelayMs(attemptsOf(lock)) : askedMs;
     Run delayed =
         new Run(
             lock.firstOffset(),
@@ -324,6 +349,7 @@ final class SharePartition {
   /** Finishes dead letters that are in their topic, or need not be. */
   void onDead(Run run) {
     reasons.remove(run);
+    letters.onDead(run);
     deadLetters += run.length();
     meters.add(Event.DEAD, run.length());
     backlog.finish(run.firstOffset(), run.lastOffset());
@@ -332,7 +358,7 @@ final class SharePartition {
   /** Finishes dead letters that the log no longer has. */
   void onDeleted(Run run) {
     reasons.remove(run);
-    meters.add(Event.DELETED, run.length());
+    onRemoved(run.length());
     backlog.finish(run.firstOffset(), run.lastOffset());
   }
 
@@ -378,6 +404,7 @@ final class SharePartition {
   /** Whether the stored state differs from this one. */
   boolean isChanged() {
     return lacksLogEpoch
+        || letters.isChanged()
         || backlog.runs().changedPages() > 0
         || backlog.end() != stored.endOffset()
         || longestLockMs > stored.longestLockMs()

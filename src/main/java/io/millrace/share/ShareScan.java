@@ -173,7 +173,7 @@ final class ShareScan {
         for (ScannedRecord record : records) {
           if (record.offset() >= next) {
             scans = scans && !isWindowFull();
-            skip(next, record.offset() - 1, scans);
+            skipRemoved(next, record.offset() - 1, scans);
             next = record.offset() + 1;
             if (scans) {
               lookAt(record);
@@ -181,13 +181,18 @@ final class ShareScan {
           }
         }
       } else if (!batch.isHidden()) {
-        skip(next, batch.firstOffset() - 1, scans);
+        skipRemoved(next, batch.firstOffset() - 1, scans);
         if (scans) {
           lookAt(Math.max(next, batch.firstOffset()), batch.lastOffset());
         }
         next = batch.lastOffset() + 1;
       }
-      skip(next, batch.lastOffset(), scans);
+      if (batch.isHidden() && batch.recordCount() > 0) {
+        skipRemoved(next, batch.firstOffset() - 1, scans);
+        skip(next, batch.lastOffset(), scans);
+      } else {
+        skipRemoved(next, batch.lastOffset(), scans);
+      }
       next = batch.lastOffset() + 1;
     }
   }
@@ -208,6 +213,16 @@ final class ShareScan {
         }
       }
       backlog.onKeysKnown(batch.lastOffset() + 1);
+    }
+  }
+
+  /** Finishes and counts offsets whose records compaction has removed. */
+  private void skipRemoved(long first, long last, boolean scans) {
+    if (first <= last) {
+      long unread = scans ? Math.max(0, last + 1 - Math.max(first, backlog.end())) : 0;
+      long unfinished = runs.count();
+      skip(first, last, scans);
+      partition.onRemoved(unread + unfinished - runs.count());
     }
   }
 
@@ -240,7 +255,12 @@ final class ShareScan {
     }
     backlog.extendTo(offset + 1);
     ShareConfig config = partition.config();
-    long dueMs = config.schedules() && run.deliveryCount() == 0 ? record.dueMs() : 0;
+    long dueMs =
+        config.schedules()
+                && run.deliveryCount() == 0
+                && !partition.letters().wasRedelivered(offset)
+            ? record.dueMs()
+            : 0;
     if (dueMs == ScannedRecord.INVALID_DUE) {
       partition.onInvalidDueTime(offset);
     }

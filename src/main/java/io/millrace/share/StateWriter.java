@@ -122,7 +122,7 @@ final class StateWriter {
             stateEpoch,
             sequence,
             partition.takeProgress(log.latestEpoch()),
-            partition.backlog().runs().takeChanges()));
+            partition.letters().addChangesTo(partition.backlog().runs().takeChanges())));
   }
 
   private void send(ShareStateRequest.Write write) {

@@ -29,9 +29,15 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
    * Applies the limits of retention to the objects, and to the first page's one by one. Blocks.
    *
    * @param localBytes at most the size of the records that are not uploaded
+   * @param neededOffset the first offset that a queue may need
    */
   public static ManifestCheck of(
-      NodeTier node, TopicId topicId, TierPointer pointer, SettingValues settings, long localBytes)
+      NodeTier node,
+      TopicId topicId,
+      TierPointer pointer,
+      SettingValues settings,
+      long localBytes,
+      long neededOffset)
       throws IOException {
     Manifest manifest = node.manifests().load(node.uploads(), pointer.manifest());
     List<Manifest.Part> parts = new ArrayList<>();
@@ -48,7 +54,8 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
     List<SegmentSummary> all = new ArrayList<>(parts.stream().map(ManifestCheck::summary).toList());
     all.add(new SegmentSummary(end, end, localBytes, SegmentSummary.NO_TIMESTAMP));
     int count =
-        Retention.decide(all, limits(settings), pointer.startOffset(), end, nowMs).oldestSegments();
+        Retention.decide(all, limits(settings, neededOffset), pointer.startOffset(), end, nowMs)
+            .oldestSegments();
     long start = Math.max(pointer.startOffset(), count == 0 ? 0 : all.get(count - 1).nextOffset());
     return new ManifestCheck(
         start,
@@ -58,11 +65,14 @@ public record ManifestCheck(long startOffset, boolean isUntidy, boolean isOutdat
   }
 
   /** The local log of a compacted topic decides for its objects. */
-  private static RetentionLimits limits(SettingValues settings) {
+  private static RetentionLimits limits(SettingValues settings, long neededOffset) {
     return settings.get(TopicSettings.CLEANUP_POLICY).contains(TopicSettings.CleanupPolicy.DELETE)
             && !TieredTopics.isCompacted(settings)
         ? new RetentionLimits(
-            settings.get(TopicSettings.RETENTION_MS), settings.get(TopicSettings.RETENTION_BYTES))
+            settings.get(TopicSettings.RETENTION_MS),
+            settings.get(TopicSettings.RETENTION_BYTES),
+            settings.get(TopicSettings.QUEUE_RETENTION_MS),
+            neededOffset)
         : new RetentionLimits(-1, -1);
   }
 

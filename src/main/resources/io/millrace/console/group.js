@@ -28,8 +28,8 @@ export default function Group({name, tab = 'partitions', query}) {
     <${Failed} error=${error} again=${again} />
     ${problem && html`<section class="because" aria-label="Why it is behind"><${Why} problem=${problem} /></section>`}
     <${Chart} title="Behind by" of="group:${name}" format=${(s) => duration(s * 1000)} steps=${[0.1, 0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 43200, 86400]} height=${120} />
-    <${Tabs} label="About this group" current=${tab} tabs=${[['partitions', 'Partitions', groupAddress(name)], ['members', `Members ${g.members.length}`, groupAddress(name, '/members')]]} />
-    ${tab === 'members' ? html`<${Members} group=${g} />` : isQueue ? html`<${OnDemand} file="queue" partitions=${g.partitions} close=${() => location.reload()} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
+    <${Tabs} label="About this group" current=${tab} tabs=${[['partitions', 'Partitions', groupAddress(name)], ...(isQueue ? [['records', 'Records', groupAddress(name, '/records')], ['dead', 'Dead letters', groupAddress(name, '/dead')]] : []), ['members', `Members ${g.members.length}`, groupAddress(name, '/members')]]} />
+    ${tab === 'members' ? html`<${Members} group=${g} />` : isQueue && tab !== 'partitions' ? html`<${OnDemand} key=${tab} file="jobs" name=${name} dead=${tab === 'dead'} changed=${again} close=${() => location.reload()} />` : isQueue ? html`<${OnDemand} file="queue" partitions=${g.partitions} close=${() => location.reload()} />` : html`<${Positions} group=${g} skip=${setSkip} />`}
     ${skip && html`<${OnDemand} file="skip" group=${g} ...${skip} close=${() => { setSkip(null); again(); why.again(); }} />`}
     ${move && html`<${Move} name=${name} topics=${topics} close=${() => { setMove(false); again(); }} />`}
     ${remove && html`<${Confirm} title="Delete the group" name=${name} label="Delete the group" close=${() => setRemove(false)} run=${async () => { await request('DELETE', groupPath(name)); say(`${name} is deleted.`); location.hash = '#/groups'; }}>
@@ -97,6 +97,6 @@ function Move({name, topics, close}) {
     <div class="plan" tabindex="0" role="group" aria-label="What would move"><${Table} rows=${plan?.partitions || []} id=${(p) => p.partition} columns=${[
       ['Partition', 'w8', (p) => p.partition], ['Now', 'num wide', (p) => count(p.from)], ['Then', 'num wide', (p) => count(p.to)], ['Difference', 'num p2', (p) => `${by(p) > 0 ? '+' : ''}${count(by(p))}`]]} /></div>
     <${Failed} error=${error} />
-    ${plan && !plan.allowed && html`<p class="note"><${Text} of=${plan.message} /></p>`}
+    ${plan?.message && html`<p class="note"><${Text} of=${plan.message} /></p>`}
     <p class="actions"><button class="main" disabled=${!plan?.allowed || !changes}>Move ${plan ? plural(plan.partitions.length, 'position') : ''}</button></p></form><//>`;
 }

@@ -4,7 +4,7 @@ import {behind, useGroups, useProblems} from './answers.js';
 import {UNKNOWN, count, plural, short} from './format.js';
 
 const WORDS = {Empty: 'no members', Dead: 'gone', Stable: 'keeps up'};
-export const stateOf = (group, problem) => group.state === 'Stable' && group.behindTransaction && group.lag === '0' ? 'waits for a transaction' : /^(group|queue)-behind/.test(problem?.id) ? 'falls behind' : problem?.id.startsWith('queue-') ? 'is held up' : problem?.id.startsWith('not-committing') ? 'does not commit' : group.state === 'Stable' && group.behindTransaction ? 'is held back' : group.state === 'Stable' && (group.lag ?? null) === null ? 'has members' : WORDS[group.state] || 'rebalances';
+export const stateOf = (group, problem) => group.state === 'Stable' && group.behindTransaction && group.lag === '0' ? 'waits for a transaction' : /^(group|queue)-behind/.test(problem?.id) ? 'falls behind' : /^queue-(?!dead-letters(?!-refused)|records-removed|retention|compacted)/.test(problem?.id) ? 'is held up' : problem?.id.startsWith('not-committing') ? 'does not commit' : group.state === 'Stable' && group.behindTransaction ? 'is held back' : group.state === 'Stable' && (group.lag ?? null) === null ? 'has members' : WORDS[group.state] || 'rebalances';
 
 export function GroupTable({groups}) {
   const [sort, setSort] = useState('-behindMs');

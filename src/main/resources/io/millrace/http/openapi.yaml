@@ -888,6 +888,7 @@ paths:
                 partition: {type: integer}
                 offset: {$ref: '#/components/schemas/GivenLong'}
                 maxRecords: {type: integer, minimum: 1, maximum: 1000, default: 10}
+                dead: {type: boolean, description: List the dead letters that can be delivered again instead.}
             example: {topic: orders, maxRecords: 10}
       responses:
         '200':
@@ -918,6 +919,7 @@ paths:
               type: object
               properties:
                 all: {type: boolean}
+                dead: {type: boolean, description: Give up dead letters instead.}
                 topic: {type: string}
                 partition: {type: integer}
                 offset: {$ref: '#/components/schemas/GivenLong'}
@@ -932,6 +934,40 @@ paths:
                 required: [purged, partitions]
                 properties:
                   purged: {$ref: '#/components/schemas/Long'}
+                  partitions: {type: array, items: {$ref: '#/components/schemas/QueueResult'}}
+        default: {$ref: '#/components/responses/Failure'}
+
+  /v1/queues/{group}/redeliver:
+    parameters:
+      - {$ref: '#/components/parameters/group'}
+    post:
+      operationId: redeliverDeadLetters
+      tags: [queues]
+      summary: Deliver dead letters again, to this queue alone
+      description: It takes all dead letters, or those of a topic, of its partition, or one offset there.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                all: {type: boolean}
+                force: {type: boolean, description: 'In key order, also if the topic has got more partitions.'}
+                topic: {type: string}
+                partition: {type: integer}
+                offset: {$ref: '#/components/schemas/GivenLong'}
+            example: {all: true}
+      responses:
+        '200':
+          description: The number in all and in each partition, or that partition's error.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [redelivered, partitions]
+                properties:
+                  redelivered: {$ref: '#/components/schemas/Long'}
                   partitions: {type: array, items: {$ref: '#/components/schemas/QueueResult'}}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -2082,7 +2118,7 @@ components:
         topic: {type: string}
         partition: {type: integer}
         offset: {$ref: '#/components/schemas/Long'}
-        state: {type: string, enum: [waiting, locked, delayed, moving, scheduled, withheld]}
+        state: {type: string, enum: [waiting, locked, delayed, moving, scheduled, withheld, dead]}
         deliveryCount: {type: integer}
         dueMs: {$ref: '#/components/schemas/LongOrNull'}
     Preview:
@@ -2142,6 +2178,8 @@ components:
         topic: {type: string}
         partition: {type: integer}
         purged: {$ref: '#/components/schemas/LongOrNull'}
+        redelivered: {$ref: '#/components/schemas/LongOrNull'}
+        note: {type: string, description: About dead letters that cannot be delivered again.}
         error: {type: string}
     Record:
       type: object

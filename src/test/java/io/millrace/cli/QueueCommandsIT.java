@@ -21,9 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,8 @@ class QueueCommandsIT {
             "earliest",
             "group.share.heartbeat.interval.ms",
             "100",
+            "log.retention.check.interval.ms",
+            "1000",
             "metrics.group.interval.ms",
             "100",
             "shutdown.timeout.ms",
@@ -213,6 +218,10 @@ class QueueCommandsIT {
         .containsExactly("requeued: 1\n", "requeued: 2\n", "requeued: 0\n");
     assertThat(broker.values("jobs")).isEqualTo(numbers(0, 3).repeat(2));
     assertThat(broker.done("consume", "jobs", "--headers")).doesNotContain("__dlq");
+    try (Admin kafka = Admin.create(Map.of("bootstrap.servers", broker.kafka()))) {
+      assertThat(kafka.listTransactions().all().get())
+          .anyMatch(each -> each.transactionalId().equals("jobs.requeue"));
+    }
   }
 
   @Test
@@ -327,5 +336,170 @@ class QueueCommandsIT {
                 .findValuesAsText("from"))
         .containsExactly("0");
     assertThat(json("GET", "/v1/queues/web", "").get("lag").asText()).isEqualTo("0");
+  }
+
+  @Test
+  void shouldBringADeadLetterBackByOnlyOneOfBothCommands() throws Exception {
+    // given
+    broker.done("topic", "create", "both", "--partitions", "1", "--config", "retention.ms=-1");
+    json("POST", "/v1/topics/both/records", "[{'value':'a'},{'value':'b'},{'value':'c'}]");
+    JsonNode taken = take("both", "both");
+    take("billing", "both");
+    assertThat(broker.done("queue", "set", "both", "--dead-letter-topic", "both.dead"))
+        .contains("retention.ms=-1, as in", "max.message.bytes: the brokers' default");
+    answer("both", taken, "reject");
+    awaitFigure("both", "dead", 3);
+    awaitText("/v1/why?about=group+both", "3 dead letters can be delivered again");
+
+    // when
+    String chosen =
+        broker.done(
+            "queue", "redeliver", "both", "--topic", "both", "--partition", "0", "--offset", "0");
+    CommandResult requeued = broker.talk("queue", "requeue", "both", "--max", "1");
+    JsonNode rest = json("POST", "/v1/queues/both/redeliver", "{'all':true}");
+
+    // then
+    assertThat(chosen).isEqualTo("redelivered: 1\n");
+    assertThat(requeued.err()).contains("redelivered or purged: 1", "again too: billing;");
+    assertThat(rest.get("redelivered").asText()).isEqualTo("1");
+    assertThat(broker.values("both")).isEqualTo("a\nb\nc\nb\n");
+    assertThat(json("POST", "/v1/queues/both/peek", "{}").findValuesAsText("offset"))
+        .containsExactly("0", "2", "3", "4"); // The last is the marker of the commit.
+    assertThat(
+            broker.done(
+                "group", "reset", "both", "--topic", "both", "--shift-by", "2", "--dry-run"))
+        .contains("drops 1 unfinished record,");
+    assertThat(
+            json(
+                    "POST",
+                    "/v1/groups/both/positions",
+                    "{'topic':'both','to':'latest','validateOnly':true}")
+                .get("message")
+                .asText())
+        .contains("drops 4 unfinished records");
+  }
+
+  @Test
+  void shouldNameALetterThatCannotBeRequeuedAndLeaveItToRedeliver() throws Exception {
+    // given
+    broker.done(
+        "topic", "create", "large", "--partitions", "1", "--config", "max.message.bytes=2000");
+    broker.done(
+        "topic", "create", "large.dead", "--partitions", "1", "--config", "max.message.bytes=2000");
+    broker.done("queue", "set", "large", "--dead-letter-topic", "large.dead");
+    String large = "x".repeat(9_000);
+    try (BlockingProducer producer =
+        BlockingProducer.open(
+            Map.of("bootstrap.servers", broker.address(), "compression.type", "gzip"))) {
+      producer.send(ProducerRecord.ofText("large", null, large)).get();
+      producer.send(ProducerRecord.ofText("large", null, "small")).get();
+    }
+    answer("large", take("large", "large"), "reject");
+    awaitFigure("large", "dead", 2);
+
+    // when
+    CommandResult skipped = broker.talk("queue", "requeue", "large", "--skip-missing");
+
+    // then
+    assertThat(broker.values("large.dead")).startsWith(large);
+    assertThat(skipped.err()).contains("offset 0 of large.dead-0 cannot be written");
+    assertThat(skipped.out()).isEqualTo("requeued: 1\n");
+    assertThat(broker.done("queue", "peek", "large", "--dead"))
+        .hasLineCount(2)
+        .containsPattern("large +0 +0 +dead");
+  }
+
+  @Test
+  void shouldRequeueNoRecordOfALaterTopicAndNoAbortedOne() throws Exception {
+    // given
+    fill("anew", 1);
+    broker.done(
+        "queue",
+        "set",
+        "anew",
+        "errors.deadletterqueue.copy.record.enable=false",
+        "--dead-letter-topic",
+        "anew.dead");
+    answer("anew", take("anew", "anew"), "reject");
+    awaitFigure("anew", "dead", 1);
+    broker.deleting("topic", "delete", "anew");
+    fill("anew", 1);
+    answer("anew", take("anew", "anew"), "accept");
+    try (var producer =
+        new KafkaProducer<>(
+            Map.<String, Object>of("bootstrap.servers", broker.kafka(), "transactional.id", "shop"),
+            new StringSerializer(),
+            new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer
+          .send(new org.apache.kafka.clients.producer.ProducerRecord<>("anew", "aborted"))
+          .get();
+      answer("anew", take("anew", "anew"), "reject");
+      awaitFigure("anew", "dead", 1);
+      producer.abortTransaction();
+    }
+    awaitText("/v1/queues/anew", "\"endOffset\":\"3\"");
+
+    // when
+    CommandResult skipped = broker.talk("queue", "requeue", "anew", "--skip-missing");
+
+    // then
+    assertThat(skipped.err())
+        .contains("offset 0 of anew-0 is gone", "is of an aborted transaction");
+    assertThat(skipped.out()).isEqualTo("requeued: 0\n");
+  }
+
+  @Test
+  void shouldLetRetentionTakeOnlyWhatTheQueueHasFinished() throws Exception {
+    // given
+    json("PATCH", "/v1/queues/held", "{'settings':{'share.order':'key'}}");
+    broker.done(
+        "topic",
+        "create",
+        "held",
+        "--partitions",
+        "1",
+        "--config",
+        "retention.ms=1",
+        "--config",
+        "queue.retention.ms=36000000",
+        "--config",
+        "segment.bytes=1024",
+        "--config",
+        "flush.ms=0");
+    long nineHoursAgoMs = System.currentTimeMillis() - Duration.ofHours(9).toMillis();
+    for (int i = 0; i < 3; i++) {
+      json(
+          "POST",
+          "/v1/topics/held/records",
+          "{'key':'k','value':'%s','timestampMs':'%s'}".formatted("x".repeat(600), nineHoursAgoMs));
+    }
+
+    // when
+    answer("held", take("held", "held"), "accept");
+
+    // then
+    awaitText("/v1/topics/held", "\"startOffset\":\"1\"");
+    awaitText("/v1/why?about=group+held", "offset 1 is unfinished, and retention may delete it");
+    assertThat(take("held", "held").findValuesAsText("offset")).containsExactly("1");
+  }
+
+  private static JsonNode take(String queue, String topic) throws Exception {
+    return json(
+            "POST",
+            "/v1/queues/" + queue + "/take",
+            "{'topics':['%s'],'maxRecords':10,'waitMs':20000}".formatted(topic))
+        .get("records");
+  }
+
+  private static void answer(String queue, JsonNode records, String type) throws Exception {
+    for (JsonNode each : records) {
+      json(
+          "POST",
+          "/v1/queues/" + queue + "/acknowledge",
+          "{'items':[{'topic':%s,'partition':0,'first':%s,'deliveryCount':%s,'type':'%s'}]}"
+              .formatted(each.get("topic"), each.get("offset"), each.get("deliveryCount"), type));
+    }
   }
 }

@@ -332,4 +332,16 @@ class OffsetsTest {
     // then
     assertThat(kept).containsExactly(1, 1, 0);
   }
+
+  @Test
+  void shouldKeepThePositionOfARequeue() {
+    // given
+    driver.commit("jobs.requeue", 0, 5);
+
+    // when
+    driver.advance(RETENTION_MS + DAY_MS);
+
+    // then
+    assertThat(driver.committed("jobs.requeue")).containsEntry(0, 5L);
+  }
 }

@@ -33,6 +33,8 @@ class RowsTest {
           "it only changes when a row's feature acts",
           List.of(
               TopicSettings.RETENTION_BYTES,
+              TopicSettings.QUEUE_RETENTION_MS,
+              Feature.QUEUE_RETENTION,
               TopicSettings.LOCAL_RETENTION_MS,
               TopicSettings.REMOTE_LOG_COPY_DISABLE,
               TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE,

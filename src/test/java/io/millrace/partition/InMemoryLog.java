@@ -483,7 +483,7 @@ public final class InMemoryLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> enforceRetention(long nowMs, long highWatermark) {
+  public LogTask<?> enforceRetention(long nowMs, long highWatermark, long neededOffset) {
     if (keepsNothing) {
       dropBefore(Math.min(highWatermark, durableEndOffset));
     }

@@ -479,4 +479,23 @@ class TieredLeaderTest {
     assertThat(lookUp(world.leader().partition.reader().byNewestTimestamp()).offset())
         .isEqualTo(7 + inNextObject);
   }
+
+  @Test
+  void shouldExpireOnlyObjectsThatNoQueueNeeds() {
+    // given
+    world.set("queue.retention.ms", "100000000");
+    writeAndUpload(20);
+    writeAndUpload(30);
+    world.time.advanceMs(100_000);
+    world.set("retention.ms", "50000");
+    world.upload();
+    assertThat(world.replicas).allMatch(each -> each.values(false).equals(values("r", 0, 50)));
+
+    // when
+    world.leader().partition.tier().onNeededByQueues(25);
+    world.upload();
+
+    // then
+    assertThat(world.replicas).allMatch(each -> each.values(false).equals(values("r", 20, 50)));
+  }
 }

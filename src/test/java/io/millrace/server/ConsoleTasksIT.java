@@ -150,6 +150,37 @@ class ConsoleTasksIT {
   }
 
   @Test
+  void shouldRedeliverAndPurgeTheRecordsOfAQueue() throws Exception {
+    // given
+    create("bills", 1);
+    write("bills", 2, i -> JsonObject.of("value", "bill-" + i));
+    StartedQueue.in(broker, "payers", "bills");
+    broker.post(
+        "/v1/queues/payers/take", "{\"topics\":[\"bills\"],\"maxRecords\":1,\"waitMs\":20000}");
+    broker.post(
+        "/v1/queues/payers/acknowledge",
+        "{\"items\":[{\"topic\":\"bills\",\"partition\":0,\"first\":\"0\",\"deliveryCount\":1,\"type\":\"reject\"}]}");
+    console.visit("#/groups/payers/dead");
+    page.awaitText("bill-0");
+    console.assertUsable("dead-letters");
+
+    // when
+    console.click("Redeliver…");
+    console.click("Redeliver the dead letter");
+    page.awaitText("1 dead letter redelivered.");
+    console.visit("#/groups/payers/records");
+    page.awaitText("bill-1");
+    console.click("Purge all…");
+    page.awaitText("To confirm");
+    console.fill("dialog input", "payers");
+    console.click("Purge all records");
+
+    // then
+    page.awaitText("2 records purged.");
+    page.awaitText("No record is unfinished.");
+  }
+
+  @Test
   void shouldWriteAnUnchangedRecordWithTheSameBytes() throws Exception {
     // given
     create("copies", 1);

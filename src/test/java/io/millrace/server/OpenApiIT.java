@@ -256,6 +256,7 @@ class OpenApiIT {
         "getGroup",
         "listQueues",
         "acknowledgeRecords",
+        "redeliverDeadLetters",
         "purgeQueue");
   }
 

@@ -2,6 +2,7 @@ package io.millrace.share;
 
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -104,6 +106,7 @@ final class QueueCluster {
             Integer.toString(MAX_DEAD_LETTER_BYTES));
     this.image =
         ClusterImage.empty()
+            .withMetadataVersion(Feature.latestVersion())
             .withTopic(TestImage.topic(TOPIC_ID, TOPIC.value(), partitions, Map.of()))
             .withTopic(TestImage.topic(new TopicId(1, 2), DEAD_LETTER_TOPIC, 1, ofDeadLetters));
     store.onImage(image);
@@ -124,6 +127,10 @@ final class QueueCluster {
   /** Changes settings of the group; each node applies them before its next event. */
   void configure(Map<String, String> changes) {
     image = image.withGroup(new GroupImage(GROUP, image.group(GROUP).settings().with(changes)));
+  }
+
+  void changeImage(UnaryOperator<ClusterImage> change) {
+    image = change.apply(image);
   }
 
   QueueNode node(int index) {

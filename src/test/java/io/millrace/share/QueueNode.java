@@ -278,6 +278,11 @@ final class QueueNode {
     }
 
     @Override
+    public long sizeBytesFrom(long offset) {
+      return 0; // These logs have no limit of size.
+    }
+
+    @Override
     public int latestEpoch() {
       return log.latestEpoch();
     }

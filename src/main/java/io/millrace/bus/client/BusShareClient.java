@@ -54,7 +54,10 @@ final class BusShareClient implements ShareClient {
   @Override
   public Future<List<ShareStatus>> inspect(
       String groupId, List<ShareInspection> entries, long deadlineNanos) {
-    Optional<StreamException> refusal = refusal();
+    Optional<StreamException> refusal =
+        entries.stream().anyMatch(ShareInspection::isOfDeadLetters)
+            ? image.get().refusal(Feature.QUEUE_RETENTION, "remember dead letters")
+            : refusal();
     if (refusal.isPresent()) {
       return Future.succeededFuture(
           Collections.nCopies(

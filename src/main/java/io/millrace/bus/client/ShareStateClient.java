@@ -66,7 +66,11 @@ public final class ShareStateClient {
   private <R extends ShareStateReply> Future<R> send(
       ShareStateRequest<R> request, long deadlineNanos) {
     Promise<CoordinatorReply> promise = Promise.promise();
-    coordinators.ask(request.groupId(), request, request.sizeBytes(), deadlineNanos, promise);
+    if (request instanceof ShareStateRequest.FindNeeded find) {
+      coordinators.ask(find.coordinator(), request, request.sizeBytes(), deadlineNanos, promise);
+    } else {
+      coordinators.ask(request.groupId(), request, request.sizeBytes(), deadlineNanos, promise);
+    }
     return promise.future().map(reply -> (R) ((CoordinatorReply.Answered) reply).response());
   }
 }

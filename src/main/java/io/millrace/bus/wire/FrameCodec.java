@@ -13,6 +13,7 @@ import io.millrace.bus.request.ReplyBatch;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.share.ShareInspection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.vertx.core.buffer.Buffer;
@@ -129,6 +130,9 @@ final class FrameCodec {
       return WireKind.FIND_COMMITTED_OFFSETS;
     } else if (sent instanceof ShardReply.LogsDescribed described && described.hasTransactions()) {
       return WireKind.TRANSACTIONAL_LOGS_DESCRIBED;
+    } else if (sent instanceof ShardRequest.InspectShares inspect
+        && inspect.entries().stream().anyMatch(ShareInspection::isOfDeadLetters)) {
+      return WireKind.DEAD_LETTERS;
     } else if (sent instanceof ShardRequest.Share share && share.request().hasHandOrReason()) {
       return WireKind.SHARE_ATTEMPT;
     } else if (sent instanceof ShardReply.Shared shared

@@ -18,7 +18,8 @@ final class ShareShapes {
               ShareStateRequest.Write.class,
               ShareStateRequest.Describe.class,
               ShareStateRequest.Reset.class,
-              ShareStateRequest.Delete.class));
+              ShareStateRequest.Delete.class,
+              ShareStateRequest.FindNeeded.class));
 
   static final RecordShape REPLIES =
       ShapeFactory.body(

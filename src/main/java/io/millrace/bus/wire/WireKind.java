@@ -14,6 +14,7 @@ import io.millrace.bus.message.ControllerQuestion;
 import io.millrace.bus.message.ControllerRefusal;
 import io.millrace.bus.message.CoordinatorAnswer;
 import io.millrace.bus.message.CoordinatorQuestion;
+import io.millrace.bus.message.DeadLettersQuestion;
 import io.millrace.bus.message.DeleteRecordsReply;
 import io.millrace.bus.message.DeleteRecordsRequest;
 import io.millrace.bus.message.DescribeLogsReply;
@@ -133,6 +134,9 @@ enum WireKind {
   // Last attempts and reasons of failures in queues; earlier releases do not know them.
   SHARE_ATTEMPT(110, AttemptQuestion.class, ShardRequest.Share.class),
   ATTEMPT_SHARED(111, AttemptAnswer.class, ShardReply.Shared.class),
+
+  // Dead letters that queues remember; earlier releases do not know it.
+  DEAD_LETTERS(112, DeadLettersQuestion.class, ShardRequest.InspectShares.class),
 
   /** Replaces a message that its sender could not encode. */
   VOID(127);

@@ -83,8 +83,13 @@ public final class GroupAdmin {
    * @param from the committed offsets before it
    * @param to one for each partition
    * @param memberCount a group with members refuses it
+   * @param dropped for a queue, the numbers of unfinished records below the new offsets
    */
-  public record Reset(Map<TopicPartition, Long> from, List<OffsetCommit> to, int memberCount) {}
+  public record Reset(
+      Map<TopicPartition, Long> from,
+      List<OffsetCommit> to,
+      int memberCount,
+      Map<TopicPartition, Long> dropped) {}
 
   /**
    * The groups that the client may describe, by id.
@@ -316,12 +321,18 @@ public final class GroupAdmin {
                                             CommittedOffset::partition, CommittedOffset::offset))));
     Future<Reset> plan =
         whileLeased(Future.all(to, from))
-            .map(
+            .compose(
                 known ->
+                    described.result().filter(each -> each.type() == GroupType.SHARE).isPresent()
+                        ? new QueueAdmin(services, access).dropped(group, to.result())
+                        : Future.succeededFuture(Map.<TopicPartition, Long>of()))
+            .map(
+                dropped ->
                     new Reset(
                         from.result(),
                         to.result(),
-                        described.result().map(found -> found.members().size()).orElse(0)));
+                        described.result().map(found -> found.members().size()).orElse(0),
+                        dropped));
     return validateOnly
         ? plan
         : plan.compose(

@@ -28,6 +28,7 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.QueueRange;
@@ -49,6 +50,7 @@ public final class QueueAdmin {
       Needs.to(DESCRIBE, GROUP).and(DESCRIBE, TOPIC).and(DESCRIBE_CONFIGS, GROUP);
   public static final Needs TO_PEEK = GroupAdmin.TO_DESCRIBE;
   public static final Needs TO_PURGE = GroupAdmin.TO_RESET;
+  public static final Needs TO_HANDLE_DEAD_LETTERS = TO_PURGE.and(Operation.WRITE, TOPIC);
   public static final Needs TO_ALTER = Needs.to(ALTER_CONFIGS, GROUP);
 
   private static final int TIMED_PARTITIONS = 64;
@@ -129,6 +131,55 @@ public final class QueueAdmin {
    * @param maxRecords in all partitions together
    */
   public Future<List<QueuePartition>> peek(String group, QueueRange range, int maxRecords) {
+    return list(group, range, maxRecords, DeadLetterAction.NONE);
+  }
+
+  /**
+   * Lists or changes the dead letters that a queue remembers; each partition has its own result.
+   *
+   * @param maxRecords to list
+   * @param deliveryCount of those to claim
+   * @param claim see {@link ShareInspection}
+   */
+  public Future<List<QueuePartition>> deadLetters(
+      String group,
+      QueueRange range,
+      DeadLetterAction action,
+      int maxRecords,
+      int deliveryCount,
+      long claim) {
+    boolean lists = action == DeadLetterAction.LIST || action == DeadLetterAction.NONE;
+    boolean claims = action == DeadLetterAction.CLAIM || action == DeadLetterAction.UNCLAIM;
+    access.require(lists ? DESCRIBE : READ, GROUP, group);
+    if (lists) {
+      return list(group, range, maxRecords, action);
+    } else if (claims && range.lastOffset() - range.firstOffset() >= ShareInspection.MAX_RECORDS) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST,
+          "a claim needs a range of at most %s offsets".formatted(ShareInspection.MAX_RECORDS));
+    }
+    return chosen(group, range, claims ? Operation.WRITE : READ)
+        .compose(
+            chosen ->
+                finder.find(
+                    group,
+                    chosen,
+                    id ->
+                        new ShareInspection(
+                            id,
+                            range.firstOffset(),
+                            range.lastOffset(),
+                            0,
+                            false,
+                            action,
+                            deliveryCount,
+                            claim),
+                    0,
+                    services.requestDeadline()));
+  }
+
+  private Future<List<QueuePartition>> list(
+      String group, QueueRange range, int maxRecords, DeadLetterAction letters) {
     if (maxRecords < 1 || maxRecords > ShareInspection.MAX_RECORDS) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
@@ -140,7 +191,8 @@ public final class QueueAdmin {
             chosen ->
                 finder
                     .find(group, chosen, ShareInspection::of, 0, services.inMs(FIGURES_TIMEOUT_MS))
-                    .compose(figures -> listed(group, chosen, figures, range, maxRecords)));
+                    .compose(
+                        figures -> listed(group, chosen, figures, range, maxRecords, letters)));
   }
 
   /** Asks one partition after the other, so that the answers together keep to the limit. */
@@ -149,14 +201,17 @@ public final class QueueAdmin {
       Map<TopicPartition, PartitionId> chosen,
       List<QueuePartition> figures,
       QueueRange range,
-      int maxRecords) {
+      int maxRecords,
+      DeadLetterAction letters) {
     List<QueuePartition> all = new ArrayList<>(figures);
     long deadline = services.requestDeadline();
     Future<Integer> room = Future.succeededFuture(maxRecords);
     for (int i = 0; i < all.size(); i++) {
       int index = i;
       TopicPartition name = all.get(i).partition();
-      if (all.get(i).status().counts().lag() > 0) {
+      if (letters == DeadLetterAction.LIST
+          ? all.get(i).isKnown()
+          : all.get(i).status().counts().lag() > 0) {
         room =
             room.compose(
                 left ->
@@ -168,7 +223,14 @@ public final class QueueAdmin {
                                 Map.of(name, Objects.requireNonNull(chosen.get(name))),
                                 id ->
                                     new ShareInspection(
-                                        id, range.firstOffset(), range.lastOffset(), left, false),
+                                        id,
+                                        range.firstOffset(),
+                                        range.lastOffset(),
+                                        left,
+                                        false,
+                                        letters,
+                                        0,
+                                        0),
                                 0,
                                 deadline)
                             .map(
@@ -278,6 +340,37 @@ public final class QueueAdmin {
                     .collect(
                         Collectors.toMap(
                             QueuePartition::partition, each -> each.status().startOffset())));
+  }
+
+  /**
+   * The numbers of unfinished records that a reset to these offsets drops, where they are known.
+   */
+  Future<Map<TopicPartition, Long>> dropped(String group, List<OffsetCommit> to) {
+    Map<TopicPartition, Long> offsets =
+        to.stream().collect(Collectors.toMap(OffsetCommit::partition, OffsetCommit::offset));
+    return partitions(group)
+        .compose(
+            all -> {
+              all.keySet().retainAll(offsets.keySet());
+              return finder.find(
+                  group,
+                  all,
+                  id ->
+                      new ShareInspection(
+                          id, 0, ShareInspection.ALL, ShareInspection.MAX_RECORDS, false),
+                  0,
+                  services.inMs(FIGURES_TIMEOUT_MS));
+            })
+        .map(
+            all ->
+                all.stream()
+                    .filter(QueuePartition::isKnown)
+                    .collect(
+                        Collectors.toMap(
+                            QueuePartition::partition,
+                            each ->
+                                each.status()
+                                    .unfinishedBelow(offsets.getOrDefault(each.partition(), 0L)))));
   }
 
   /** Makes a queue without members begin anew at these offsets, all or none. */

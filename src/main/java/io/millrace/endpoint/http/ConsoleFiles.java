@@ -53,6 +53,7 @@ final class ConsoleFiles {
           "nodes.js",
           "overview.js",
           "queue.js",
+          "jobs.js",
           "quotas.js",
           "records.js",
           "repair.js",

@@ -12,6 +12,7 @@ import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
 import io.millrace.model.group.PartitionProgress;
+import io.millrace.model.share.QueueDescription;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,7 @@ final class GroupJson {
               .put("to", JsonReply.number(to.offset())));
     }
     int members = reset.memberCount();
+    long dropped = reset.dropped().values().stream().mapToLong(Long::longValue).sum();
     return new JsonObject()
         .put("topic", topic)
         .put("partitions", moves)
@@ -108,7 +110,7 @@ final class GroupJson {
         .put(
             "message",
             members == 0
-                ? ""
+                ? QueueDescription.dropping(dropped)
                 : "the group has "
                     + (members == 1 ? "1 member" : members + " members")
                     + ", whose next commits would undo the move; stop them first");

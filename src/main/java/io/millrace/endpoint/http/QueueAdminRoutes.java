@@ -11,6 +11,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueJson;
 import io.millrace.model.share.QueueRange;
 import io.millrace.model.share.ShareInspection;
@@ -51,6 +52,10 @@ final class QueueAdminRoutes implements HttpRoutes {
         .at("/v1/queues/:group/purge")
         .on(HttpMethod.POST, QueueAdmin.TO_PURGE, json, this::purge)
         .end();
+    resources
+        .at("/v1/queues/:group/redeliver")
+        .on(HttpMethod.POST, QueueAdmin.TO_PURGE, json, this::redeliver)
+        .end();
   }
 
   private void list(RoutingContext context, ClientAccess access) {
@@ -88,29 +93,53 @@ final class QueueAdminRoutes implements HttpRoutes {
     JsonMembers body = JsonMembers.of(context);
     QueueRange range = range(body);
     int maxRecords = body.integer("maxRecords", PEEKED_RECORDS);
+    DeadLetterAction letters =
+        body.bool("dead", false) ? DeadLetterAction.LIST : DeadLetterAction.NONE;
     body.refuseOthers();
     JsonReply.answer(
         context,
         new QueueAdmin(admin, access)
-            .peek(group(context), range, maxRecords)
+            .deadLetters(group(context), range, letters, maxRecords, 0, 0)
             .map(found -> new JsonObject(QueueJson.peeked(found))));
   }
 
   private void purge(RoutingContext context, ClientAccess access) {
     access.require(Operation.READ, ResourceType.GROUP, group(context));
     JsonMembers body = JsonMembers.of(context);
+    boolean dead = body.bool("dead", false);
+    QueueRange range = explicitRange(body, "a purge");
+    QueueAdmin queues = new QueueAdmin(admin, access);
+    JsonReply.answer(
+        context,
+        (dead
+                ? queues.deadLetters(group(context), range, DeadLetterAction.PURGE, 0, 0, 0)
+                : queues.purge(group(context), range))
+            .map(found -> new JsonObject(QueueJson.purged(found))));
+  }
+
+  private void redeliver(RoutingContext context, ClientAccess access) {
+    access.require(Operation.READ, ResourceType.GROUP, group(context));
+    JsonMembers body = JsonMembers.of(context);
+    DeadLetterAction action =
+        body.bool("force", false) ? DeadLetterAction.FORCE_REDELIVER : DeadLetterAction.REDELIVER;
+    QueueRange range = explicitRange(body, "a redelivery");
+    JsonReply.answer(
+        context,
+        new QueueAdmin(admin, access)
+            .deadLetters(group(context), range, action, 0, 0, 0)
+            .map(found -> new JsonObject(QueueJson.redelivered(found))));
+  }
+
+  /** The range of a change, from the remaining members of its body. */
+  private static QueueRange explicitRange(JsonMembers body, String change) {
     QueueRange range = range(body);
     boolean all = body.bool("all", false);
     body.refuseOthers();
     if (all != range.topic().isEmpty()) {
       throw new StreamException(
-          ErrorCode.INVALID_REQUEST, "a purge needs either a \"topic\" or \"all\":true");
+          ErrorCode.INVALID_REQUEST, change + " needs either a \"topic\" or \"all\":true");
     }
-    JsonReply.answer(
-        context,
-        new QueueAdmin(admin, access)
-            .purge(group(context), range)
-            .map(found -> new JsonObject(QueueJson.purged(found))));
+    return range;
   }
 
   private static QueueRange range(JsonMembers body) {

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * <ul>
  *   <li>the log start offset is at or past its end (DeleteRecords),
- *   <li>its newest record is older than retention.ms; a segment without a known timestamp never is,
+ *   <li>its newest record is older than retention.ms, and than queue.retention.ms if a queue may
+ *       need it; a segment without a known timestamp never is,
  *   <li>the log without it still has at least retention.bytes.
  * </ul>
  *
@@ -58,6 +59,6 @@ public final class Retention {
   private static boolean isTooOld(SegmentSummary segment, RetentionLimits limits, long nowMs) {
     return limits.retentionMs() >= 0
         && segment.newestTimestampMs() != SegmentSummary.NO_TIMESTAMP
-        && nowMs - segment.newestTimestampMs() > limits.retentionMs();
+        && nowMs - segment.newestTimestampMs() > limits.maxAgeMs(segment);
   }
 }

@@ -28,6 +28,7 @@ record LogConfig(
     int indexBytes,
     long retentionMs,
     long retentionBytes,
+    long queueRetentionMs,
     CompactionSettings compaction) {
   static LogConfig of(SettingValues topic) {
     CompactionSettings compaction = CompactionSettings.of(topic);
@@ -48,6 +49,7 @@ record LogConfig(
         topic.get(TopicSettings.SEGMENT_INDEX_BYTES),
         topic.get(TopicSettings.RETENTION_MS),
         topic.get(TopicSettings.RETENTION_BYTES),
+        topic.get(TopicSettings.QUEUE_RETENTION_MS),
         compaction);
   }
 

@@ -57,10 +57,10 @@ final class SegmentRetention {
   }
 
   /** Applies retention.ms and retention.bytes. */
-  LogTask<?> enforce(long lastStableOffset) {
+  LogTask<?> enforce(long lastStableOffset, long neededOffset) {
     try {
       int segments = state.segments().size();
-      int count = unwanted(lastStableOffset);
+      int count = unwanted(lastStableOffset, neededOffset);
       awaitsFlush |= state.segments().size() > segments;
       return removeOldest(count, state.startOffset(), Trim.RETENTION);
     } catch (IOException e) {
@@ -128,13 +128,17 @@ final class SegmentRetention {
    * Returns the number of oldest segments to delete; creates a new segment first if all are to be
    * deleted.
    */
-  private int unwanted(long lastStableOffset) throws IOException {
+  private int unwanted(long lastStableOffset, long neededOffset) throws IOException {
     LogConfig config = state.config();
     Retention.Decision decision =
         Retention.decide(
             summaries(),
             config.compaction().deletes()
-                ? new RetentionLimits(config.retentionMs(), config.retentionBytes())
+                ? new RetentionLimits(
+                    config.retentionMs(),
+                    config.retentionBytes(),
+                    config.queueRetentionMs(),
+                    neededOffset)
                 : NO_LIMITS,
             state.startOffset(),
             Math.min(lastStableOffset, state.pending().deletableEnd()),

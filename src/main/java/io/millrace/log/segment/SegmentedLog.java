@@ -367,11 +367,11 @@ public final class SegmentedLog implements PartitionLog {
   }
 
   @Override
-  public LogTask<?> enforceRetention(long nowMs, long lastStableOffset) {
+  public LogTask<?> enforceRetention(long nowMs, long lastStableOffset, long neededOffset) {
     if (closed || truncation.isRunning() || state.health().failure().isPresent()) {
       return () -> 0;
     }
-    return retention.enforce(lastStableOffset);
+    return retention.enforce(lastStableOffset, neededOffset);
   }
 
   @Override

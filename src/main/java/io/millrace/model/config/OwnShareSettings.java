@@ -52,6 +52,9 @@ public final class OwnShareSettings {
       Setting.bool("share.assignor.offload.enable", true)
           .doc("Whether partitions are assigned in the background.");
 
+  /** The end of the group and of the transactional id that requeue a queue's dead letters. */
+  public static final String REQUEUE_SUFFIX = ".requeue";
+
   static final List<Setting<?>> ALL = Setting.constantsOf(OwnShareSettings.class);
 
   private OwnShareSettings() {}

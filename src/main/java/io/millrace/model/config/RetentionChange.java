@@ -18,8 +18,12 @@ public record RetentionChange(long maxAgeMs, long maxBytes, boolean compacts, bo
         !has(before, CleanupPolicy.COMPACT)
             || Stream.of(TopicSettings.MIN_COMPACTION_LAG_MS, TopicSettings.DELETE_RETENTION_MS)
                 .anyMatch(lag -> after.get(lag) < before.get(lag));
+    long maxAgeMs = lowered(TopicSettings.RETENTION_MS, before, after);
+    long forQueuesMs = TopicSettings.queueRetentionMs(after);
     return new RetentionChange(
-        lowered(TopicSettings.RETENTION_MS, before, after),
+        maxAgeMs < 0 && forQueuesMs < TopicSettings.queueRetentionMs(before)
+            ? forQueuesMs
+            : maxAgeMs,
         lowered(TopicSettings.RETENTION_BYTES, before, after),
         has(after, CleanupPolicy.COMPACT) && compactsSooner,
         before.get(TopicSettings.REMOTE_STORAGE_ENABLE)

@@ -67,6 +67,10 @@ public final class ShareSettings {
       Setting.longInteger("share.state.max.bytes", 67_108_864, 1_024, Long.MAX_VALUE)
           .doc(
               "Heap for the state of queues, within state.memory.bytes; beyond it, those with much state look at no new records.");
+  public static final Setting<Long> SHARE_DEAD_LETTERS_MAX_BYTES =
+      Setting.longInteger("share.dead.letters.max.bytes", 2_097_152, 1_024, Long.MAX_VALUE)
+          .doc(
+              "Heap in which a queue remembers the dead letters of one partition; beyond it, the oldest cannot be delivered again.");
   public static final Setting<Integer> SHARE_COORDINATOR_STATE_TOPIC_NUM_PARTITIONS =
       Setting.integer("share.coordinator.state.topic.num.partitions", 50, 1, 10_000)
           .doc(

@@ -44,6 +44,11 @@ public final class TopicSettings {
       Setting.longInteger("retention.ms", 7 * DAY_MS, -1, Long.MAX_VALUE)
           .in(KEEPING)
           .doc("Segments whose newest record is older than this are deleted; -1 for never.");
+  public static final Setting<Long> QUEUE_RETENTION_MS =
+      Setting.longInteger("queue.retention.ms", 0, 0, Long.MAX_VALUE)
+          .in(KEEPING)
+          .doc(
+              "Age up to which retention.ms waits for the unfinished records and the dead letters of queues; 0 does not wait.");
   public static final Setting<Long> RETENTION_BYTES =
       Setting.longInteger("retention.bytes", -1, -1, Long.MAX_VALUE)
           .in(KEEPING)
@@ -216,7 +221,11 @@ public final class TopicSettings {
   private static final List<Setting<?>> WITHOUT_DEFAULTS =
       Stream.concat(
               Stream.of(
-                  INTERNAL_SEGMENT_BYTES, DEAD_LETTERS, KEY_INDEX_ENABLE, DELETION_PROTECTION),
+                  INTERNAL_SEGMENT_BYTES,
+                  DEAD_LETTERS,
+                  KEY_INDEX_ENABLE,
+                  DELETION_PROTECTION,
+                  QUEUE_RETENTION_MS),
               OF_SCHEMAS.stream())
           .toList();
 
@@ -244,6 +253,19 @@ public final class TopicSettings {
   public static int minInSyncReplicas(SettingValues settings, int replicas) {
     int given = settings.get(MIN_INSYNC_REPLICAS);
     return given > 0 ? Math.min(given, replicas) : replicas >= REPLICAS_FOR_TWO ? 2 : 1;
+  }
+
+  /** The age from which retention deletes records that a queue still needs; -1 for never. */
+  public static long queueRetentionMs(SettingValues settings) {
+    long retentionMs = settings.get(RETENTION_MS);
+    return retentionMs >= 0 && settings.get(CLEANUP_POLICY).contains(CleanupPolicy.DELETE)
+        ? Math.max(retentionMs, settings.get(QUEUE_RETENTION_MS))
+        : -1;
+  }
+
+  /** Whether retention by time waits for queues. */
+  public static boolean waitsForQueues(SettingValues settings) {
+    return queueRetentionMs(settings) > settings.get(RETENTION_MS);
   }
 
   /** The size at which a segment is rolled. */
@@ -313,6 +335,7 @@ public final class TopicSettings {
         || setting == VALIDATE_RECORDS
         || setting == KEY_INDEX_ENABLE
         || setting == DELETION_PROTECTION
+        || setting == QUEUE_RETENTION_MS
         || OF_SCHEMAS.contains(setting);
   }
 

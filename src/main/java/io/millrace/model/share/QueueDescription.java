@@ -54,4 +54,15 @@ public record QueueDescription(
         .max()
         .orElse(0);
   }
+
+  /** The sentence about a reset that drops so many unfinished records; empty for none. */
+  public static String dropping(long records) {
+    return records == 0
+        ? ""
+        : "the reset drops %s%s unfinished %s, which the queue will never deliver"
+            .formatted(
+                records >= ShareInspection.MAX_RECORDS ? "at least " : "",
+                records,
+                records == 1 ? "record" : "records");
+  }
 }

@@ -23,5 +23,14 @@ public final class QueueHeaders {
    */
   public static final String OMITTED = DEAD_LETTER_PREFIX + "omitted";
 
+  /** The id of the record's topic, which tells it from a later topic of the same name. */
+  public static final String TOPIC_ID = DEAD_LETTER_PREFIX + "topic.id";
+
+  /** Marks the copy of a record that was not committed: {@link #ABORTED} or {@link #UNDECIDED}. */
+  public static final String TRANSACTION = DEAD_LETTER_PREFIX + "transaction";
+
+  public static final String ABORTED = "aborted";
+  public static final String UNDECIDED = "undecided";
+
   private QueueHeaders() {}
 }

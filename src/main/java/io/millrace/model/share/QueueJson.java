@@ -96,20 +96,35 @@ public final class QueueJson {
     return switch (state) {
       case AVAILABLE, UNREAD -> "waiting";
       case GIVEN -> "locked";
-      case DELAYED, MOVING, SCHEDULED, WITHHELD -> state.name().toLowerCase(Locale.ROOT);
+      case DELAYED, MOVING, SCHEDULED, WITHHELD, DEAD, SETTLED, REQUEUED ->
+          state.name().toLowerCase(Locale.ROOT);
     };
   }
 
   /** The result of a purge. */
   public static Map<String, @Nullable Object> purged(List<QueuePartition> partitions) {
+    return changed("purged", partitions);
+  }
+
+  /** The result of a redelivery. */
+  public static Map<String, @Nullable Object> redelivered(List<QueuePartition> partitions) {
+    return changed("redelivered", partitions);
+  }
+
+  private static Map<String, @Nullable Object> changed(
+      String name, List<QueuePartition> partitions) {
     List<Object> results = new ArrayList<>();
     for (QueuePartition partition : partitions) {
       Map<String, @Nullable Object> result = place(partition);
-      result.put("purged", number(partition.isKnown() ? partition.status().purged() : -1));
+      result.put(name, number(partition.isKnown() ? partition.status().purged() : -1));
+      String gone = partition.status().obstacles().get(ShareObstacle.GONE_DEAD_LETTERS);
+      if (gone != null) {
+        result.put("note", gone);
+      }
       results.add(result);
     }
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
-    json.put("purged", number(partitions.stream().mapToLong(each -> each.status().purged()).sum()));
+    json.put(name, number(partitions.stream().mapToLong(each -> each.status().purged()).sum()));
     json.put("partitions", results);
     return json;
   }

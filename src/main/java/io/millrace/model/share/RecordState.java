@@ -1,6 +1,6 @@
 package io.millrace.model.share;
 
-/** The state of a record that a queue has not finished. */
+/** The state of a record that a queue has not finished, or remembers as a dead letter. */
 public enum RecordState {
   /** The next worker may get it. */
   AVAILABLE(0),
@@ -15,7 +15,13 @@ public enum RecordState {
   /** It waits for an earlier record with its key. */
   WITHHELD(5),
   /** Its key or its time has to be read before it can be given out. */
-  UNREAD(6);
+  UNREAD(6),
+  /** It is a dead letter that can be delivered again. */
+  DEAD(7),
+  /** It was a dead letter, and was delivered again or purged. */
+  SETTLED(8),
+  /** It was a dead letter, whose copy is written to its topic again. */
+  REQUEUED(9);
 
   private final int id;
 

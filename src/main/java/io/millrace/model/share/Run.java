@@ -6,7 +6,7 @@ package io.millrace.model.share;
  * @param lastOffset inclusive
  * @param deliveryCount how often they were given out
  * @param dueMs wall-clock time at which a timed state ends; for MOVING the id of the {@link
- *     DeadLetterCause}; else 0
+ *     DeadLetterCause}; for REQUEUED the claim; else 0
  */
 public record Run(
     long firstOffset, long lastOffset, RecordState state, int deliveryCount, long dueMs) {

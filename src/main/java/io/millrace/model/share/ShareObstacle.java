@@ -17,5 +17,19 @@ public enum ShareObstacle {
   /** Records cannot be read from the log. */
   UNREADABLE,
   /** A record had a {@code deliver-at} that is no time in the last five minutes. */
-  INVALID_DUE_TIME
+  INVALID_DUE_TIME,
+  /** Dead letters are less than a day old, or have no dead-letter topic. */
+  DEAD_LETTERS,
+  /** The log has removed unfinished records in the last day. */
+  REMOVED_RECORDS,
+  /** The log has removed unfinished records before the last day. */
+  EARLIER_REMOVALS,
+  /** Retention is going to delete unfinished records. */
+  RETENTION,
+  /** Compaction may remove unfinished records. */
+  COMPACTION,
+  /** In answers about dead letters: some cannot be delivered again. */
+  GONE_DEAD_LETTERS,
+  /** In answers about dead letters: their keys may belong to other partitions now. */
+  MOVED_KEYS
 }

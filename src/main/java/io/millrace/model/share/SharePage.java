@@ -1,6 +1,7 @@
 package io.millrace.model.share;
 
 import io.millrace.model.group.OpaqueBytes;
+import java.nio.ByteBuffer;
 
 /**
  * The runs of {@link #OFFSETS} consecutive offsets, encoded.
@@ -10,4 +11,19 @@ import io.millrace.model.group.OpaqueBytes;
  */
 public record SharePage(long number, OpaqueBytes runs) {
   public static final int OFFSETS = 256;
+
+  /** The number that is added to those of pages with dead letters; no offset has such a page. */
+  public static final long FIRST_OF_DEAD = 1L << 56;
+
+  /** The number of the page that has figures in place of runs. */
+  public static final long LEDGER = 1L << 57;
+
+  public boolean isOfUnfinished() {
+    return number < FIRST_OF_DEAD;
+  }
+
+  /** The first figure of a ledger, which is the only one that coordinators read; 0 if damaged. */
+  public static long firstDeadOffset(OpaqueBytes ledger) {
+    return ledger.size() < Long.BYTES ? 0 : ByteBuffer.wrap(ledger.array()).getLong();
+  }
 }

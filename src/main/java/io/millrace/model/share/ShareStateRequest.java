@@ -109,4 +109,23 @@ public sealed interface ShareStateRequest<R extends ShareStateReply> {
       return ShareStateReply.Offsets.failed(error, reason);
     }
   }
+
+  /**
+   * Returns, as start offsets, the first unfinished record or dead letter that any queue of one
+   * coordinator has in these partitions. Topics that none of its queues reads are left out.
+   *
+   * @param coordinator its partition of the state's topic
+   */
+  record FindNeeded(int coordinator, Set<PartitionId> partitions)
+      implements ShareStateRequest<ShareStateReply.Offsets> {
+    @Override
+    public String groupId() {
+      return "";
+    }
+
+    @Override
+    public ShareStateReply.Offsets failed(ErrorCode error, String reason) {
+      return ShareStateReply.Offsets.failed(error, reason);
+    }
+  }
 }

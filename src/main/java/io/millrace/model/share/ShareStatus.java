@@ -1,6 +1,7 @@
 package io.millrace.model.share;
 
 import io.millrace.model.ErrorCode;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
@@ -17,7 +18,8 @@ import java.util.Map;
  * @param obstacles each with a sentence about it
  * @param runs the unfinished records that were asked for, in order; those that were not looked at
  *     are UNREAD
- * @param purged the number of offsets that this request has finished
+ * @param purged the number of offsets that this request has finished, or of dead letters that it
+ *     has changed
  */
 public record ShareStatus(
     ErrorCode error,
@@ -34,5 +36,37 @@ public record ShareStatus(
   public static ShareStatus failed(ErrorCode error, String reason) {
     return new ShareStatus(
         error, reason, -1, -1, -1, -1, -1, ShareCounts.NONE, Map.of(), List.of(), 0);
+  }
+
+  /** The same, with one more obstacle. */
+  public ShareStatus with(ShareObstacle obstacle, String sentence) {
+    Map<ShareObstacle, String> all = new EnumMap<>(ShareObstacle.class);
+    all.putAll(obstacles);
+    all.put(obstacle, sentence);
+    return new ShareStatus(
+        error,
+        reason,
+        startOffset,
+        endOffset,
+        logEndOffset,
+        waitingOffset,
+        nextDueMs,
+        counts,
+        all,
+        runs,
+        purged);
+  }
+
+  /**
+   * The number of unfinished records that a reset to this offset drops. Below {@link #endOffset},
+   * only those in {@link #runs} count.
+   */
+  public long unfinishedBelow(long offset) {
+    return offset >= endOffset
+        ? counts.lag() - Math.max(0, logEndOffset - offset)
+        : runs.stream()
+            .mapToLong(
+                run -> Math.max(0, Math.min(run.lastOffset() + 1, offset) - run.firstOffset()))
+            .sum();
   }
 }

@@ -58,6 +58,9 @@ public final class Features {
   /** The server describes, configures and purges queues. */
   public static final String QUEUE_ADMIN = "queueAdmin";
 
+  /** The server knows handleDeadLetters. */
+  public static final String DEAD_LETTERS = "deadLetters";
+
   /** Clients can be workers of queues: all nodes of the cluster know them. */
   public static final String QUEUES = "queues";
 

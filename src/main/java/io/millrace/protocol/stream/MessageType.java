@@ -64,6 +64,7 @@ import io.millrace.protocol.stream.message.Goaway;
 import io.millrace.protocol.stream.message.GroupDeleted;
 import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupsListed;
+import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.KeysLocated;
@@ -295,6 +296,7 @@ public enum MessageType {
   QUEUE_DESCRIBED(QueueDescribed::new),
   PEEK_QUEUE(PeekQueue::new),
   PURGE_QUEUE(PurgeQueue::new),
+  HANDLE_DEAD_LETTERS(HandleDeadLetters::new),
   QUEUE_INSPECTED(QueueInspected::new),
   ALTER_QUEUE(AlterQueue::new),
   QUEUE_ALTERED(QueueAltered::new),

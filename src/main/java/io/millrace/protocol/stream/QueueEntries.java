@@ -2,6 +2,7 @@ package io.millrace.protocol.stream;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
@@ -18,6 +19,10 @@ import java.util.TreeMap;
 /** The partitions of queues as messages have them. */
 public final class QueueEntries {
   private QueueEntries() {}
+
+  public static DeadLetterAction action(String name) {
+    return AclEntries.constant(DeadLetterAction.class, name);
+  }
 
   public static List<QueuePartitionEntry> of(List<QueuePartition> partitions) {
     return partitions.stream().map(QueueEntries::entry).toList();

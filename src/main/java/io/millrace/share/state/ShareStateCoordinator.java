@@ -6,6 +6,7 @@ import io.millrace.coordinator.Reply;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
+import io.millrace.model.TopicId;
 import io.millrace.model.group.ShareOffset;
 import io.millrace.model.group.ShareProgress;
 import io.millrace.model.image.ClusterImage;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,8 @@ public final class ShareStateCoordinator implements Coordinator<ShareStateRecord
       reply = loadMore(more);
     } else if (request instanceof ShareStateRequest.Reset reset) {
       reply = reset(reset, nowMs, records);
+    } else if (request instanceof ShareStateRequest.FindNeeded find) {
+      reply = needed(find.partitions());
     } else if (request instanceof ShareStateRequest.Delete delete) {
       List<StoredQueue> deleted =
           queuesOf(delete.groupId())
@@ -78,6 +83,27 @@ public final class ShareStateCoordinator implements Coordinator<ShareStateRecord
     }
     return new CoordinatorResult<>(
         records, List.of(), List.of(new Reply<>(requestId, reply)), List.of());
+  }
+
+  /** A queue that reads a topic needs all of a partition in which it has not begun. */
+  private ShareStateReply needed(Set<PartitionId> partitions) {
+    Map<TopicId, List<PartitionId>> byTopic =
+        partitions.stream().collect(Collectors.groupingBy(PartitionId::topicId));
+    Map<PartitionId, Long> needed = new HashMap<>();
+    groups.forEach(
+        (groupId, queues) ->
+            queues.keySet().stream()
+                .map(PartitionId::topicId)
+                .distinct()
+                .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+                .forEach(
+                    partition ->
+                        needed.merge(
+                            partition, queue(groupId, partition).neededOffset(), Math::min)));
+    List<ShareOffset> offsets = new ArrayList<>();
+    needed.forEach(
+        (partition, offset) -> offsets.add(new ShareOffset(partition, ShareProgress.at(offset))));
+    return new ShareStateReply.Offsets(ErrorCode.NONE, "", offsets);
   }
 
   private ShareStateReply write(ShareStateRequest.Write write, List<ShareStateRecord> records) {

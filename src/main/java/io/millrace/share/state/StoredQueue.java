@@ -63,6 +63,17 @@ final class StoredQueue {
     }
   }
 
+  /** The first offset that is unfinished or a dead letter; 0 if that is not known. */
+  long neededOffset() {
+    if (head == null) {
+      return 0;
+    }
+    OpaqueBytes ledger = pages.get(SharePage.LEDGER);
+    return Math.min(
+        head.progress().startOffset(),
+        ledger == null ? Long.MAX_VALUE : SharePage.firstDeadOffset(ledger));
+  }
+
   boolean isDeleted() {
     return head == null && pages.isEmpty();
   }
@@ -72,7 +83,8 @@ final class StoredQueue {
     TreeMap<Long, SharePage> inHead = new TreeMap<>();
     before.pages().forEach(page -> inHead.put(page.number(), page));
     for (SharePage page : write.pages()) {
-      if (pages.containsKey(page.number())) {
+      // Dead letters stay, and would push the records in flight out of the head.
+      if (pages.containsKey(page.number()) || !page.isOfUnfinished()) {
         records.add(stored(page));
       } else if (page.runs().size() == 0) {
         inHead.remove(page.number());
@@ -100,9 +112,11 @@ final class StoredQueue {
                 List.copyOf(inHead.values()))));
   }
 
-  /** Adds the records that replace all of the state by this head, or delete it. */
+  /** Adds the records that replace the unfinished records by this head, or delete all state. */
   void replace(@Nullable Head next, List<ShareStateRecord> records) {
-    pages.keySet().forEach(number -> records.add(new PageStored(groupId, partition, number, null)));
+    (next == null || head == null ? pages : pages.headMap(SharePage.FIRST_OF_DEAD))
+        .keySet()
+        .forEach(number -> records.add(new PageStored(groupId, partition, number, null)));
     records.add(stored(next));
   }
 

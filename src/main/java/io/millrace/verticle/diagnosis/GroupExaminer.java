@@ -253,6 +253,7 @@ final class GroupExaminer {
                   timedPartitions,
                   deadlineNanos);
             })
+        .compose(all -> new QueueExpiry(node).mark(all, timedPartitions, deadlineNanos))
         .map(
             all -> {
               all.forEach(each -> requireNone(each.status().error()));

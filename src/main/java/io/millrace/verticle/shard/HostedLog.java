@@ -4,6 +4,7 @@ import io.millrace.bus.request.FetchRequest;
 import io.millrace.model.Isolation;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.image.TierPointer;
 import io.millrace.partition.FetchWatch;
 import io.millrace.partition.OffsetLookup;
 import io.millrace.partition.Partition;
@@ -101,6 +102,18 @@ final class HostedLog implements ShareLog {
   @Override
   public long endOfEpoch(int leaderEpoch) {
     return partition.log().endOfEpoch(leaderEpoch).endOffset();
+  }
+
+  @Override
+  public long sizeBytesFrom(long offset) {
+    TierPointer uploaded = partition.tier().pointer().orElse(null);
+    if (uploaded == null || !uploaded.hasRecords() || offset >= partition.log().startOffset()) {
+      return partition.log().sizeBytesFrom(Math.max(offset, partition.log().startOffset()));
+    }
+    double share =
+        (double) (uploaded.endOffset() - offset) / (uploaded.endOffset() - uploaded.startOffset());
+    return (long) (share * uploaded.sizeBytes())
+        + partition.log().sizeBytesFrom(uploaded.endOffset());
   }
 
   /** Ends the watch. */

@@ -119,6 +119,7 @@ final class Shard {
             environment.replication().lease());
     this.shares =
         new ShareHandler(environment, partitions, tasks, sharePeers, outbox, afterwards::add);
+    upkeep.afterRetention(new QueueRetention(partitions, sharePeers, upkeep)::run);
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
     this.keys =
         new KeysHandler(partitions, upkeep.keyIndexes(), environment.keyIndexes(), tasks, outbox);

@@ -15,11 +15,13 @@ import io.millrace.partition.Partition;
 import io.millrace.partition.PartitionLogs;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,7 @@ final class ShardMaintenance implements ShardListener {
   private final RetentionSchedule retention = new RetentionSchedule();
   private final ArrayDeque<Runnable> afterCheckpoint = new ArrayDeque<>();
   private final Set<HostedPartition> retentionAfterFlush = new LinkedHashSet<>();
+  private Consumer<Collection<HostedPartition>> afterRetention = all -> {};
   private boolean checkpointing;
   private boolean checkpointWaits;
   private long lastCheckpointNanos;
@@ -86,6 +89,11 @@ final class ShardMaintenance implements ShardListener {
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
     this.keyIndexes =
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, compaction::isCompacting);
+  }
+
+  /** Sets the receiver of all partitions at each interval of retention. */
+  void afterRetention(Consumer<Collection<HostedPartition>> receiver) {
+    afterRetention = receiver;
   }
 
   boolean isCompacting(PartitionId id) {
@@ -184,6 +192,7 @@ final class ShardMaintenance implements ShardListener {
         >= nanos(broker.get(LogSettings.LOG_RETENTION_CHECK_INTERVAL_MS))) {
       lastRetentionNanos = now;
       retention.due(time.wallClockMs()).forEach(this::retain);
+      afterRetention.accept(hosted.values());
     } else {
       applyDeferredRetention();
     }
@@ -216,12 +225,19 @@ final class ShardMaintenance implements ShardListener {
   }
 
   private void retain(HostedPartition partition) {
-    if (partition.isMaintaining() || partition.partition().offline().isPresent()) {
-      return; // The next interval covers it.
+    if (!partition.isMaintaining()) { // Else the next interval covers it.
+      retain(partition, 0);
+    }
+  }
+
+  /** Applies retention, given the first offset that a queue may need. */
+  void retain(HostedPartition partition, long neededOffset) {
+    if (partition.partition().offline().isPresent()) {
+      return;
     }
     partition.maintain(
         () -> {
-          LogTask<?> deletion = partition.partition().enforceRetention();
+          LogTask<?> deletion = partition.partition().enforceRetention(neededOffset);
           retention.onChecked(partition);
           return partition.deleting(logs, deletion);
         },

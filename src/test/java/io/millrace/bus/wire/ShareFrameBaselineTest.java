@@ -51,7 +51,8 @@ class ShareFrameBaselineTest {
                 ErrorCode.NONE, "", 8, Optional.of(OFFSET.progress()), PAGES, true, false)),
         answer(ShareStateReply.Loaded.failed(ErrorCode.FENCED_STATE_EPOCH, "why")),
         answer(new ShareStateReply.Written(ErrorCode.NONE, "", true)),
-        answer(new ShareStateReply.Offsets(ErrorCode.NONE, "", List.of(OFFSET))));
+        answer(new ShareStateReply.Offsets(ErrorCode.NONE, "", List.of(OFFSET))),
+        ask(new ShareStateRequest.FindNeeded(17, Set.of(partition))));
   }
 
   private static BusMessage ask(ShareStateRequest<?> request) {

@@ -56,6 +56,7 @@ import io.millrace.model.group.OpaqueBytes;
 import io.millrace.model.share.AcknowledgeType;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
+import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.Hand;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
@@ -154,14 +155,9 @@ final class WireSamples {
               List.of(
                   new ShareResult(
                       ShareResult.Acknowledged.NOTHING, ShareResult.Fetched.LAST_ATTEMPT_IS_NEXT)));
-      case INSPECT_SHARES ->
-          new ShardRequest.InspectShares(
-              11,
-              LOOP,
-              "jobs",
-              List.of(new ShareInspection(PARTITION, 5, 90, 10, true)),
-              77,
-              DEADLINE_NANOS);
+      case INSPECT_SHARES -> inspect(new ShareInspection(PARTITION, 5, 90, 10, true));
+      case DEAD_LETTERS ->
+          inspect(new ShareInspection(PARTITION, 5, 90, 0, false, DeadLetterAction.CLAIM, 3, 9));
       case SHARES_INSPECTED -> sharesInspected();
       case CONDITIONAL_APPEND, FIND_KEYS, KEYS_FOUND -> ofKeys(kind);
       default -> ofCluster(kind);
@@ -223,6 +219,10 @@ final class WireSamples {
                     List.of(acquired),
                     30_000,
                     false))));
+  }
+
+  private static BusMessage inspect(ShareInspection entry) {
+    return new ShardRequest.InspectShares(11, LOOP, "jobs", List.of(entry), 77, DEADLINE_NANOS);
   }
 
   private static BusMessage sharesInspected() {

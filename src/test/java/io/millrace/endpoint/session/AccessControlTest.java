@@ -62,6 +62,7 @@ class AccessControlTest {
           "'type':'describeQueue','group':'g'",
           "'type':'peekQueue','group':'g','topic':'?'",
           "'type':'purgeQueue','group':'g','topic':'?'",
+          "'type':'handleDeadLetters','group':'g','topic':'?','action':'REDELIVER'",
           "'type':'alterQueue','group':'g','settings':{'share.order':'key'}",
           "'type':'deleteOffsets','group':'g','partitions':[{'topic':'?','partition':0}]",
           "'type':'deleteRecords','topic':'?','partition':0,'beforeOffset':'0'",

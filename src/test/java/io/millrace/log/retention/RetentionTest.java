@@ -100,4 +100,13 @@ final class RetentionTest {
   private static Decision decide(RetentionLimits limits, long logStart, long highWatermark) {
     return Retention.decide(SEGMENTS, limits, logStart, highWatermark, NOW_MS);
   }
+
+  @Test
+  void shouldWaitForQueuesOnlyByTimeAndUpToTheirLimit() {
+    // then
+    assertThat(decide(new RetentionLimits(0, -1, 9_000, 9), 0, 30).oldestSegments()).isZero();
+    assertThat(decide(new RetentionLimits(0, -1, 9_000, 10), 0, 30).oldestSegments()).isEqualTo(1);
+    assertThat(decide(new RetentionLimits(0, -1, 1_999, 0), 0, 30).oldestSegments()).isEqualTo(2);
+    assertThat(decide(new RetentionLimits(0, 200, 9_000, 0), 0, 30).oldestSegments()).isEqualTo(1);
+  }
 }

@@ -89,6 +89,7 @@ final class ConnectionHandlers {
                 Features.LINK_COMPARISONS,
                 Features.TRASH,
                 Features.QUEUE_ADMIN,
+                Features.DEAD_LETTERS,
                 Features.FILTERS,
                 Features.KEYS,
                 Features.RECORD_SCHEMAS,

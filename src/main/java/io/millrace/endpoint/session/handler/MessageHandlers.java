@@ -73,6 +73,7 @@ import io.millrace.protocol.stream.message.GetLatest;
 import io.millrace.protocol.stream.message.GetLatestDecoded;
 import io.millrace.protocol.stream.message.GetMetadata;
 import io.millrace.protocol.stream.message.GetPosition;
+import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.InitProducer;
 import io.millrace.protocol.stream.message.LeaveQueue;
@@ -250,6 +251,10 @@ public final class MessageHandlers implements MessageDispatcher {
     add(DescribeQueue.class, QueueAdmin.TO_DESCRIBE, QueueAdminHandlers::describe);
     add(PeekQueue.class, QueueAdmin.TO_PEEK, QueueAdminHandlers::peek);
     add(PurgeQueue.class, QueueAdmin.TO_PURGE, QueueAdminHandlers::purge);
+    add(
+        HandleDeadLetters.class,
+        QueueAdmin.TO_HANDLE_DEAD_LETTERS,
+        QueueAdminHandlers::deadLetters);
     add(AlterQueue.class, QueueAdmin.TO_ALTER, QueueAdminHandlers::alter);
   }
 

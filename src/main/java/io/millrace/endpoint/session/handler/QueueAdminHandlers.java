@@ -9,6 +9,7 @@ import io.millrace.model.share.ShareInspection;
 import io.millrace.protocol.stream.QueueEntries;
 import io.millrace.protocol.stream.message.AlterQueue;
 import io.millrace.protocol.stream.message.DescribeQueue;
+import io.millrace.protocol.stream.message.HandleDeadLetters;
 import io.millrace.protocol.stream.message.PeekQueue;
 import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
@@ -68,6 +69,30 @@ final class QueueAdminHandlers {
         message,
         frame,
         () -> admin(session, access).purge(message.getGroup(), range),
+        found -> new QueueInspected(message.getRequestId(), QueueEntries.of(found)));
+  }
+
+  static void deadLetters(
+      StreamSession session, HandleDeadLetters message, ByteBuf frame, ClientAccess access) {
+    QueueRange range =
+        range(
+            message.getTopic(),
+            message.getPartition(),
+            message.getFirstOffset(),
+            message.getLastOffset());
+    Request.answer(
+        session,
+        message,
+        frame,
+        () ->
+            admin(session, access)
+                .deadLetters(
+                    message.getGroup(),
+                    range,
+                    QueueEntries.action(message.getAction()),
+                    message.getMaxRecords(),
+                    message.getDeliveryCount(),
+                    message.getClaim()),
         found -> new QueueInspected(message.getRequestId(), QueueEntries.of(found)));
   }
 

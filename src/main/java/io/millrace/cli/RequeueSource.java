@@ -1,0 +1,134 @@
+package io.millrace.cli;
+
+import io.millrace.cli.DeadLetter.Origin;
+import io.millrace.client.Admin;
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.TopicDetails;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.TopicName;
+import io.millrace.model.share.QueueHeaders;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The source of the records that {@code queue requeue} writes: the copies, or their originals. */
+final class RequeueSource implements AutoCloseable {
+  private final Admin admin;
+  private final ClientOptions client;
+  private final boolean force;
+  private final Map<String, RecordLookup> lookups = new HashMap<>();
+  private final Map<TopicName, Optional<TopicDetails>> topics = new HashMap<>();
+
+  sealed interface Found {}
+
+  record Whole(ConsumerRecord record) implements Found {}
+
+  /**
+   * @param problem the rest of a sentence that begins with the letter
+   */
+  record Missing(String problem) implements Found {}
+
+  /** A record that readers of committed records must never get. */
+  record Aborted() implements Found {}
+
+  /**
+   * @param force whether a letter is taken whose original cannot be checked
+   */
+  RequeueSource(Admin admin, ClientOptions client, boolean force) {
+    this.admin = admin;
+    this.client = client;
+    this.force = force;
+  }
+
+  private Optional<TopicDetails> topicOf(Origin origin) throws InterruptedException {
+    TopicName name = origin.partition().topic();
+    if (!topics.containsKey(name)) {
+      topics.put(
+          name,
+          AdminSession.unless(
+              ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+              admin.describeTopics(List.of(name)).map(all -> all.get(0))));
+    }
+    return topics.getOrDefault(name, Optional.empty());
+  }
+
+  /** Whether the topic of that name is known to be the one in which the record died. */
+  boolean isOfPresentTopic(Origin origin) throws InterruptedException {
+    return topicOf(origin)
+        .filter(topic -> topic.topicId().toString().equals(origin.topicId()))
+        .isPresent();
+  }
+
+  /** Whether the record's partition still exists, as far as its letter tells. */
+  boolean hasPartition(Origin origin) throws InterruptedException {
+    return (origin.topicId() == null || isOfPresentTopic(origin))
+        && topicOf(origin)
+            .filter(topic -> origin.partition().partition() < topic.partitions().size())
+            .isPresent();
+  }
+
+  Found find(DeadLetter letter, Origin origin) throws InterruptedException {
+    String transaction = letter.header(QueueHeaders.TRANSACTION);
+    boolean isWhole = letter.header(QueueHeaders.OMITTED) == null;
+    // Earlier releases, which wrote no topic id, did not mark uncommitted records either.
+    boolean isCommitted = transaction == null && (origin.topicId() != null || force);
+    if (QueueHeaders.ABORTED.equals(transaction)) {
+      return new Aborted();
+    } else if (topicOf(origin).isEmpty()) {
+      return new Missing(
+          "is of topic '%s', which does not exist".formatted(origin.partition().topic()));
+    } else if (isWhole && isCommitted) {
+      return new Whole(letter.copy());
+    }
+    Optional<ConsumerRecord> original = original(letter, origin);
+    if (original.isEmpty()) {
+      if (!isWhole) {
+        return new Missing("is no whole copy, and %s is gone".formatted(origin));
+      }
+      return transaction == null || force
+          ? new Whole(letter.copy())
+          : new Missing(
+              "may be of an aborted transaction, and %s is gone; --force writes it"
+                  .formatted(origin));
+    } else if (isCommitted) {
+      return new Whole(original.get());
+    }
+    RecordLookup committed = lookup("read_committed");
+    if (!committed.reaches(origin.partition(), origin.offset())) {
+      return new Missing("is in or behind a transaction that is still open");
+    }
+    return committed.at(origin.partition(), origin.offset()).isEmpty()
+        ? new Aborted()
+        : new Whole(isWhole ? letter.copy() : original.get());
+  }
+
+  /** Without a topic id, a record that is newer than the letter is taken for another one. */
+  private Optional<ConsumerRecord> original(DeadLetter letter, Origin origin)
+      throws InterruptedException {
+    if (!hasPartition(origin)) {
+      return Optional.empty();
+    }
+    return lookup("read_uncommitted")
+        .at(origin.partition(), origin.offset())
+        .filter(
+            found ->
+                origin.topicId() != null
+                    || force
+                    || found.timestampMs() <= letter.copy().timestampMs())
+        .filter(
+            found ->
+                "record".equals(letter.header(QueueHeaders.OMITTED))
+                    || Objects.equals(found.key(), letter.copy().key()));
+  }
+
+  private RecordLookup lookup(String isolationLevel) {
+    return lookups.computeIfAbsent(isolationLevel, level -> new RecordLookup(client, level));
+  }
+
+  @Override
+  public void close() {
+    lookups.values().forEach(RecordLookup::close);
+  }
+}
