@@ -132,10 +132,10 @@ class ConsoleTasksIT {
   }
 
   @Test
-  void shouldShowWhatTheRecordsOfAQueueWaitFor() throws Exception {
+  void shouldShowRedeliverAndPurgeTheRecordsOfAQueue() throws Exception {
     // given
     create("mail", 1);
-    write("mail", 7, i -> JsonObject.of("value", "m" + i));
+    write("mail", 7, i -> JsonObject.of("value", "mail-" + i));
     StartedQueue.in(broker, "senders", "mail");
 
     // when
@@ -147,36 +147,20 @@ class ConsoleTasksIT {
     assertThat(console.text("tbody")).startsWith("mail 07000");
     page.awaitText("It has no members, and no record is locked.");
     console.assertUsable("queue");
-  }
-
-  @Test
-  void shouldRedeliverAndPurgeTheRecordsOfAQueue() throws Exception {
-    // given
-    create("bills", 1);
-    write("bills", 2, i -> JsonObject.of("value", "bill-" + i));
-    StartedQueue.in(broker, "payers", "bills");
-    broker.post(
-        "/v1/queues/payers/take", "{\"topics\":[\"bills\"],\"maxRecords\":1,\"waitMs\":20000}");
-    broker.post(
-        "/v1/queues/payers/acknowledge",
-        "{\"items\":[{\"topic\":\"bills\",\"partition\":0,\"first\":\"0\",\"deliveryCount\":1,\"type\":\"reject\"}]}");
-    console.visit("#/groups/payers/dead");
-    page.awaitText("bill-0");
+    StartedQueue.rejectFirst(broker, "senders", "mail");
+    console.visit("#/groups/senders/dead");
+    page.awaitText("mail-0");
     console.assertUsable("dead-letters");
-
-    // when
     console.click("Redeliver…");
     console.click("Redeliver the dead letter");
     page.awaitText("1 dead letter redelivered.");
-    console.visit("#/groups/payers/records");
-    page.awaitText("bill-1");
+    console.visit("#/groups/senders/records");
+    page.awaitText("mail-6");
     console.click("Purge all…");
     page.awaitText("To confirm");
-    console.fill("dialog input", "payers");
+    console.fill("dialog input", "senders");
     console.click("Purge all records");
-
-    // then
-    page.awaitText("2 records purged.");
+    page.awaitText("7 records purged.");
     page.awaitText("No record is unfinished.");
   }
 
