@@ -309,6 +309,14 @@ await should('carry running jobs over to the next connection, and never repeat a
   assert.deepEqual([await exchange(), runs[1].signal.reason.name], [['credit -2'], 'CLOSED']);
 });
 
+await should('keep a job for which no handler is free, if the broker takes no returns', async (test) => {
+  const { runs } = handling(test.client);
+  const { deliver, exchange } = queueOf(test, ['queues']);
+  deliver([0, 1]);
+  runs[0].reject(new Error('unknown to this broker'));
+  assert.deepEqual([await exchange(), runs.length], [['release 0'], 2]);
+});
+
 await should('tell of a topic that was replaced between two connections', async (test) => {
   const { errors } = handling(test.client);
   for (const topicId of ['old', 'old', 'new']) {

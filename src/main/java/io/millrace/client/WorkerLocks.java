@@ -35,6 +35,16 @@ final class WorkerLocks {
     records.addAll(arrived);
   }
 
+  /** Notes that the program will still take the records that wait. */
+  void keepWaiting() {
+    long nowNanos = loop.nanoTime();
+    for (QueueRecord record : records) {
+      if (record.lock().isWaiting()) {
+        record.lock().needFrom(nowNanos);
+      }
+    }
+  }
+
   /** Renews or returns the records for which it is time. */
   void onTick(boolean isConnected) {
     long nowNanos = loop.nanoTime();
@@ -42,8 +52,6 @@ final class WorkerLocks {
       RecordLock lock = record.lock();
       if (lock.isWaiting() && lock.isNearlyOver(nowNanos)) {
         returnIfWaiting(record);
-      } else if (lock.isWaiting()) {
-        lock.needFrom(nowNanos);
       }
       if (isConnected && !lock.isSettled() && lock.isDueForRenewal(nowNanos)) {
         renew(record, nowNanos);

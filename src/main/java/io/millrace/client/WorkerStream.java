@@ -236,7 +236,9 @@ final class WorkerStream implements Connection.Listener {
       taker.onTick(loop.nanoTime());
     }
     updateCredit();
-    if (isStuck()) {
+    if (!isStuck()) {
+      locks.keepWaiting();
+    } else if (canReturn()) {
       locks.returnWaiting();
     }
     locks.onTick(takesAcknowledgements());

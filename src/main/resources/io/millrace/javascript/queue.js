@@ -79,7 +79,6 @@ export class QueueStream {
   #isRequested = false;
   #isOpen = false;
   #isDraining = false;
-  #hasLeft = false;
   #lostConnections = 0;
   /** @type {Map<string, string>} */
   #topicIds = new Map();
@@ -108,7 +107,9 @@ export class QueueStream {
   #tick;
   #tickMs = 0;
 
+  /** Whether the program gets no more records, and whether the last message is sent too. */
   isEnded = false;
+  hasLeft = false;
   /** @type {Error | null} */
   error = null;
 
@@ -151,7 +152,7 @@ export class QueueStream {
     this.goingAway();
     this.#isOpen = false;
     this.#lostConnections++;
-    this.returnWaiting(); // Their locks may have ended with the connection.
+    this.#returnWaiting(); // Their locks may have ended with the connection.
   }
 
   /** @param {any} message */
@@ -163,7 +164,8 @@ export class QueueStream {
     } else if (message.type === 'queueRecords') {
       this.#topicIds.set(message.topic, message.topicId);
       for (const fields of message.records) this.#waiting.add(this.#toLock(message, fields));
-      if (this.#isDraining || this.#limit === 0) return this.returnWaiting();
+      if (this.#isDraining) return this.#returnWaiting();
+      if (this.#limit === 0) this.returnSurplus();
       this.#tickMs = message.lockMs / TICKS_PER_LOCK;
       this.#tick ??= setTimeout(() => this.#onTick(), this.#tickMs);
       this.onChange();
@@ -213,7 +215,7 @@ export class QueueStream {
     this.#stream.send({ type: 'credit', records, bytes: 0 });
   }
 
-  /** The next record for the program, with at least nine tenths of its lock before it. */
+  /** The next record for the program. Its lock is renewed if more than a tenth has passed. */
   take() {
     for (const lock of this.#waiting) {
       if (isNearlyOver(lock)) {
@@ -241,7 +243,7 @@ export class QueueStream {
     for (const lock of this.#waiting) if (isNearlyOver(lock)) this.#letGo(lock, 'return');
     for (const lock of [...this.#waiting, ...this.#given]) {
       const age = locksSince(lock, lock.askedMs);
-      const isKept = this.#waiting.has(lock) || lock.neededMs === Infinity;
+      const isKept = this.#waiting.has(lock) ? this.#limit > 0 : lock.neededMs === Infinity;
       if (isKept && age >= 1 / 3 && this.#isRequested) this.#keep(lock);
       else if (age >= 2 && !isNeeded(lock)) this.#given.delete(lock);
     }
@@ -326,7 +328,12 @@ export class QueueStream {
     this.#add({ ...lock.delivery, type, delayMs: type === 'return' ? 0 : undefined }).catch(() => {});
   }
 
-  returnWaiting() {
+  /** Leaves the waiting records to other workers, unless the server would count an attempt for that. */
+  returnSurplus() {
+    if (this.#stream.has('queueAttempts')) this.#returnWaiting();
+  }
+
+  #returnWaiting() {
     for (const lock of this.#waiting) this.#letGo(lock, 'return');
   }
 
@@ -365,7 +372,7 @@ export class QueueStream {
       /** @type {{refused: (Item & {name: string, message: string})[]}} */
       const { refused } = await this.#stream.request(message, {
         isIdempotent: !isReturn,
-        isReady: () => this.#isRequested || this.#hasLeft,
+        isReady: () => this.#isRequested || this.hasLeft,
         adapt: (features) => (features.includes('queueAttempts') ? null : older),
       });
       for (const { item, resolve, reject } of sent) {
@@ -387,7 +394,7 @@ export class QueueStream {
     const limit = this.#limit;
     this.limit(0);
     this.#limit = limit; // The browser may show the page again.
-    this.returnWaiting();
+    this.#returnWaiting();
     this.#flush();
   }
 
@@ -395,7 +402,7 @@ export class QueueStream {
   drain() {
     this.#isDraining = true;
     this.#updateCredit();
-    this.returnWaiting();
+    this.#returnWaiting();
   }
 
   /** Ends the worker. Without a connection, its last acknowledgements wait for the next one. */
@@ -419,12 +426,13 @@ export class QueueStream {
 
   /** With leaveQueue the server returns all that the stream still holds. Handlers that still run keep their locks: their connection just ends. */
   #leaveQueue() {
-    if (this.#hasLeft) return;
-    this.#hasLeft = true;
+    if (this.hasLeft) return;
+    this.hasLeft = true;
     this.#isOpen = false;
     clearTimeout(this.#retry);
     if (this.#isRequested && !this.#given.size) this.#stream.send({ type: this.#stream.has('queueAttempts') && !this.#hasLostOutcome ? 'leaveQueue' : 'unsubscribe' });
     this.#stream.forget();
     this.#stream.resume();
+    this.onChange();
   }
 }

@@ -23,7 +23,8 @@ export class QueueWorker {
     this.#ended = new Promise((resolve) => {
       queue.onChange = () => {
         if (this.#isStopping && !this.#isInLoop && queue.isIdle) queue.close();
-        if (queue.isEnded) resolve(clearTimeout(this.#stuckTimer));
+        if (queue.isEnded) clearTimeout(this.#stuckTimer);
+        if (queue.hasLeft) resolve(undefined);
         this.#wake();
       };
     });
@@ -41,7 +42,7 @@ export class QueueWorker {
   /** A loop that is stuck holds no records that other workers could do. */
   #onStuck() {
     this.#queue.limit(0);
-    this.#queue.returnWaiting();
+    this.#queue.returnSurplus();
   }
 
   async *[Symbol.asyncIterator]() {
@@ -119,7 +120,7 @@ export class JobWorker {
     for (let lock; this.#running.size < concurrency && (lock = queue.take()); ) this.#run({ lock, abort: new AbortController() });
     const runs = [...this.#running];
     queue.limit(concurrency - runs.filter(({ lock, abort }) => lock.isSettled || abort.signal.aborted).length);
-    queue.returnWaiting();
+    queue.returnSurplus();
     if (this.#isStopping && queue.isIdle && runs.every(({ abort }) => abort.signal.aborted)) queue.close();
   }
 

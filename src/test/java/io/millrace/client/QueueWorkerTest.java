@@ -186,6 +186,20 @@ class QueueWorkerTest {
   }
 
   @Test
+  void shouldKeepWaitingRecordsForAWholeLockIfTheBrokerTakesNoReturns() throws Exception {
+    // given
+    broker.features = List.of(Features.QUEUES);
+    BlockingQueueWorker worker = polling(reactive());
+    deliver(0, 0);
+
+    // when
+    loop.runFor(LOCK_MS);
+
+    // then
+    assertThat(worker.poll(Duration.ZERO)).hasSize(1);
+  }
+
+  @Test
   void shouldRenewTheRestOfAPollOnlyWhileTheProgramGoesOn() throws Exception {
     // given
     BlockingQueueWorker worker = polling(reactive());
