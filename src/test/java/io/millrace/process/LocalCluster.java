@@ -123,6 +123,11 @@ final class LocalCluster implements AutoCloseable {
     return nodes.get(node).output();
   }
 
+  /** SIGTERM. */
+  void stop(int node) throws InterruptedException {
+    nodes.get(node).terminate();
+  }
+
   /** SIGKILL. */
   void kill(int node) throws InterruptedException {
     nodes.get(node).kill();
@@ -135,10 +140,14 @@ final class LocalCluster implements AutoCloseable {
 
   /** What a node answers to this over HTTP; empty if it does not. */
   JsonObject post(int node, String path, JsonObject body) throws InterruptedException {
+    return send(node, "POST", path, body);
+  }
+
+  JsonObject send(int node, String method, String path, JsonObject body) throws InterruptedException {
     return ask(
         HttpRequest.newBuilder(uri(node, path))
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body.encode())));
+            .method(method, HttpRequest.BodyPublishers.ofString(body.encode())));
   }
 
   private JsonObject ask(HttpRequest.Builder request) throws InterruptedException {
