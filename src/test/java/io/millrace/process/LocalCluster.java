@@ -143,7 +143,8 @@ final class LocalCluster implements AutoCloseable {
     return send(node, "POST", path, body);
   }
 
-  JsonObject send(int node, String method, String path, JsonObject body) throws InterruptedException {
+  JsonObject send(int node, String method, String path, JsonObject body)
+      throws InterruptedException {
     return ask(
         HttpRequest.newBuilder(uri(node, path))
             .header("Content-Type", "application/json")

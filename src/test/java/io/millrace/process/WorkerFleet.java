@@ -1,19 +1,23 @@
 package io.millrace.process;
 
-import java.util.ArrayList;
 import io.millrace.testing.Await;
-import java.nio.file.Files;
-import java.io.IOException;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+
 /** The worker processes of one queue of {@link WorkersRun}. One that ends is replaced. */
 final class WorkerFleet implements AutoCloseable {
   /** The clients and their forms. */
   enum Form {
-    JAVA_HANDLER, JAVA_POLL, JAVASCRIPT_HANDLER, JAVASCRIPT_LOOP;
+    JAVA_HANDLER,
+    JAVA_POLL,
+    JAVASCRIPT_HANDLER,
+    JAVASCRIPT_LOOP;
 
     boolean isJava() {
       return this == JAVA_HANDLER || this == JAVA_POLL;
@@ -46,7 +50,8 @@ final class WorkerFleet implements AutoCloseable {
   private final List<Member> members = new ArrayList<>();
   private int started;
 
-  WorkerFleet(Path run, WorkerHistory history, JsonObject addresses, Random random) throws IOException {
+  WorkerFleet(Path run, WorkerHistory history, JsonObject addresses, Random random)
+      throws IOException {
     this.folder = Files.createDirectories(run.resolve(history.queue().name()));
     this.history = history;
     this.addresses = addresses;
@@ -75,26 +80,36 @@ final class WorkerFleet implements AutoCloseable {
   private Member start(Form form) throws IOException {
     String name = form + "." + ++started;
     boolean hasDefaults = history.queue().hasDefaults();
-    JsonObject plan = addresses.copy()
-        .put("queue", queue())
-        .put("journal", Files.createFile(folder.resolve(name + ".journal")).toString())
-        .put("isHandler", form.isHandler())
-        // The locks of a handler outlast its crash, and five of the default length outlast the run.
-        .put("crashes", !(hasDefaults && form.isHandler()))
-        .put("breaks", random.nextInt(4) > 0)
-        .put("concurrency", hasDefaults ? 1 : random.nextInt(2, 9))
-        .put("options", hasDefaults ? new JsonObject() : randomOptions(form));
+    JsonObject plan =
+        addresses
+            .copy()
+            .put("queue", queue())
+            .put("journal", Files.createFile(folder.resolve(name + ".journal")).toString())
+            .put("isHandler", form.isHandler())
+            // The locks of a handler outlast its crash, and five of the default length outlast the
+            // run.
+            .put("crashes", !(hasDefaults && form.isHandler()))
+            .put("breaks", random.nextInt(4) > 0)
+            .put("concurrency", hasDefaults ? 1 : random.nextInt(2, 9))
+            .put("options", hasDefaults ? new JsonObject() : randomOptions(form));
     List<String> command = new ArrayList<>();
     if (form.isJava()) {
       command.addAll(SharedClasses.jvm());
-      command.addAll(List.of("-Xmx64m", "-cp", System.getProperty("java.class.path"), WorkerProgram.class.getName()));
+      command.addAll(
+          List.of(
+              "-Xmx64m",
+              "-cp",
+              System.getProperty("java.class.path"),
+              WorkerProgram.class.getName()));
     } else {
-      command.addAll(List.of("node", "--experimental-websocket", "src/test/resources/javascript/worker.mjs"));
+      command.addAll(
+          List.of("node", "--experimental-websocket", "src/test/resources/javascript/worker.mjs"));
     }
     command.add(plan.encode());
     Path log = Files.writeString(folder.resolve(name + ".log"), plan + "\n");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    return new Member(form, name, builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
+    return new Member(
+        form, name, builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
   }
 
   private JsonObject randomOptions(Form form) {
@@ -102,9 +117,13 @@ final class WorkerFleet implements AutoCloseable {
     int backoffMs = random.nextInt(3) * 100;
     int held = random.nextInt(1, 12);
     return switch (form) {
-      case JAVA_HANDLER -> JsonObject.of("job.timeout.ms", timeoutMs, "job.backoff.ms", backoffMs, "job.backoff.max.ms", 500);
-      case JAVA_POLL -> JsonObject.of("max.locked.records", held, "max.poll.records", random.nextInt(1, 12));
-      case JAVASCRIPT_HANDLER -> JsonObject.of("jobTimeoutMs", timeoutMs, "backoffMs", backoffMs, "backoffMaxMs", 500);
+      case JAVA_HANDLER ->
+          JsonObject.of(
+              "job.timeout.ms", timeoutMs, "job.backoff.ms", backoffMs, "job.backoff.max.ms", 500);
+      case JAVA_POLL ->
+          JsonObject.of("max.locked.records", held, "max.poll.records", random.nextInt(1, 12));
+      case JAVASCRIPT_HANDLER ->
+          JsonObject.of("jobTimeoutMs", timeoutMs, "backoffMs", backoffMs, "backoffMaxMs", 500);
       case JAVASCRIPT_LOOP -> JsonObject.of("creditRecords", held);
     };
   }
@@ -133,7 +152,10 @@ final class WorkerFleet implements AutoCloseable {
     if (code != WorkerProgram.CRASHED && !(member.isAskedToEnd && (code == 0 || code == 137))) {
       throw new AssertionError("%s of %s has ended with %s".formatted(member.name, queue(), code));
     }
-    history.read(member.name, member.form.isHandler(), Files.readAllLines(folder.resolve(member.name + ".journal")));
+    history.read(
+        member.name,
+        member.form.isHandler(),
+        Files.readAllLines(folder.resolve(member.name + ".journal")));
   }
 
   /** Asks a worker to stop, as a deployment does. */
@@ -164,7 +186,10 @@ final class WorkerFleet implements AutoCloseable {
   }
 
   private static void signal(Member member, String name) throws IOException, InterruptedException {
-    int code = new ProcessBuilder("bash", "-c", "kill -" + name + " " + member.process.pid()).start().waitFor();
+    int code =
+        new ProcessBuilder("bash", "-c", "kill -" + name + " " + member.process.pid())
+            .start()
+            .waitFor();
     if (code != 0 && !member.process.waitFor(5, TimeUnit.SECONDS)) {
       throw new IOException("cannot send " + name + " to " + member.name);
     }

@@ -2,7 +2,6 @@ package io.millrace.process;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.stream.Collectors;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+
 /**
  * The account of one queue of {@link WorkersRun}, and its verdict: what the handlers saw, the dead
  * letters, and what was done to workers and nodes. A job is named KIND-KEY-NUMBER. All times are of
@@ -48,7 +49,8 @@ final class WorkerHistory {
     }
   }
 
-  private record Call(Attempt attempt, String worker, boolean isHandler, long givenMs, Span time, String outcome) {
+  private record Call(
+      Attempt attempt, String worker, boolean isHandler, long givenMs, Span time, String outcome) {
     Call ended(long ms, String how) {
       return new Call(attempt, worker, isHandler, givenMs, new Span(time.fromMs(), ms), how);
     }
@@ -87,7 +89,9 @@ final class WorkerHistory {
   /** A worker was paused, or its event loop was blocked. */
   void onStalled(String worker, long fromMs, long toMs) {
     // Afterwards it reads records that have aged in its socket.
-    stalls.computeIfAbsent(worker, first -> new ArrayList<>()).add(new Span(fromMs, toMs + queue.lockMs()));
+    stalls
+        .computeIfAbsent(worker, first -> new ArrayList<>())
+        .add(new Span(fromMs, toMs + queue.lockMs()));
     losses.add(new Span(fromMs, toMs));
   }
 
@@ -104,7 +108,9 @@ final class WorkerHistory {
     }
   }
 
-  /** Takes the journal of a worker that has ended. Its lines are: time, job, count, event, number. */
+  /**
+   * Takes the journal of a worker that has ended. Its lines are: time, job, count, event, number.
+   */
   void read(String worker, boolean isHandler, List<String> journal) {
     Map<Attempt, Call> open = new HashMap<>();
     for (String line : journal) {
@@ -112,16 +118,24 @@ final class WorkerHistory {
       long ms = Long.parseLong(words[0]);
       Attempt attempt = new Attempt(words[1], Integer.parseInt(words[2]));
       switch (words[3]) {
-        case "begin" -> open.put(attempt, new Call(attempt, worker, isHandler, Long.parseLong(words[4]), new Span(ms, ms), ""));
+        case "begin" ->
+            open.put(
+                attempt,
+                new Call(
+                    attempt, worker, isHandler, Long.parseLong(words[4]), new Span(ms, ms), ""));
         case "blocks" -> onStalled(worker, ms, ms + Long.parseLong(words[4]));
         // This explains no loss: the worker had a job, so no other was its only one.
         case "crashed" -> deaths.put(worker, ms);
-        default -> calls.add(Objects.requireNonNull(open.remove(attempt), line).ended(ms, words[3]));
+        default ->
+            calls.add(Objects.requireNonNull(open.remove(attempt), line).ended(ms, words[3]));
       }
     }
     for (Call call : open.values()) {
       Long diedMs = deaths.get(worker);
-      calls.add(diedMs == null ? call.ended(call.time().toMs(), "abandoned") : call.ended(diedMs, "died"));
+      calls.add(
+          diedMs == null
+              ? call.ended(call.time().toMs(), "abandoned")
+              : call.ended(diedMs, "died"));
     }
   }
 
@@ -137,11 +151,15 @@ final class WorkerHistory {
         undone.remove(call.attempt().job());
       } else if (call.outcome().equals("abandoned") && !call.attempt().job().startsWith("hang")) {
         found.add("not finished at a stop: " + call);
-      } else if (call.outcome().equals("failed") && letter != null && isAnswered(call) && !letter.text().contains("cannot do " + call.attempt().job())) {
+      } else if (call.outcome().equals("failed")
+          && letter != null
+          && isAnswered(call)
+          && !letter.text().contains("cannot do " + call.attempt().job())) {
         found.add("dead without its reason: " + letter + " after " + call);
       }
       for (Call later : calls.subList(at + 1, calls.size())) {
-        breachOf(call, later).ifPresent(breach -> found.add(breach + ": " + call + " and " + later));
+        breachOf(call, later)
+            .ifPresent(breach -> found.add(breach + ": " + call + " and " + later));
       }
     }
     undone.forEach(job -> found.add("never done: " + job));
@@ -161,16 +179,23 @@ final class WorkerHistory {
     if (first.attempt().equals(later.attempt()) && !first.outcome().equals("postponed")) {
       return Optional.of("an attempt was not counted");
     }
-    boolean isRepeated = isSameJob && later.attempt().count() > first.attempt().count() && first.outcome().equals("done") && isAnswered(first);
+    boolean isRepeated =
+        isSameJob
+            && later.attempt().count() > first.attempt().count()
+            && first.outcome().equals("done")
+            && isAnswered(first);
     return isRepeated ? Optional.of("done within its lock, and run again") : Optional.empty();
   }
 
   /** A job that was dead before has a later last attempt. */
   private boolean isLast(Call call) {
     Attempt attempt = call.attempt();
-    int before = letters.keySet().stream()
-        .filter(dead -> dead.job().equals(attempt.job()) && dead.count() < attempt.count())
-        .mapToInt(Attempt::count).max().orElse(0);
+    int before =
+        letters.keySet().stream()
+            .filter(dead -> dead.job().equals(attempt.job()) && dead.count() < attempt.count())
+            .mapToInt(Attempt::count)
+            .max()
+            .orElse(0);
     return attempt.count() >= before + queue.limit();
   }
 
@@ -188,7 +213,8 @@ final class WorkerHistory {
 
   /** Whether a call ended within its lock, and nothing kept its answer from arriving in time. */
   private boolean isAnswered(Call call) {
-    Span time = new Span(call.givenMs(), call.time().toMs() + Math.min(queue.lockMs(), FAILOVER_MS));
+    Span time =
+        new Span(call.givenMs(), call.time().toMs() + Math.min(queue.lockMs(), FAILOVER_MS));
     boolean outlastsOutages = queue.hasDefaults() && call.outcome().equals("done");
     return locked(call).equals(call.time())
         && !isStalled(call, time)
@@ -224,12 +250,21 @@ final class WorkerHistory {
 
   /** Whether there was something to judge: dead letters, and calls in each form of worker. */
   boolean isEventful() {
-    return !letters.isEmpty() && calls.stream().map(call -> call.worker().replaceAll("[.].*", "")).distinct().count() == WORKERS;
+    return !letters.isEmpty()
+        && calls.stream().map(call -> call.worker().replaceAll("[.].*", "")).distinct().count()
+            == WORKERS;
   }
 
   @Override
   public String toString() {
     return "%s: %s jobs, %s calls, %s dead letters (%s not begun), %s workers died, %s stalled"
-        .formatted(queue, jobs.size(), calls.size(), letters.size(), unbegunLetters().size(), deaths.size(), stalls.size());
+        .formatted(
+            queue,
+            jobs.size(),
+            calls.size(),
+            letters.size(),
+            unbegunLetters().size(),
+            deaths.size(),
+            stalls.size());
   }
 }

@@ -1,15 +1,18 @@
 package io.millrace.process;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 /** The verdict on real workers finds each breach in a journal. */
 class WorkerHistoryTest {
   private static final String DONE = "90000 a-k-1 9 begin 90000; 90001 a-k-1 9 done";
 
-  private final WorkerHistory history = new WorkerHistory(new WorkerHistory.Queue("q", 3_000, 2, true));
+  private final WorkerHistory history =
+      new WorkerHistory(new WorkerHistory.Queue("q", 3_000, 2, true));
 
   private void read(String worker, String journal) {
     history.read(worker, true, List.of(journal.split("; ", -1)));

@@ -1,26 +1,27 @@
 package io.millrace.process;
 
-import java.io.PrintStream;
-import java.util.Scanner;
 import io.millrace.client.BlockingQueueWorker;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.io.IOException;
 import io.millrace.client.JobWorker;
+import io.millrace.client.QueueRecord;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import io.millrace.client.QueueRecord;
+import java.util.Scanner;
 import java.util.Set;
-import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+
 /**
- * A Java worker of {@link WorkersRun}, and the twin of {@code worker.mjs}. It does what the value of
- * each job says, notes that in its journal, and stops when its standard input ends.
+ * A Java worker of {@link WorkersRun}, and the twin of {@code worker.mjs}. It does what the value
+ * of each job says, notes that in its journal, and stops when its standard input ends.
  */
 public final class WorkerProgram {
   static final int CRASHED = 42;
@@ -41,13 +42,20 @@ public final class WorkerProgram {
 
   private void run() throws Exception {
     Map<String, String> settings = new HashMap<>();
-    plan.getJsonObject("options").forEach(each -> settings.put(each.getKey(), each.getValue().toString()));
+    plan.getJsonObject("options")
+        .forEach(each -> settings.put(each.getKey(), each.getValue().toString()));
     settings.put("bootstrap.servers", plan.getString("servers"));
     settings.put("group.id", plan.getString("queue"));
     List<String> topics = List.of(plan.getString("queue"));
-    CompletableFuture<?> stop = CompletableFuture.supplyAsync(new Scanner(System.in, StandardCharsets.UTF_8)::hasNext);
+    CompletableFuture<?> stop =
+        CompletableFuture.supplyAsync(new Scanner(System.in, StandardCharsets.UTF_8)::hasNext);
     if (plan.getBoolean("isHandler")) {
-      JobWorker worker = JobWorker.start(settings, topics, plan.getInteger("concurrency"), job -> work(job, System.currentTimeMillis()));
+      JobWorker worker =
+          JobWorker.start(
+              settings,
+              topics,
+              plan.getInteger("concurrency"),
+              job -> work(job, System.currentTimeMillis()));
       CompletableFuture<?> closed = stop.thenRun(worker::close);
       worker.await();
       closed.get();
@@ -86,7 +94,9 @@ public final class WorkerProgram {
       pass(300);
       note(job, "crashed");
       Runtime.getRuntime().halt(CRASHED);
-    } else if (kind.equals("fail") || kind.equals("crash") || (kind.equals("flaky") && job.deliveryCount() == 1)) {
+    } else if (kind.equals("fail")
+        || kind.equals("crash")
+        || (kind.equals("flaky") && job.deliveryCount() == 1)) {
       note(job, "failed");
       throw new IOException("cannot do " + id);
     } else if (kind.equals("reject")) {
@@ -113,7 +123,15 @@ public final class WorkerProgram {
   }
 
   private synchronized void note(QueueRecord job, String event) {
-    journal.print(System.currentTimeMillis() + " " + job.valueText() + " " + job.deliveryCount() + " " + event + "\n");
+    journal.print(
+        System.currentTimeMillis()
+            + " "
+            + job.valueText()
+            + " "
+            + job.deliveryCount()
+            + " "
+            + event
+            + "\n");
     journal.flush();
   }
 
