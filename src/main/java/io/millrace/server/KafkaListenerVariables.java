@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.model.config.SecuritySettings.SecurityMode;
+import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.server.GivenSettings.Given;
 import java.util.Arrays;
@@ -23,7 +25,8 @@ final class KafkaListenerVariables {
   private static final String LISTENERS = "listeners";
   private static final String ADVERTISED = "advertised.listeners";
   private static final String PROTOCOLS = "listener.security.protocol.map";
-  private static final Pattern HOST = Pattern.compile("(?<=://)[\\w.-]+(?=:\\d)");
+  private static final String DEFAULT_LISTENER = "PLAINTEXT://:9092";
+private static final Pattern HOST = Pattern.compile("(?<=://)[\\w.-]+(?=:\\d)");
 
   private final Map<String, Given> kafka;
   private final GivenSettings own;
@@ -37,6 +40,9 @@ final class KafkaListenerVariables {
     this.kafka = kafka;
     this.own = own;
     entries("controller.listener.names").forEach(name -> controllers.add(nameOf(name)));
+if (controllers.isEmpty()) {
+controllers.add("CONTROLLER"); // The default of the images; it must not become one for clients.
+}
     for (String entry : entries(PROTOCOLS)) {
       protocols.put(nameOf(entry), nameOf(entry.substring(entry.indexOf(':') + 1)));
     }
@@ -52,21 +58,44 @@ final class KafkaListenerVariables {
     } else if (kafka.containsKey(ADVERTISED) && find(LISTENERS).isEmpty()) {
       deriveListeners(find(ADVERTISED).orElseThrow());
     }
+    // These need a listener with a name, and Kafka's default is one.
+    Given needsName = kafka.getOrDefault(PROTOCOLS, kafka.get(KafkaStartNames.AUTHORIZER));
+    if (needsName != null && find(LISTENERS).isEmpty()) {
+      kafka.put(LISTENERS, new Given(DEFAULT_LISTENER, needsName.origin()));
+    }
     for (String name : List.of(LISTENERS, ADVERTISED, PROTOCOLS)) {
       kafka.computeIfPresent(name, (same, given) -> withoutControllers(given));
     }
     allowHosts();
+    given().filter(list -> !own.has(LISTENERS)).ifPresent(this::refuseToUndo);
+  }
+
+  /** Listeners replace the settings of the one Kafka port, which must not open what those close. */
+  private void refuseToUndo(Given list) {
+    boolean lacksTls = protocols().stream().anyMatch(protocol -> !protocol.endsWith("SSL"));
+    boolean lacksLogin = protocols().stream().anyMatch(protocol -> !protocol.startsWith("SASL_"));
+    Stream.of(
+            own.find("kafka.port").filter(port -> !port.text().equals("9092")),
+            own.find("kafka.host").filter(host -> !host.text().equals("0.0.0.0")),
+            own.find("kafka.tls.enable").filter(tls -> lacksTls && own.values().get(ListenerSettings.KAFKA_TLS_ENABLE)),
+            own.find("security.mode").filter(mode -> lacksLogin && own.values().get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE))
+        .flatMap(Optional::stream)
+        .forEach(
+            undone ->
+                own.refuse(
+                    list,
+                    "its listeners would not obey %s; take one of the two out, or set MILLRACE_LISTENERS"
+                        .formatted(undone.origin())));
   }
 
   /** Bitnami's image listens on 9092 whatever is advertised; the others on the advertised ports. */
   private void deriveListeners(Given advertised) {
     boolean keepsPort =
-        (!advertised.origin().equals("environment KAFKA_ADVERTISED_LISTENERS")
-                || own.has("kafka.port"))
+        !advertised.origin().equals("environment KAFKA_ADVERTISED_LISTENERS")
             && advertised.text().matches("PLAINTEXT://[^,]*");
     String text =
         keepsPort
-            ? "PLAINTEXT://:" + own.values().get(ListenerSettings.KAFKA_PORT)
+            ? DEFAULT_LISTENER
             : advertised.text().replaceAll("://[^,]*:", "://:");
     kafka.put(LISTENERS, new Given(text, advertised.origin()));
   }

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.model.config.KafkaNames;
+import io.millrace.model.config.TopicSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,6 +53,15 @@ class KafkaStartNamesTest {
   }
 
   @Test
+void shouldTakeEachDefaultOfTopicsAsItIsReported() {
+// given
+String[] flags = TopicSettings.all().stream().flatMap(setting -> KafkaNames.ofTopicDefault(setting).map(name -> name + "=" + setting.defaultText()).stream()).toArray(String[]::new);
+
+// when // then
+assertThat(load(Map.of(), flags).settings().given()).hasSizeGreaterThan(20);
+}
+
+@Test
   void shouldKnowEachSettingByItsVariable() {
     assertThat(BrokerSettings.all())
         .allMatch(

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka.admin;
 
+import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.admin.DescribedSetting.Level;
 import io.millrace.model.InternalTopics;
@@ -106,10 +107,15 @@ final class BrokerConfigs {
 
   /** The number of replicas of an internal topic, or that it will have when it is created. */
   private int replicas(TopicName internal) {
+return replicas(internal, 0);
+}
+
+/** The same where a setting gives the number, or 0 for the default. */
+private int replicas(TopicName internal, int given) {
     return loop.image()
         .topic(internal)
         .map(topic -> topic.partitions().get(0).replicas().size())
-        .orElseGet(this::defaultReplicas);
+        .orElseGet(() -> given > 0 ? given : defaultReplicas());
   }
 
   /** The default number of replicas for a new topic. */
@@ -152,7 +158,7 @@ final class BrokerConfigs {
         fact(
             "offsets.topic.replication.factor",
             ConfigType.SHORT,
-            replicas(InternalTopics.OFFSETS),
+            replicas(InternalTopics.OFFSETS, settings.get(CoordinatorSettings.OFFSETS_TOPIC_REPLICATION_FACTOR)),
             "Replicas of __consumer_offsets."),
         fact("log.cleaner.enable", ConfigType.BOOLEAN, true, "Whether topics can be compacted."),
         fact(
