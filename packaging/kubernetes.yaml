@@ -1,32 +1,7 @@
 # Three brokers with a volume each. Build the image with packaging/Containerfile, push it where the cluster finds it, name it below, and
 #   kubectl apply -f packaging/kubernetes.yaml
 # Clients connect to millrace.NAMESPACE:9092 (Kafka), millrace.NAMESPACE:7070 (TCP) or http://millrace.NAMESPACE:8080.
-apiVersion: v1
-kind: Service
-metadata:
-  name: millrace-nodes
-  labels: {app: millrace}
-spec:
-  # The nodes look for each other before they are ready.
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app: millrace}
-  ports:
-    - {name: discovery, port: 7800}
-    - {name: bus, port: 7801}
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: millrace
-  labels: {app: millrace}
-spec:
-  selector: {app: millrace}
-  ports:
-    - {name: kafka, port: 9092}
-    - {name: tcp, port: 7070}
-    - {name: http, port: 8080}
----
+# Change cluster.local if your cluster has another domain. packaging/helm/render.sh makes this file from the chart.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -41,7 +16,7 @@ spec:
         - podSelector:
             matchLabels: {app: millrace}
       ports: [{port: 7800}, {port: 7801}]
-    # Any client may do anything: add "from" here, or set MILLRACE_SECURITY_MODE.
+    # Without log-ins, any client may do anything.
     - ports: [{port: 9092}, {port: 7070}, {port: 8080}]
 ---
 apiVersion: policy/v1
@@ -54,12 +29,40 @@ spec:
   selector:
     matchLabels: {app: millrace}
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace-nodes
+  labels: {app: millrace, service: nodes}
+spec:
+  # The nodes look for each other before they are ready.
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: millrace}
+  ports:
+    - {name: discovery, port: 7800}
+    - {name: bus, port: 7801}
+    - {name: http, port: 8080}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace
+  labels: {app: millrace}
+spec:
+  selector: {app: millrace}
+  ports:
+    - {name: kafka, port: 9092}
+    - {name: tcp, port: 7070}
+    - {name: http, port: 8080}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: millrace
 spec:
   serviceName: millrace-nodes
+  # Drain the last nodes before you lower this. Their volumes stay in any case.
   replicas: 3
   # All at once: the first start waits for all seeds.
   podManagementPolicy: Parallel
@@ -73,9 +76,9 @@ spec:
         prometheus.io/port: "8080"
     spec:
       terminationGracePeriodSeconds: 180
-      # The variables of the service "millrace" would be taken for settings.
+      # The variables of a service named "millrace" or "kafka" would be taken for settings.
       enableServiceLinks: false
-      securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, fsGroupChangePolicy: OnRootMismatch}
+      securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, fsGroupChangePolicy: OnRootMismatch, seccompProfile: {type: RuntimeDefault}}
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -86,13 +89,14 @@ spec:
                   matchLabels: {app: millrace}
       containers:
         - name: millrace
-          image: millrace
+          image: "millrace:0.4.0-SNAPSHOT"
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            # Clients are told the nodes' names, which must resolve in every namespace. Change cluster.local if your cluster has another domain.
+            # Clients are told the nodes' names, which must resolve in every namespace.
             - {name: DOMAIN, value: "$(POD_NAMESPACE).svc.cluster.local"}
             - {name: MILLRACE_CLUSTER_HOST, value: "$(POD_NAME).millrace-nodes.$(DOMAIN)"}
             - name: MILLRACE_CLUSTER_SEEDS
@@ -107,8 +111,11 @@ spec:
             - {name: discovery, containerPort: 7800}
             - {name: bus, containerPort: 7801}
           resources:
-            requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 2Gi
           # HTTP opens after the recovery of the logs and the wait for other nodes, which may take any time. A start that stalls ends by itself.
           startupProbe:
             httpGet: {path: /health/live, port: http}
@@ -125,7 +132,7 @@ spec:
             timeoutSeconds: 5
           volumeMounts:
             - {name: data, mountPath: /var/lib/millrace}
-            # Native libraries are unpacked here, so that the root file system can be read-only.
+            # Native libraries are unpacked here.
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}

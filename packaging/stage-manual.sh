@@ -9,7 +9,7 @@ folder=$(cd "$folder" && pwd)
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 readonly FILES=(CHANGELOG.md CONTRIBUTING.md DESIGN.md LICENSE docs conf/server.yaml data/README.md data/flights.ndjson.gz
-  packaging/kubernetes.yaml packaging/millrace.service packaging/monitoring)
+  packaging/compose packaging/helm packaging/image packaging/kubernetes.yaml packaging/millrace.service packaging/monitoring)
 
 # readme SECTIONS: the README, in which the sections of this file replace those with the same heading.
 readme() {
@@ -29,7 +29,7 @@ stage() {
   mkdir "$to"
   tar -cf - --exclude=target --exclude=node_modules "${FILES[@]}" | tar -xf - -C "$to"
   readme "packaging/readme/$1.md" | sed "s|scripts/millrace|$2|g; s|target/millrace.jar|$3/millrace.jar|g" >"$to/README.md"
-  sed "s|^COPY target/|COPY |; /podman build/s| \.\$| $3|" packaging/Containerfile >"$to/packaging/Containerfile"
+  sed "s|^COPY target/|COPY |; /^COPY /s|scripts/|bin/|g; /podman build/s| \.\$| $3|" packaging/Containerfile >"$to/packaging/Containerfile"
 }
 
 stage archive bin/millrace .

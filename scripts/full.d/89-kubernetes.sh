@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# packaging/kubernetes.yaml without Kubernetes. Three pods get their command, user, variables, names, probes and network policy from the
+# What the chart renders, without Kubernetes. Three pods get their command, user, variables, names, probes and network policy from the
 # manifest and the Containerfile, and run in network namespaces. Each start has a new address, which the name server learns late.
 # A rollout gated by the probes, and then a restart of all pods at once, must lose nothing under load. Needs root.
 #
@@ -20,7 +20,9 @@ fi
 source scripts/lib/local-run.sh
 # shellcheck source=scripts/lib/netlab.sh
 source scripts/lib/netlab.sh
-readonly TOPIC=rollout NAMESPACE=streams PODS=(1 2 3)
+# shellcheck source=scripts/lib/chart.sh
+source scripts/lib/chart.sh
+readonly TOPIC=rollout PODS=(1 2 3)
 readonly CONTAINER='.template.spec.containers[0]'
 address=()   # of each pod now
 addresses_used=100
@@ -28,20 +30,17 @@ addresses_used=100
 # spec KIND FILTER: what a jq filter finds in the specification of the manifest's object of this kind.
 spec() { jq -r --arg kind "$1" "select(.kind == \$kind) | .spec | $2" "$NODES_DIR/manifest.json"; }
 # image INSTRUCTION: the arguments of the Containerfile's lines with it.
-image() { sed -n "s/^$1 //p" packaging/Containerfile; }
+image() { sed -n -e :join -e '/\\$/{N;s/\\\n//;b join' -e '}' -e "s/^$1 //p" packaging/Containerfile; }
 
 pod_name() { echo "millrace-$(($1 - 1))"; }
 node_host() { echo "$(pod_name "$1").$(spec StatefulSet .serviceName).$NAMESPACE.svc.cluster.local"; }
 node_port() { spec StatefulSet "$CONTAINER.ports[] | select(.name == \"$2\") | .containerPort"; }
 client_command() { lab_enter "$LAB_CLIENT"; }
 
-# pod_variables I: NAME=value, one a line; a variable of the manifest may name earlier ones as $(NAME).
+# pod_variables I: NAME=value, one a line.
 pod_variables() {
   image ENV | xargs printf '%s\n'
-  spec StatefulSet "{\"metadata.name\": \"$(pod_name "$1")\", \"metadata.namespace\": \"$NAMESPACE\"} as \$fields
-    | reduce $CONTAINER.env[] as \$variable ({}; . as \$known | .[\$variable.name] =
-        (\$variable.value // \$fields[\$variable.valueFrom.fieldRef.fieldPath] | gsub(\"[\$][(](?<name>[A-Z_]+)[)]\"; \$known[.name])))
-    | to_entries[] | .key + \"=\" + .value"
+  spec StatefulSet "$CONTAINER" | container_variables $(($1 - 1))
 }
 
 # apply_policy I: pod I takes only what the network policy allows. Pods have the addresses from 64 on.
@@ -61,7 +60,7 @@ start_pod() {
   lab_on "$i" ip address flush dev e0
   lab_on "$i" ip address add "${address[i]}/24" dev e0
   mapfile -t variables < <(pod_variables "$i")
-  mapfile -t command < <(image ENTRYPOINT | jq -r --arg jar "$NODES_DIR/millrace.jar" '.[] | if endswith(".jar") then $jar else . end')
+  mapfile -t command < <(image ENTRYPOINT | jq -r --arg root "$NODES_DIR" '$root + .[0], .[1:][]')
   mapfile -t enter < <(lab_enter "$i")
   printf -- '---- start\n' >>"$NODES_DIR/$i.log"
   setsid "${enter[@]}" setpriv --reuid "$user" --regid "$group" --clear-groups env -i --chdir=/ "PATH=$PATH" "${variables[@]}" \
@@ -119,7 +118,9 @@ require_run
 for pair in ip:iproute2 iptables:iptables; do
   command -v "${pair%%:*}" >/dev/null || install_or_fail "${pair##*:}" "${pair%%:*}"
 done
-java -cp target/millrace.jar scripts/full.d/programs/YamlToJson.java packaging/kubernetes.yaml >"$NODES_DIR/manifest.json"
+cp packaging/kubernetes.yaml "$NODES_DIR/manifest.yaml"
+if has_chart_tools 'the chart itself, in place of packaging/kubernetes.yaml' helm; then render --no-hooks >"$NODES_DIR/manifest.yaml"; fi
+as_json "$NODES_DIR/manifest.yaml" >"$NODES_DIR/manifest.json"
 read -r user group < <(spec StatefulSet '.template.spec.securityContext | [.runAsUser, .runAsGroup] | @tsv')
 [[ $(image USER) == "$user:$group" ]] || fail 'the manifest and the image have different users'
 grep -qxF "MILLRACE_DATA_DIR=$(spec StatefulSet "$CONTAINER.volumeMounts[0].mountPath")" <<<"$(pod_variables 1)" || fail 'the data is not on the volume'
@@ -129,7 +130,12 @@ mkdir -p /run/netns "$NODES_DIR/records"
 mount -t tmpfs tmpfs /run/netns
 lab_up "${#PODS[@]}"
 chmod 755 "$NODES_DIR"
-install -m 644 target/millrace.jar "$NODES_DIR/millrace.jar"
+mkdir -p "$NODES_DIR/usr/share/millrace/bin"
+while read -ra files; do
+  if [[ -d ${files[0]} ]]; then files[0]+=/.; fi
+  cp -r "${files[@]:0:${#files[@]}-1}" "$NODES_DIR${files[-1]}"
+done < <(image COPY)
+chmod -R a+rX "$NODES_DIR/usr"
 echo "nameserver $(lab_host "$LAB_CLIENT")" >"$NODES_DIR/resolv.conf"
 mount --bind "$NODES_DIR/resolv.conf" /etc/resolv.conf
 mapfile -t enter_client < <(client_command)

@@ -1,8 +1,8 @@
 package io.millrace.server;
 
-import io.millrace.model.config.SecuritySettings.SecurityMode;
-import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.server.GivenSettings.Given;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ final class KafkaListenerVariables {
   private static final String ADVERTISED = "advertised.listeners";
   private static final String PROTOCOLS = "listener.security.protocol.map";
   private static final String DEFAULT_LISTENER = "PLAINTEXT://:9092";
-private static final Pattern HOST = Pattern.compile("(?<=://)[\\w.-]+(?=:\\d)");
+  private static final Pattern HOST = Pattern.compile("(?<=://)[\\w.-]+(?=:\\d)");
 
   private final Map<String, Given> kafka;
   private final GivenSettings own;
@@ -40,9 +40,10 @@ private static final Pattern HOST = Pattern.compile("(?<=://)[\\w.-]+(?=:\\d)");
     this.kafka = kafka;
     this.own = own;
     entries("controller.listener.names").forEach(name -> controllers.add(nameOf(name)));
-if (controllers.isEmpty()) {
-controllers.add("CONTROLLER"); // The default of the images; it must not become one for clients.
-}
+    if (controllers.isEmpty()) {
+      controllers.add(
+          "CONTROLLER"); // The default of the images; it must not become one for clients.
+    }
     for (String entry : entries(PROTOCOLS)) {
       protocols.put(nameOf(entry), nameOf(entry.substring(entry.indexOf(':') + 1)));
     }
@@ -77,8 +78,14 @@ controllers.add("CONTROLLER"); // The default of the images; it must not become 
     Stream.of(
             own.find("kafka.port").filter(port -> !port.text().equals("9092")),
             own.find("kafka.host").filter(host -> !host.text().equals("0.0.0.0")),
-            own.find("kafka.tls.enable").filter(tls -> lacksTls && own.values().get(ListenerSettings.KAFKA_TLS_ENABLE)),
-            own.find("security.mode").filter(mode -> lacksLogin && own.values().get(SecuritySettings.SECURITY_MODE) == SecurityMode.ENFORCE))
+            own.find("kafka.tls.enable")
+                .filter(tls -> lacksTls && own.values().get(ListenerSettings.KAFKA_TLS_ENABLE)),
+            own.find("security.mode")
+                .filter(
+                    mode ->
+                        lacksLogin
+                            && own.values().get(SecuritySettings.SECURITY_MODE)
+                                == SecurityMode.ENFORCE))
         .flatMap(Optional::stream)
         .forEach(
             undone ->
@@ -93,10 +100,7 @@ controllers.add("CONTROLLER"); // The default of the images; it must not become 
     boolean keepsPort =
         !advertised.origin().equals("environment KAFKA_ADVERTISED_LISTENERS")
             && advertised.text().matches("PLAINTEXT://[^,]*");
-    String text =
-        keepsPort
-            ? DEFAULT_LISTENER
-            : advertised.text().replaceAll("://[^,]*:", "://:");
+    String text = keepsPort ? DEFAULT_LISTENER : advertised.text().replaceAll("://[^,]*:", "://:");
     kafka.put(LISTENERS, new Given(text, advertised.origin()));
   }
 

@@ -26,14 +26,22 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 /** The files for containers and monitoring name only settings and metrics that a broker has. */
 class DeploymentFilesTest {
   private static final Path FOLDER = Path.of("packaging");
-  private static final Pattern SETTING = Pattern.compile("\\bMILLRACE_[A-Z_]+");
+  private static final Pattern SETTING =
+      Pattern.compile("\\bMILLRACE_(?!IMAGE|BOOTSTRAP_SERVER)[A-Z0-9_]+");
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:millrace|connections|process|jvm|stream|vertx)_[a-z0-9_]+");
 
   private static final Pattern DECLARED_METRIC = Pattern.compile("(?<=\")millrace\\.[a-z.]+(?=\")");
 
   @ParameterizedTest
-  @ValueSource(strings = {"Containerfile", "kubernetes.yaml"})
+  @ValueSource(
+      strings = {
+        "Containerfile",
+        "kubernetes.yaml",
+        "helm/millrace/templates/nodes.yaml",
+        "compose/one-node.yaml",
+        "compose/three-nodes.yaml"
+      })
   void shouldSetSettingsThatExist(String file) throws IOException {
     // given
     Set<String> known =
@@ -98,6 +106,26 @@ class DeploymentFilesTest {
     assertThat(manifest)
         .contains("runAsUser: " + user + ",", "enableServiceLinks: false")
         .containsPattern("readinessProbe:\\s+httpGet: \\{path: /health/caught-up,");
+  }
+
+  @Test
+  void shouldRunThisVersionUnderTheRestrictedStandard() throws IOException {
+    // given
+    Set<String> version =
+        all(Pattern.compile("(?m)(?<=^  <version>)[^<]+"), Files.readString(Path.of("pom.xml")));
+
+    // when
+    String manifest = Files.readString(FOLDER.resolve("kubernetes.yaml"));
+
+    // then
+    assertThat(manifest)
+        .as("the manifest, which packaging/helm/render.sh makes from the chart")
+        .contains(
+            "image: \"millrace:" + String.join("", version) + "\"",
+            "seccompProfile: {type: RuntimeDefault}",
+            "allowPrivilegeEscalation: false",
+            "capabilities: {drop: [ALL]}",
+            "readOnlyRootFilesystem: true");
   }
 
   @Test

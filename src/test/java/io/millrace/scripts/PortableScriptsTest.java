@@ -41,6 +41,7 @@ class PortableScriptsTest {
         "scripts/compat/lib.sh",
         "scripts/compat/mixed-group/run.sh",
         "scripts/compat/run.sh",
+        "scripts/image.sh",
         "scripts/lib/count-tests.sh",
         "scripts/lib/nodes.sh",
         "scripts/lib/prerequisites.sh",

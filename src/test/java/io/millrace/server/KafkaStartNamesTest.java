@@ -1,11 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.model.config.KafkaNames;
-import io.millrace.model.config.TopicSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.KafkaNames;
+import io.millrace.model.config.TopicSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,15 +53,22 @@ class KafkaStartNamesTest {
   }
 
   @Test
-void shouldTakeEachDefaultOfTopicsAsItIsReported() {
-// given
-String[] flags = TopicSettings.all().stream().flatMap(setting -> KafkaNames.ofTopicDefault(setting).map(name -> name + "=" + setting.defaultText()).stream()).toArray(String[]::new);
+  void shouldTakeEachDefaultOfTopicsAsItIsReported() {
+    // given
+    String[] flags =
+        TopicSettings.all().stream()
+            .flatMap(
+                setting ->
+                    KafkaNames.ofTopicDefault(setting)
+                        .map(name -> name + "=" + setting.defaultText())
+                        .stream())
+            .toArray(String[]::new);
 
-// when // then
-assertThat(load(Map.of(), flags).settings().given()).hasSizeGreaterThan(20);
-}
+    // when // then
+    assertThat(load(Map.of(), flags).settings().given()).hasSizeGreaterThan(20);
+  }
 
-@Test
+  @Test
   void shouldKnowEachSettingByItsVariable() {
     assertThat(BrokerSettings.all())
         .allMatch(

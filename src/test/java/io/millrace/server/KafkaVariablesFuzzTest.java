@@ -1,16 +1,28 @@
 package io.millrace.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Any lines as the values of the variables that have a syntax. */
 final class KafkaVariablesFuzzTest {
-  private static final List<String> NAMES = List.of("SASL_JAAS_CONFIG", "LISTENERS", "ADVERTISED_LISTENERS", "LISTENER_SECURITY_PROTOCOL_MAP",
-   "CONTROLLER_QUORUM_VOTERS", "NODE_ID", "CLIENT_USERS", "CLIENT_PASSWORDS", "LOG_RETENTION_HOURS", "MESSAGE_MAX_BYTES");
+  private static final List<String> NAMES =
+      List.of(
+          "SASL_JAAS_CONFIG",
+          "LISTENERS",
+          "ADVERTISED_LISTENERS",
+          "LISTENER_SECURITY_PROTOCOL_MAP",
+          "CONTROLLER_QUORUM_VOTERS",
+          "NODE_ID",
+          "CLIENT_USERS",
+          "CLIENT_PASSWORDS",
+          "LOG_RETENTION_HOURS",
+          "MESSAGE_MAX_BYTES");
 
   @FuzzTest
   void shouldRefuseOrDemandALoginOfListedUsers(byte[] data) {
@@ -23,7 +35,8 @@ final class KafkaVariablesFuzzTest {
     GivenSettings given = new GivenSettings();
 
     // when
-    Map<String, String> passwords = KafkaVariables.apply(environment, Path.of("target/no-container"), given);
+    Map<String, String> passwords =
+        KafkaVariables.apply(environment, Path.of("target/no-container"), given);
 
     // then
     if (given.problems().isEmpty() && !passwords.isEmpty()) {

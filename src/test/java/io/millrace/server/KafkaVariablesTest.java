@@ -1,84 +1,97 @@
 package io.millrace.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.millrace.model.access.AccessChange;
-import java.util.Arrays;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.nio.file.Files;
+import io.millrace.model.access.User;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import io.millrace.model.access.User;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class KafkaVariablesTest {
   private static final String LOGINS = "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092,CONTROLLER://:9093";
-  private static final String VOTERS = "KAFKA_CONTROLLER_QUORUM_VOTERS=1@127.0.0.1:9093,2@127.0.0.2:9093,3@127.0.0.3:9093";
+  private static final String VOTERS =
+      "KAFKA_CONTROLLER_QUORUM_VOTERS=1@127.0.0.1:9093,2@127.0.0.2:9093,3@127.0.0.3:9093";
 
   @TempDir Path root;
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {
-    "KAFKA_LOG_RETENTION_HOURS=-1 | topic.defaults.retention.ms | -1",
-    "KAFKA_LOG_RETENTION_MS=1 MILLRACE_LOG_RETENTION_HOURS=-1 | topic.defaults.retention.ms | -1",
-    "KAFKA_LOG_CLEANUP_POLICY= | topic.defaults.cleanup.policy | none",
-    "KAFKA_NUM_PARTITIONS=2 KAFKA_CFG_NUM_PARTITIONS=3 | num.partitions | 3",
-    "KAFKA_MESSAGE_MAX_BYTES=20000000 | socket.request.max.bytes | 21048576",
-    "KAFKA_LISTENERS=Q://:1,PLAINTEXT://:2 KAFKA_CONTROLLER_LISTENER_NAMES=q | listeners | PLAINTEXT://:2",
-    "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a.test:1 | listeners | PLAINTEXT://:1",
-    "KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://a.test:1 | listeners | PLAINTEXT://:9092",
-    "KAFKA_ADVERTISED_HOST_NAME=a.test MILLRACE_HTTP_ALLOWED_HOSTS=b.test | http.allowed.hosts | b.test,a.test",
-    "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:SASL_PLAINTEXT | security.mode | enforce",
-    "KAFKA_LISTENERS=PLAINTEXT://localhost:9092 | http.host | 127.0.0.1",
-    "KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_CLIENT_AUTH=required MILLRACE_TLS_KEY_FILE=k MILLRACE_TLS_CERTIFICATE_FILE=c MILLRACE_TLS_CLIENT_CA_FILE=a | http.tls.enable | true",
-    LOGINS + " | security.mode | enforce",
-    LOGINS + " KAFKA_CLIENT_USERS=a,b KAFKA_CLIENT_PASSWORDS=x,y | super.users | User:a;User:b",
-    LOGINS + ",PLAINTEXT://:1 | super.users | User:ANONYMOUS",
-    LOGINS + ",PLAINTEXT://:1 KAFKA_AUTHORIZER_CLASS_NAME=kafka.security.authorizer.AclAuthorizer | super.users |",
-    VOTERS + " KAFKA_NODE_ID=2 | cluster.seeds | 127.0.0.1:7800,127.0.0.2:7800,127.0.0.3:7800",
-    VOTERS + " KAFKA_NODE_ID=2 | cluster.host | 127.0.0.2",
-    "KAFKA_PROCESS_ROLES=broker KAFKA_NODE_ID=4 MILLRACE_CLUSTER_SEEDS=127.0.0.1:7800 | node.id | 4"
-  })
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "KAFKA_LOG_RETENTION_HOURS=-1 | topic.defaults.retention.ms | -1",
+        "KAFKA_LOG_RETENTION_MS=1 MILLRACE_LOG_RETENTION_HOURS=-1 | topic.defaults.retention.ms | -1",
+        "KAFKA_LOG_CLEANUP_POLICY= | topic.defaults.cleanup.policy | none",
+        "KAFKA_NUM_PARTITIONS=2 KAFKA_CFG_NUM_PARTITIONS=3 | num.partitions | 3",
+        "KAFKA_MESSAGE_MAX_BYTES=20000000 | socket.request.max.bytes | 21048576",
+        "KAFKA_LISTENERS=Q://:1,PLAINTEXT://:2 KAFKA_CONTROLLER_LISTENER_NAMES=q | listeners | PLAINTEXT://:2",
+        "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a.test:1 | listeners | PLAINTEXT://:1",
+        "KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://a.test:1 | listeners | PLAINTEXT://:9092",
+        "KAFKA_ADVERTISED_HOST_NAME=a.test MILLRACE_HTTP_ALLOWED_HOSTS=b.test | http.allowed.hosts | b.test,a.test",
+        "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:SASL_PLAINTEXT | security.mode | enforce",
+        "KAFKA_LISTENERS=PLAINTEXT://localhost:9092 | http.host | 127.0.0.1",
+        "KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_CLIENT_AUTH=required MILLRACE_TLS_KEY_FILE=k MILLRACE_TLS_CERTIFICATE_FILE=c MILLRACE_TLS_CLIENT_CA_FILE=a | http.tls.enable | true",
+        LOGINS + " | security.mode | enforce",
+        LOGINS + " KAFKA_CLIENT_USERS=a,b KAFKA_CLIENT_PASSWORDS=x,y | super.users | User:a;User:b",
+        LOGINS + ",PLAINTEXT://:1 | super.users | User:ANONYMOUS",
+        LOGINS
+            + ",PLAINTEXT://:1 KAFKA_AUTHORIZER_CLASS_NAME=kafka.security.authorizer.AclAuthorizer | super.users |",
+        VOTERS + " KAFKA_NODE_ID=2 | cluster.seeds | 127.0.0.1:7800,127.0.0.2:7800,127.0.0.3:7800",
+        VOTERS + " KAFKA_NODE_ID=2 | cluster.host | 127.0.0.2",
+        "KAFKA_PROCESS_ROLES=broker KAFKA_NODE_ID=4 MILLRACE_CLUSTER_SEEDS=127.0.0.1:7800 | node.id | 4"
+      })
   void shouldTranslate(String variables, String name, String value) {
     assertThat(load(variables).settings().given().get(name)).isEqualTo(value);
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {
-    "KAFKA_LOG_RETENTION_DAYS=90 | log.retention.ms",
-    "KAFKA_CREATE_TOPICS=a:1:1:compact | --apply",
-    "KAFKA_PRINCIPAL_BUILDER_CLASS=a.B | security.mode=enforce",
-    "KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_KEYSTORE_PASSWORD=hush | tls.certificate.file",
-    "KAFKA_LISTENERS=PLAINTEXT://:1 MILLRACE_KAFKA_TLS_ENABLE=true | would not obey",
-    "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a:1 MILLRACE_SECURITY_MODE=enforce | would not obey",
-    LOGINS + " KAFKA_SASL_ENABLED_MECHANISMS=GSSAPI | expected PLAIN",
-    LOGINS + " KAFKA_CLIENT_USERS=a,b KAFKA_CLIENT_PASSWORDS=hush | a password for each user",
-    LOGINS + " KAFKA_CLIENT_USERS=a,a KAFKA_CLIENT_PASSWORDS=hush,b | two passwords",
-    LOGINS + " KAFKA_OPTS=-Djava.security.auth.login.config=/none | cannot be read",
-    LOGINS + " KAFKA_NODE_ID=1 " + VOTERS + " | cluster.tls",
-    VOTERS + " KAFKA_NODE_ID=4 | MILLRACE_CLUSTER_SEEDS",
-    "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@a:2 KAFKA_NODE_ID=1 | MILLRACE_CLUSTER_SEEDS",
-    "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:1,b:1 | MILLRACE_CLUSTER_SEEDS",
-    "KAFKA_PROCESS_ROLES=broker | MILLRACE_CLUSTER_SEEDS",
-    "KAFKA_PROCESS_ROLES=controller | remove this service",
-    "KAFKA_ZOOKEEPER_CONNECT=z KAFKA_BROKER_ID=2 | MILLRACE_CLUSTER_SEEDS",
-    "KAFKA_ZOOKEEPER_CONNECT=z KAFKA_ADVERTISED_HOST_NAME=kafka-2 | MILLRACE_CLUSTER_SEEDS",
-    "KAFKA_ZOOKEEPER_CONNECT=z KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3 | MILLRACE_CLUSTER_SEEDS"
-  })
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "KAFKA_LOG_RETENTION_DAYS=90 | log.retention.ms",
+        "KAFKA_CREATE_TOPICS=a:1:1:compact | --apply",
+        "KAFKA_PRINCIPAL_BUILDER_CLASS=a.B | security.mode=enforce",
+        "KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_KEYSTORE_PASSWORD=hush | tls.certificate.file",
+        "KAFKA_LISTENERS=PLAINTEXT://:1 MILLRACE_KAFKA_TLS_ENABLE=true | would not obey",
+        "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a:1 MILLRACE_SECURITY_MODE=enforce | would not obey",
+        LOGINS + " KAFKA_SASL_ENABLED_MECHANISMS=GSSAPI | expected PLAIN",
+        LOGINS + " KAFKA_CLIENT_USERS=a,b KAFKA_CLIENT_PASSWORDS=hush | a password for each user",
+        LOGINS + " KAFKA_CLIENT_USERS=a,a KAFKA_CLIENT_PASSWORDS=hush,b | two passwords",
+        LOGINS + " KAFKA_OPTS=-Djava.security.auth.login.config=/none | cannot be read",
+        LOGINS + " KAFKA_NODE_ID=1 " + VOTERS + " | cluster.tls",
+        VOTERS + " KAFKA_NODE_ID=4 | MILLRACE_CLUSTER_SEEDS",
+        "KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:1,2@a:2 KAFKA_NODE_ID=1 | MILLRACE_CLUSTER_SEEDS",
+        "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=a:1,b:1 | MILLRACE_CLUSTER_SEEDS",
+        "KAFKA_PROCESS_ROLES=broker | MILLRACE_CLUSTER_SEEDS",
+        "KAFKA_PROCESS_ROLES=controller | remove this service",
+        "KAFKA_ZOOKEEPER_CONNECT=z KAFKA_BROKER_ID=2 | MILLRACE_CLUSTER_SEEDS",
+        "KAFKA_ZOOKEEPER_CONNECT=z KAFKA_ADVERTISED_HOST_NAME=kafka-2 | MILLRACE_CLUSTER_SEEDS",
+        "KAFKA_ZOOKEEPER_CONNECT=z KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=3 | MILLRACE_CLUSTER_SEEDS"
+      })
   void shouldRefuseAndSayWhatToWrite(String variables, String advice) {
-    assertThatThrownBy(() -> load(variables)).hasMessageContaining(advice).hasMessageNotContaining("hush");
+    assertThatThrownBy(() -> load(variables))
+        .hasMessageContaining(advice)
+        .hasMessageNotContaining("hush");
   }
 
   @Test
   void shouldListWhatIsIgnoredInOneLine() {
-    assertThat(load("KAFKA_NUM_IO_THREADS=8 KAFKA_ZOOKEEPER_SSL_KEYSTORE_PASSWORD=x KAFKA_PORT=tcp://a").warnings())
-        .contains("these settings of Kafka have no effect here: KAFKA_NUM_IO_THREADS, KAFKA_PORT, KAFKA_ZOOKEEPER_SSL_KEYSTORE_PASSWORD");
+    assertThat(
+            load("KAFKA_NUM_IO_THREADS=8 KAFKA_ZOOKEEPER_SSL_KEYSTORE_PASSWORD=x KAFKA_PORT=tcp://a")
+                .warnings())
+        .contains(
+            "these settings of Kafka have no effect here: KAFKA_NUM_IO_THREADS, KAFKA_PORT, KAFKA_ZOOKEEPER_SSL_KEYSTORE_PASSWORD");
   }
 
   @Test
@@ -95,7 +108,9 @@ class KafkaVariablesTest {
   @Test
   void shouldTakeOnlyTheBrokersUsersFromAJaasFile() throws IOException {
     // given
-    write("jaas.conf", """
+    write(
+        "jaas.conf",
+        """
         Server { a.Digest required user_zookeeper="z"; };
         KafkaServer { a.Plain required username="admin" user_admin="a//\\"b user_no=1"
           // user_gone="g"
@@ -104,7 +119,8 @@ class KafkaVariablesTest {
         """);
 
     // when
-    Configuration loaded = load(LOGINS + " KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf");
+    Configuration loaded =
+        load(LOGINS + " KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf");
 
     // then
     assertThat(loaded.settings().given()).containsEntry("super.users", "User:admin;User:bob");
@@ -114,8 +130,10 @@ class KafkaVariablesTest {
   @Test
   void shouldChangeOnlyTheUsersThatTheListHasChanged() {
     // given
-    List<User> stored = users("a,b,c", "1,2,3").changes(List.of(), "disk").stream()
-        .map(change -> ((AccessChange.StoreUser) change).user()).toList();
+    List<User> stored =
+        users("a,b,c", "1,2,3").changes(List.of(), "disk").stream()
+            .map(change -> ((AccessChange.StoreUser) change).user())
+            .toList();
 
     // when
     List<AccessChange> changes = users("a,b", "1,new").changes(stored, "disk");
@@ -135,7 +153,8 @@ class KafkaVariablesTest {
     "/own tmpfs, /own/logs, /var/lib/millrace",
     "/tmp ext4, , /var/lib/millrace"
   })
-  void shouldKeepTheDataOnTheVolume(String mount, String logDirs, String expected) throws IOException {
+  void shouldKeepTheDataOnTheVolume(String mount, String logDirs, String expected)
+      throws IOException {
     // given
     mount(mount);
 
@@ -143,7 +162,8 @@ class KafkaVariablesTest {
     Configuration loaded = load("KAFKA_LOG_DIRS=" + Objects.toString(logDirs, ""));
 
     // then
-    assertThat(loaded.settings().given()).containsEntry("data.dir", root.resolve(expected).toString());
+    assertThat(loaded.settings().given())
+        .containsEntry("data.dir", root.resolve(expected).toString());
   }
 
   @Test
@@ -177,7 +197,8 @@ class KafkaVariablesTest {
   }
 
   private ListedUsers users(String names, String passwords) {
-    return load(LOGINS + " KAFKA_CLIENT_USERS=" + names + " KAFKA_CLIENT_PASSWORDS=" + passwords).users();
+    return load(LOGINS + " KAFKA_CLIENT_USERS=" + names + " KAFKA_CLIENT_PASSWORDS=" + passwords)
+        .users();
   }
 
   private void mount(String pointAndType) throws IOException {
@@ -191,10 +212,13 @@ class KafkaVariablesTest {
 
   /** The settings in the image with these further variables. */
   private Configuration load(String variables) {
-    String image = "MILLRACE_KAFKA_VARIABLES_ENABLE=true MILLRACE_DATA_DIR=/var/lib/millrace"
-        + " MILLRACE_HTTP_HOST=0.0.0.0 MILLRACE_KAFKA_HOST=0.0.0.0 MILLRACE_INSECURE_ALLOW=true ";
-    Map<String, String> environment = Arrays.stream((image + variables).split(" "))
-        .map(pair -> pair.split("=", 2)).collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    String image =
+        "MILLRACE_KAFKA_VARIABLES_ENABLE=true MILLRACE_DATA_DIR=/var/lib/millrace"
+            + " MILLRACE_HTTP_HOST=0.0.0.0 MILLRACE_KAFKA_HOST=0.0.0.0 MILLRACE_INSECURE_ALLOW=true ";
+    Map<String, String> environment =
+        Arrays.stream((image + variables).split(" "))
+            .map(pair -> pair.split("=", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     return Configuration.load(Optional.empty(), environment, List.of(), root);
   }
 }

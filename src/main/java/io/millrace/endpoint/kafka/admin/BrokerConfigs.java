@@ -1,12 +1,12 @@
 package io.millrace.endpoint.kafka.admin;
 
-import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.endpoint.kafka.KafkaLoop;
 import io.millrace.endpoint.kafka.admin.DescribedSetting.Level;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.KafkaNames;
 import io.millrace.model.config.LoggerSettings;
 import io.millrace.model.config.ReplicationSettings;
@@ -107,11 +107,11 @@ final class BrokerConfigs {
 
   /** The number of replicas of an internal topic, or that it will have when it is created. */
   private int replicas(TopicName internal) {
-return replicas(internal, 0);
-}
+    return replicas(internal, 0);
+  }
 
-/** The same where a setting gives the number, or 0 for the default. */
-private int replicas(TopicName internal, int given) {
+  /** The same where a setting gives the number, or 0 for the default. */
+  private int replicas(TopicName internal, int given) {
     return loop.image()
         .topic(internal)
         .map(topic -> topic.partitions().get(0).replicas().size())
@@ -158,7 +158,9 @@ private int replicas(TopicName internal, int given) {
         fact(
             "offsets.topic.replication.factor",
             ConfigType.SHORT,
-            replicas(InternalTopics.OFFSETS, settings.get(CoordinatorSettings.OFFSETS_TOPIC_REPLICATION_FACTOR)),
+            replicas(
+                InternalTopics.OFFSETS,
+                settings.get(CoordinatorSettings.OFFSETS_TOPIC_REPLICATION_FACTOR)),
             "Replicas of __consumer_offsets."),
         fact("log.cleaner.enable", ConfigType.BOOLEAN, true, "Whether topics can be compacted."),
         fact(

@@ -1,0 +1,28 @@
+{{- if .Values.serviceMonitor.enabled }}
+{{- $name := .Release.Name }}
+{{- if and .Values.logins.secret (not (and .Values.tls.secret .Values.serviceMonitor.secret)) }}
+{{- fail "with logins.secret, Prometheus must log in over TLS: set serviceMonitor.secret and tls.secret" }}
+{{- end -}}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ $name }}
+  labels: {{ toJson .Values.serviceMonitor.labels }}
+spec:
+  jobLabel: app
+  selector:
+    matchLabels: {app: {{ $name }}, service: nodes}
+  endpoints:
+    - port: http
+      {{- with .Values.tls.secret }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ $name }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+        ca: {secret: {name: {{ quote . }}, key: ca.crt}}
+      {{- end }}
+      {{- with .Values.serviceMonitor.secret }}
+      basicAuth:
+        username: {name: {{ quote . }}, key: username}
+        password: {name: {{ quote . }}, key: password}
+      {{- end }}
+{{- end }}

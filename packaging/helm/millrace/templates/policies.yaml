@@ -1,0 +1,27 @@
+{{- $name := .Release.Name -}}
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ $name }}
+spec:
+  podSelector:
+    matchLabels: {app: {{ $name }}}
+  policyTypes: [Ingress]
+  ingress:
+    # Discovery and the bus have no passwords. This protects them only if the cluster's network plugin enforces policies.
+    - from:
+        - podSelector:
+            matchLabels: {app: {{ $name }}}
+      ports: [{port: 7800}, {port: 7801}]
+    # Without log-ins, any client may do anything.
+    - ports: [{port: 9092}, {port: 7070}, {port: 8080}{{ if .Values.external.domain }}, {port: 9094}{{ end }}]
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ $name }}
+spec:
+  # Each partition has three replicas, and writes need two.
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: {{ $name }}}
