@@ -294,4 +294,22 @@ class LinkRulesTest {
     assertThat(refusal(promotion)).contains("promote a link");
     assertThat(refusal(failover)).isEqualTo("not refused");
   }
+
+  @Test
+  void shouldKeepTheFirstAddressOfAFileWhateverBecomesOfItsLink() {
+    // given
+    change(new StoreLink(Map.of("client.config", "secret"), Map.of(), false));
+
+    // when
+    change(new StoreLink(Map.of("bootstrap.servers", "other:9092"), Map.of(), false));
+    change(new LinkChange.DeleteLink());
+    change(
+        new StoreLink(
+            Map.of("bootstrap.servers", "other:9092", "client.config", "Secret."), Map.of(), true));
+
+    // then
+    assertThat(rules.state().toRecords())
+        .filteredOn(MetadataRecord.LinkFileBound.class::isInstance)
+        .containsExactly(new MetadataRecord.LinkFileBound("secret", List.of("east:9092")));
+  }
 }

@@ -58,11 +58,6 @@ final class OffsetCopier {
     this.queueCopier = new QueueCopier(node);
   }
 
-  /** The groups whose offsets the last round could not copy, since they have members here. */
-  Set<String> held() {
-    return last.held().keySet();
-  }
-
   /** The groups and queues that the last round did not copy whole, each with a sentence. */
   Map<String, String> notCopied() {
     return last.notCopied();
