@@ -6,6 +6,7 @@
 #   scripts/bench/queues.sh      about five minutes
 #
 # Environment:  WORKERS (1,10,100)   WARM_UP_ROUNDS (3)   ROUNDS (3)   RECORDS (1000000 in a round; NATS gets a tenth)   SYSTEMS (kafka nats)
+#               OTHER_JAR (none): another build of Millrace, which takes turns too
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 [[ $# -eq 0 ]] || { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"; exit 2; }
@@ -45,6 +46,10 @@ if [[ $systems == *nats* ]]; then
   disown "$!"
   started nats 127.0.0.1:30001 $((records / 10))
   await_line 'Server is ready' "$work/nats.log" 20
+fi
+if [[ -n ${OTHER_JAR:-} ]]; then
+  MILLRACE_JAR=$OTHER_JAR NODES_DIR=$work/other millrace_ports=32100 start_millrace
+  started other "$bootstrap" "$records"
 fi
 pids=()
 start_millrace
