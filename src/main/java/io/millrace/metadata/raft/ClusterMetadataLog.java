@@ -1,5 +1,6 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.endpoint.Listener;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
@@ -243,6 +244,7 @@ public final class ClusterMetadataLog implements MetadataLog {
       return;
     }
     member = opened;
+ opened.onObserved(state);
     opened.subscribe(new SourceListener(opened));
     owner.after(CHECK_INTERVAL_MS, () -> checkRemoval(opened, 0));
     Consumer<ByteBuffer> inbox = memberInbox;
@@ -361,9 +363,7 @@ public final class ClusterMetadataLog implements MetadataLog {
     @Override
     public void onState(MetadataState newState) {
       RaftMetadataLog own = member;
-      if (from == null && own != null && !own.admitsTerm(newState.controllerTerm())) {
-        return;
-      }
+      if (from == null && own != null) { if (!own.admitsTerm(newState.controllerTerm())) { return; } own.onObserved(newState); }
       if (from == null && needsMatch(newState)) {
         holdBack(newState);
         return;

@@ -1,5 +1,7 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.model.NodeId;
+import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.microraft.Ordered;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftNodeStatus;
@@ -146,7 +148,15 @@ public final class RaftMetadataLog implements MetadataLog {
     return !isForked;
   }
 
-  /** Whether it is the leader, or has heard from one within the election timeout. Thread-safe. */
+  /** Notes a committed state that was read from another node. Thread-safe. */
+ void onObserved(MetadataState observed) {
+   Set<NodeId> voters = observed.cluster().voters();
+   if (!voters.isEmpty() && !voters.contains(config.self().nodeId())) {
+     replica.link().onRemovedIn(observed.controllerTerm());
+   }
+ }
+
+ /** Whether it is the leader, or has heard from one within the election timeout. Thread-safe. */
   boolean hasLeader() {
     return replica.node().getTerm().getLeaderEndpoint() != null;
   }

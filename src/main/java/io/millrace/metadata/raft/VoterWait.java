@@ -1,5 +1,7 @@
 package io.millrace.metadata.raft;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNodeStatus;
 import io.microraft.impl.RaftNodeImpl;
@@ -48,7 +50,8 @@ final class VoterWait {
   private final long waitMs;
   private final Clock clock;
   private final Map<RaftEndpoint, LogEnd> heard = new HashMap<>();
-  private long lastArrivalMs;
+  private final Set<RaftEndpoint> refusing = new HashSet<>();
+private long lastArrivalMs;
   private long tellAtMs;
   private long leaderCommitIndex = Long.MAX_VALUE;
   private boolean isOver;
@@ -79,7 +82,9 @@ final class VoterWait {
       // A voter that grants has no later log, and may not know yet that it is a voter.
       hear(answer.getSender(), new LogEnd(0, 0));
       return mayElect(node, own);
-    } else if (message instanceof AppendEntriesRequest append && append.getTerm() >= state.term()) {
+    } else if (message instanceof PreVoteResponse && refusing.add(message.getSender())) {
+ // It may lead without this member, which needs time to read that from its metadata.
+ lastArrivalMs = clock.millis(); } else if (message instanceof AppendEntriesRequest append && append.getTerm() >= state.term()) {
       leaderCommitIndex = append.getCommitIndex();
     }
     return true;
