@@ -153,6 +153,7 @@ final class Accidents {
           restored.id(), nodes.get(2).id());
       nodes.forEach(OperatedNode::onAccident);
       world.ledger().harm(restored, Ledger.Cause.SILENT, () -> restored.mount(snapshot));
+      world.ledger().onRestored();
       boolean isInTime = world.outages().areOver() && random.nextInt(3) > 0;
       if (!isInTime) {
         world.history().onForgotten(nodes.get(2), voters);

@@ -128,7 +128,7 @@ final class Ledger {
   private int acknowledged;
   private int newest = -1;
 
-  /** The newest record when the metadata was forgotten. */
+  /** The newest record when a node went back to an older copy. */
   private int forkedAfter = -1;
 
   Ledger(OperatorWorld world) {
@@ -350,7 +350,8 @@ final class Ledger {
               !lost.isEmpty()
                   && world.image().partition(id).filter(PartitionImage::isMoving).isPresent();
           // A node cannot tell whether the records in a hole were acknowledged.
-          if (!lost.isEmpty() || gone.previousSetBit(copies(node, account).length() - 1) >= 0) {
+          BitSet hole = without(before.intact(account.name), localCopies(node, account));
+          if (!lost.isEmpty() || hole.previousSetBit(copies(node, account).length() - 1) >= 0) {
             account.harmedNodes.add(node.id());
           }
           Cause cause = lost.isEmpty() ? Cause.EVIDENT : causes.apply(id, entries(account, lost));
@@ -379,7 +380,7 @@ final class Ledger {
    * without the records that they lack, and the replicas of today must keep and report those.
    */
   void onForgotten(List<ClusterImage> kept) {
-    forkedAfter = newest;
+    onRestored();
     accounts.forEach(
         (id, account) -> {
           Stream.concat(kept.stream(), Stream.of(world.image()))
@@ -391,6 +392,15 @@ final class Ledger {
                           without(account.owed, localCopies(world.node(node), account))));
           world.image().partition(id).ifPresent(partition -> noteWitnesses(account, partition));
         });
+  }
+
+  /** Notes that a node goes back to an older copy, which may lack its own uploads. */
+  void onRestored() {
+    forkedAfter = newest;
+  }
+
+  boolean wasRestored() {
+    return forkedAfter >= 0;
   }
 
   /**

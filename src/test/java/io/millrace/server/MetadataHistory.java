@@ -308,10 +308,6 @@ final class MetadataHistory {
     newestTerm = 0;
   }
 
-  boolean hasForgotten() {
-    return !forgotten.isEmpty();
-  }
-
   boolean wasRecovered() {
     return recovered;
   }

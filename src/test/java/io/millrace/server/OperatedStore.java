@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -110,6 +111,13 @@ final class OperatedStore {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  boolean hasAnotherOwner() {
+    byte[] owner = mounted.objects().get("owners/1");
+    return owner != null
+        && world.elapsedMs() >= downUntilMs
+        && !new String(owner, StandardCharsets.UTF_8).contains(world.image().clusterId());
   }
 
   /** The records in any object that the nodes can see. */

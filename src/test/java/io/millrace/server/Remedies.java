@@ -62,13 +62,14 @@ final class Remedies {
       }
     }
     takeOverNewerStore();
+    replaceForgottenStore();
     world.partitions().forEach(this::acceptLoss);
     world.link().ifPresent(OperatedLink::repair);
   }
 
   /** Recovers a cluster that has forgotten uploads, and refuses writes with that advice. */
   private void takeOverNewerStore() {
-    if (!world.history().hasForgotten()
+    if (!world.ledger().wasRestored()
         || !world.image().tiers().owner().isBehind()
         || world.image().awaitsStoreTakeover()
         || operator.serving().size() < world.nodes().size()) {
@@ -82,6 +83,19 @@ final class Remedies {
     world.others(survivor).forEach(this::rejoin);
     world.check(recover(survivor), "Heals: voter %s cannot be recovered", survivor.id());
     operator.startAll();
+  }
+
+  /**
+   * Gives a new store to a cluster that was recovered from before its claim, as {@code why} says.
+   */
+  private void replaceForgottenStore() {
+    if (world.history().wasRecovered()
+        && world.image().tiers().owner().isUnclaimed()
+        && operator.serving().size() == world.nodes().size()
+        && world.store().hasAnotherOwner()) {
+      world.store().replace(Map.of());
+      world.store().claim();
+    }
   }
 
   private void repair(OperatedNode node) {

@@ -1,7 +1,7 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.endpoint.Listener;
+import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
@@ -244,7 +244,7 @@ public final class ClusterMetadataLog implements MetadataLog {
       return;
     }
     member = opened;
- opened.onObserved(state);
+    opened.onObserved(state);
     opened.subscribe(new SourceListener(opened));
     owner.after(CHECK_INTERVAL_MS, () -> checkRemoval(opened, 0));
     Consumer<ByteBuffer> inbox = memberInbox;
@@ -363,7 +363,12 @@ public final class ClusterMetadataLog implements MetadataLog {
     @Override
     public void onState(MetadataState newState) {
       RaftMetadataLog own = member;
-      if (from == null && own != null) { if (!own.admitsTerm(newState.controllerTerm())) { return; } own.onObserved(newState); }
+      if (from == null && own != null) {
+        if (!own.admitsTerm(newState.controllerTerm())) {
+          return;
+        }
+        own.onObserved(newState);
+      }
       if (from == null && needsMatch(newState)) {
         holdBack(newState);
         return;

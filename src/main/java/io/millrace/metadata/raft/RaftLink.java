@@ -53,7 +53,7 @@ final class RaftLink implements Transport {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final Map<MemberId, Boolean> answeredProbes = new HashMap<>();
   private @Nullable RaftNodeImpl node;
- private volatile long removedInTerm;
+  private volatile long removedInTerm;
 
   RaftLink(RaftConfig config, RaftTransport transport, RaftLoop loop, Fuse fuse, Clock clock) {
     this.self = config.self();
@@ -149,7 +149,9 @@ final class RaftLink implements Transport {
       return;
     }
     commits.lossShownBy(message).ifPresent(fuse::blow);
-    if (fuse.isBlown() || !voterWait.admits(receiver, message) || electsOutdated(receiver, message)) {
+    if (fuse.isBlown()
+        || !voterWait.admits(receiver, message)
+        || electsOutdated(receiver, message)) {
       return;
     }
     if ((message instanceof AppendEntriesSuccessResponse
@@ -181,20 +183,28 @@ final class RaftLink implements Transport {
         && answer.getTerm() - 1 > state.term();
   }
 
-  /** Notes a term whose leader has committed a state in which this node is no voter. Thread-safe. */
- void onRemovedIn(long term) { removedInTerm = term; }
+  /**
+   * Notes a term whose leader has committed a state in which this node is no voter. Thread-safe.
+   */
+  void onRemovedIn(long term) {
+    removedInTerm = term;
+  }
 
- /** Whether the message would help to elect a log from before that term, as former voters could among themselves. */
- private boolean electsOutdated(RaftNodeImpl receiver, RaftMessage message) {
-   if (message instanceof PreVoteRequest ask) {
-     return ask.getLastLogTerm() < removedInTerm;
-   } else if (message instanceof VoteRequest ask) {
-     return ask.getLastLogTerm() < removedInTerm;
-   }
-   return message instanceof PreVoteResponse && receiver.state().log().lastLogOrSnapshotTerm() < removedInTerm;
- }
+  /**
+   * Whether the message would help to elect a log from before that term, as former voters could
+   * among themselves.
+   */
+  private boolean electsOutdated(RaftNodeImpl receiver, RaftMessage message) {
+    if (message instanceof PreVoteRequest ask) {
+      return ask.getLastLogTerm() < removedInTerm;
+    } else if (message instanceof VoteRequest ask) {
+      return ask.getLastLogTerm() < removedInTerm;
+    }
+    return message instanceof PreVoteResponse
+        && receiver.state().log().lastLogOrSnapshotTerm() < removedInTerm;
+  }
 
- private void forgetLater(RaftNodeImpl receiver, InstallSnapshotRequest snapshot) {
+  private void forgetLater(RaftNodeImpl receiver, InstallSnapshotRequest snapshot) {
     try {
       SnapshotInstall.forgetLater(receiver.state(), snapshot);
     } catch (IOException e) {

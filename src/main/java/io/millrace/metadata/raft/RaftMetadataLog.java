@@ -1,11 +1,10 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.model.NodeId;
-import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.microraft.Ordered;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftNodeStatus;
 import io.millrace.endpoint.Listener;
+import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;
@@ -15,6 +14,7 @@ import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.ProposalBytes;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.RaftSettings;
 import io.millrace.model.config.ServerSettings;
@@ -149,14 +149,14 @@ public final class RaftMetadataLog implements MetadataLog {
   }
 
   /** Notes a committed state that was read from another node. Thread-safe. */
- void onObserved(MetadataState observed) {
-   Set<NodeId> voters = observed.cluster().voters();
-   if (!voters.isEmpty() && !voters.contains(config.self().nodeId())) {
-     replica.link().onRemovedIn(observed.controllerTerm());
-   }
- }
+  void onObserved(MetadataState observed) {
+    Set<NodeId> voters = observed.cluster().voters();
+    if (!voters.isEmpty() && !voters.contains(config.self().nodeId())) {
+      replica.link().onRemovedIn(observed.controllerTerm());
+    }
+  }
 
- /** Whether it is the leader, or has heard from one within the election timeout. Thread-safe. */
+  /** Whether it is the leader, or has heard from one within the election timeout. Thread-safe. */
   boolean hasLeader() {
     return replica.node().getTerm().getLeaderEndpoint() != null;
   }

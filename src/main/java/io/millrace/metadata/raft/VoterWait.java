@@ -1,7 +1,5 @@
 package io.millrace.metadata.raft;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNodeStatus;
 import io.microraft.impl.RaftNodeImpl;
@@ -14,8 +12,10 @@ import io.microraft.model.message.VoteRequest;
 import io.millrace.model.config.RaftSettings;
 import java.time.Clock;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +51,7 @@ final class VoterWait {
   private final Clock clock;
   private final Map<RaftEndpoint, LogEnd> heard = new HashMap<>();
   private final Set<RaftEndpoint> refusing = new HashSet<>();
-private long lastArrivalMs;
+  private long lastArrivalMs;
   private long tellAtMs;
   private long leaderCommitIndex = Long.MAX_VALUE;
   private boolean isOver;
@@ -83,8 +83,9 @@ private long lastArrivalMs;
       hear(answer.getSender(), new LogEnd(0, 0));
       return mayElect(node, own);
     } else if (message instanceof PreVoteResponse && refusing.add(message.getSender())) {
- // It may lead without this member, which needs time to read that from its metadata.
- lastArrivalMs = clock.millis(); } else if (message instanceof AppendEntriesRequest append && append.getTerm() >= state.term()) {
+      // It may lead without this member, which needs time to read that from its metadata.
+      lastArrivalMs = clock.millis();
+    } else if (message instanceof AppendEntriesRequest append && append.getTerm() >= state.term()) {
       leaderCommitIndex = append.getCommitIndex();
     }
     return true;

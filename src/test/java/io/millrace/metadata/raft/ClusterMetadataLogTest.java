@@ -551,28 +551,29 @@ class ClusterMetadataLogTest {
   }
 
   @Test
- void shouldLetNoFormerVotersElectEachOtherOnceTheySeeALaterTerm() {
- // given
- List<Node> three = three();
- time.run(2_000);
- List<SimulatedDirectory> copies = three.stream().map(node -> node.directory.afterKill()).toList();
- three.get(0).log.changeMembers(new LogMembers(Set.of(FOUNDER), Set.of()));
- time.run(5_000);
- three.get(0).propose(new VotersChanged(List.of(FOUNDER.nodeId()), List.of()));
- three.forEach(Node::kill);
- Node sole = leaderAmong(three.get(0).restarted());
+  void shouldLetNoFormerVotersElectEachOtherOnceTheySeeALaterTerm() {
+    // given
+    List<Node> three = three();
+    time.run(2_000);
+    List<SimulatedDirectory> copies =
+        three.stream().map(node -> node.directory.afterKill()).toList();
+    three.get(0).log.changeMembers(new LogMembers(Set.of(FOUNDER), Set.of()));
+    time.run(5_000);
+    three.get(0).propose(new VotersChanged(List.of(FOUNDER.nodeId()), List.of()));
+    three.forEach(Node::kill);
+    Node sole = leaderAmong(three.get(0).restarted());
 
- // when
- Node second = new Node(three.get(1).id, copies.get(1));
- time.run(1_000);
- Node third = new Node(three.get(2).id, copies.get(2));
+    // when
+    Node second = new Node(three.get(1).id, copies.get(1));
+    time.run(1_000);
+    Node third = new Node(three.get(2).id, copies.get(2));
 
- // then
- assertThat(time.runUntil(() -> second.leads || third.leads, 20_000)).isFalse();
- assertThat(sole.leads).isTrue();
- }
+    // then
+    assertThat(time.runUntil(() -> second.leads || third.leads, 20_000)).isFalse();
+    assertThat(sole.leads).isTrue();
+  }
 
- @Test
+  @Test
   void shouldVoteAlthoughItTookItselfForRemoved() {
     // given
     List<Node> three = three();
