@@ -129,6 +129,25 @@ final class AdminSession implements AutoCloseable {
     return admin;
   }
 
+  /** Whether the broker accepts another connection, with the settings of this log-in. */
+  boolean canLogIn(Map<String, String> login) {
+    Map<String, String> other = new HashMap<>(settings);
+    LoginOptions.override(other, login);
+    // A broker delays its refusals by up to five seconds.
+    other.put("socket.connection.setup.timeout.ms", String.valueOf(TIMEOUT_MS));
+    Admin probe = Admin.create(vertx, other);
+    return probe
+        .connected(TIMEOUT_MS)
+        .map(true)
+        .recover(
+            failure ->
+                StreamException.of(failure).code() == ErrorCode.AUTHENTICATION_FAILED
+                    ? Future.succeededFuture(false)
+                    : Future.failedFuture(failure))
+        .eventually(probe::close)
+        .await();
+  }
+
   /** The Kafka listeners of the nodes that run, comma-separated. */
   String kafkaAddresses() throws InterruptedException {
     return await(admin.describeCluster()).nodes().stream()

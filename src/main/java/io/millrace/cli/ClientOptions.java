@@ -2,6 +2,8 @@ package io.millrace.cli;
 
 import io.millrace.client.Admin;
 import io.millrace.client.ClientSettings;
+import io.millrace.client.ClusterDetails;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.ShellCommand;
 import java.net.URI;
 import java.util.LinkedHashMap;
@@ -79,6 +81,23 @@ final class ClientOptions {
             ? BrokerRegistry.find(
                 settings, admin, url -> new RegistryOptions(url, login, settings, properties))
             : new RegistryOptions(registry, login, settings, properties));
+  }
+
+  /** The broker's own registry; one that the user names must belong to the same cluster. */
+  RegistryOptions brokersRegistry(@Nullable String registry, Admin admin)
+      throws InterruptedException {
+    Map<String, String> settings = settings(Map.of());
+    if (registry == null && System.getenv(RegistryOptions.VARIABLE) == null) {
+      return BrokerRegistry.find(
+          settings, admin, url -> new RegistryOptions(url, login, settings, properties));
+    }
+    RegistryOptions named = new RegistryOptions(registry, login, settings, properties);
+    Optional<ClusterDetails> cluster =
+        AdminSession.unless(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, admin.describeCluster());
+    if (cluster.isPresent()) {
+      BrokerRegistry.requireCluster(named, cluster.get().clusterId());
+    }
+    return named;
   }
 
   /** See {@link LoginOptions#authorization}. */

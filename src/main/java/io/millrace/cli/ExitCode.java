@@ -22,5 +22,8 @@ final class ExitCode {
    */
   static final int UNHEALTHY = 5;
 
+  /** {@code apply --dry-run} found something to change. */
+  static final int DIFFERS = 6;
+
   private ExitCode() {}
 }

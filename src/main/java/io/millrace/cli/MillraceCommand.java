@@ -141,6 +141,8 @@ public final class MillraceCommand {
     commands.put("config", ConfigCommand::new);
     commands.put("schema", SchemaCommand::new);
     commands.put("link", LinkCommand::new);
+    commands.put("export", ExportCommand::new);
+    commands.put("apply", ApplyCommand::new);
     commands.put("produce", ProduceCommand::new);
     commands.put("consume", ConsumeCommand::new);
     commands.put("latest", LatestCommand::new);

@@ -1,14 +1,17 @@
 package io.millrace.cli;
 
 import io.millrace.cli.ServerStarter.Running;
+import io.millrace.cli.apply.ClusterFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The {@code serve} command: runs a broker until it is told to stop. */
@@ -49,6 +52,14 @@ final class ServeCommand implements Callable<Integer> {
   @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
+  @Option(
+      names = "--apply",
+      paramLabel = "FILE",
+      description = "A file as for 'millrace apply'; the broker is ready only once it is applied.")
+  private @org.jspecify.annotations.Nullable Path applied;
+
+  @Mixin private ApplyOptions applying = new ApplyOptions();
+
   ServeCommand(ServerStarter starter) {
     this.starter = starter;
   }
@@ -62,7 +73,22 @@ final class ServeCommand implements Callable<Integer> {
     if (bootstrap) {
       flags.add("cluster.bootstrap=true");
     }
+    if (applied == null && applying.isAnyGiven()) {
+      throw new ParameterException(
+          spec.commandLine(), "--prune, --allow-deletion and --password-dir need --apply");
+    }
+    Optional<ClusterFile> file = Optional.ofNullable(applied).map(applying::read);
     Running running = starter.start(Optional.ofNullable(config), flags);
+    if (file.isPresent()) {
+      try (ConnectedCluster cluster = ConnectedCluster.of(running)) {
+        applying.apply(file.get(), cluster, false, spec.commandLine().getOut());
+      } catch (RuntimeException e) {
+        // Left to the shutdown hook, the process would end with code 0.
+        running.close();
+        throw e;
+      }
+    }
+    running.toReady();
     spec.commandLine().getOut().println(running.readyLine());
     return running.awaitStop();
   }

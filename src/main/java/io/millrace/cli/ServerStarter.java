@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.model.config.SettingValues;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.Optional;
 @FunctionalInterface
 public interface ServerStarter {
   /**
-   * Starts and returns once the broker is ready. Threading: called on the main thread, which then
+   * Starts and returns once the broker listens. Threading: called on the main thread, which then
    * waits in {@link Running#awaitStop()}.
    *
    * @param configFile the file of {@code --config}, if given
@@ -21,8 +22,23 @@ public interface ServerStarter {
    */
   Running start(Optional<Path> configFile, List<String> flags);
 
-  /** A broker that is ready. */
+  /** A broker that serves clients. */
   interface Running {
+    /** The settings that it was started with. */
+    SettingValues settings();
+
+    /** The bound port; -1 if the listener is off. */
+    int tcpPort();
+
+    /** The bound port; -1 if the listener is off. */
+    int httpPort();
+
+    /** Lets its health checks pass from now on. */
+    void toReady();
+
+    /** Stops it cleanly. */
+    void close();
+
     /** One line for people: where it listens, where its data is. */
     String readyLine();
 

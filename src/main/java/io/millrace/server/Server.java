@@ -232,8 +232,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   }
 
   /**
-   * Starts a broker; returns when it is ready. From then on SIGTERM stops it cleanly and ends the
-   * process with code 0.
+   * Starts a broker, which reports that it is ready after {@link #toReady}. From then on SIGTERM
+   * stops it cleanly and ends the process with code 0.
    *
    * @throws StreamException if it cannot start, with a line for each problem
    */
@@ -241,7 +241,9 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     FatalErrors.watchThreads();
     Configuration configuration = Configuration.load(configFile, System.getenv(), flags);
     configuration.warnings().forEach(LOG::warn);
-    Server server = open(configuration.settings(), configuration.origins(), configuration.users());
+    Server server =
+        new Server(configuration.settings(), configuration.origins(), configuration.users());
+    server.startParts();
     Runtime.getRuntime().addShutdownHook(new Thread(server::onSignal, "stop"));
     return server;
   }
@@ -258,7 +260,23 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
   static Server open(SettingValues settings, Map<String, String> origins, ListedUsers users) {
     Server server = new Server(settings, origins, users);
     server.startParts();
+    server.toReady();
     return server;
+  }
+
+  @Override
+  public SettingValues settings() {
+    return settings;
+  }
+
+  @Override
+  public int tcpPort() {
+    return tcp.port();
+  }
+
+  @Override
+  public int httpPort() {
+    return http.port();
   }
 
   /** The port of a listener, -1 if it is off. */
@@ -304,7 +322,13 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
         .problems(image())
         .forEach(problem -> LOG.warn("{} {}", problem.text(), problem.todo()));
     journal.onReady();
-    state.toReady();
+  }
+
+  @Override
+  public void toReady() {
+    if (!stopping.get()) {
+      state.toReady();
+    }
     readyMs = (System.nanoTime() - createdNanos) / 1_000_000;
   }
 

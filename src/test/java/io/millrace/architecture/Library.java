@@ -25,6 +25,7 @@ enum Library {
   // Netty is what Vert.x is made of: whoever may use the one may use the other.
   VERTX("Vert.x", "io.vertx", "io.netty"),
   VERTX_CORE("Vert.x core", "io.vertx.core", "io.netty"),
+  YAML("SnakeYAML", "org.snakeyaml.engine"),
   ZSTD("zstd-jni", "com.github.luben.zstd");
 
   private static final List<String> OPEN_TO_ALL =

@@ -20,6 +20,7 @@ import static io.millrace.architecture.Library.SPRING;
 import static io.millrace.architecture.Library.TERMINAL;
 import static io.millrace.architecture.Library.VERTX;
 import static io.millrace.architecture.Library.VERTX_CORE;
+import static io.millrace.architecture.Library.YAML;
 import static io.millrace.architecture.Library.ZSTD;
 
 import io.millrace.architecture.PackageRow.Kind;
@@ -431,8 +432,12 @@ final class PackagePlan {
           row("cli.input", "records out of files as people save them")
               .importing("model")
               .using(JSON, CSV, ZSTD),
+          row("cli.apply", "a cluster as one file: export, plan and apply")
+              .importing("client", "schema.format", "model.*")
+              .using(YAML, VERTX_CORE),
           row("cli", "the commands")
               .importing(
+                  "cli.apply",
                   "cli.input",
                   "workload",
                   "checker",

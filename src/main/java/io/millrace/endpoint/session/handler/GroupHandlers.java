@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupAdmin;
+import io.millrace.endpoint.admin.UnstartedQueues;
 import io.millrace.endpoint.session.GroupPositions;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
@@ -12,6 +13,7 @@ import io.millrace.model.group.GroupReply.Listed;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.model.group.GroupState;
 import io.millrace.model.group.GroupType;
+import io.millrace.model.share.QueueDescription;
 import io.millrace.protocol.stream.message.DeleteGroup;
 import io.millrace.protocol.stream.message.DeleteOffsets;
 import io.millrace.protocol.stream.message.FetchOffsets;
@@ -112,6 +114,22 @@ final class GroupHandlers {
   /** Lists groups. */
   static void listGroups(
       StreamSession session, ListGroups message, ByteBuf frame, ClientAccess access) {
+    if (message.getStates().equals(List.of(QueueDescription.NOT_STARTED))) {
+      Request.answer(
+          session,
+          message,
+          frame,
+          () -> UnstartedQueues.list(session.loop().admin(), access),
+          names ->
+              new GroupsListed(
+                  message.getRequestId(),
+                  names.stream()
+                      .map(
+                          name ->
+                              new ListedGroup(name, "share", QueueDescription.NOT_STARTED, "share"))
+                      .toList()));
+      return;
+    }
     Set<GroupState> states = chosen("state", message.getStates(), GroupState.values());
     Set<GroupType> types = chosen("type", message.getTypes(), GroupType.values());
     Request.answer(

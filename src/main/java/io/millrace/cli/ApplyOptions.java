@@ -1,0 +1,118 @@
+package io.millrace.cli;
+
+import io.millrace.cli.apply.Cluster;
+import io.millrace.cli.apply.ClusterFile;
+import io.millrace.cli.apply.Plan;
+import io.millrace.cli.apply.Surroundings;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that {@code apply} and {@code serve --apply} share, and the run that they govern. */
+final class ApplyOptions {
+  @Option(
+      names = "--prune",
+      description = "Remove the ACLs, quotas and settings that the applied file's sections lack.")
+  private boolean prunes;
+
+  @Option(
+      names = "--allow-deletion",
+      description = "Also apply changes that delete records, such as a shorter retention.")
+  private boolean allowsDeletion;
+
+  @Option(
+      names = "--password-dir",
+      paramLabel = "DIR",
+      description = "Passwords of the applied file's users, each in a file with the user's name.")
+  private @Nullable Path passwords;
+
+  boolean isAnyGiven() {
+    return prunes || allowsDeletion || passwords != null;
+  }
+
+  ClusterFile read(Path file) {
+    if (passwords != null && !Files.isDirectory(passwords)) {
+      throw new StreamException(
+          ErrorCode.NOT_FOUND, "--password-dir " + passwords + " is no folder");
+    }
+    return new ClusterFile(file.toString(), text(file), new Beside(file, passwords));
+  }
+
+  /** Prints the plan and follows it; returns the exit code. */
+  int apply(ClusterFile file, Cluster cluster, boolean dryRun, PrintWriter out) {
+    Plan plan = file.plan(cluster, prunes);
+    if (plan.size() == 0) {
+      out.println("no changes");
+      return ExitCode.OK;
+    }
+    plan.lines().forEach(out::println);
+    String changes = plan.size() + (plan.size() == 1 ? " change" : " changes");
+    boolean isRefused = !plan.deletions().isEmpty() && !allowsDeletion;
+    if (dryRun) {
+      out.println("would make " + changes + (isRefused ? ", but only with --allow-deletion" : ""));
+      return ExitCode.DIFFERS;
+    } else if (isRefused) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "nothing was changed, since the plan deletes records (see its lines with !); to go on, add --allow-deletion");
+    }
+    plan.execute();
+    out.println("made " + changes);
+    return ExitCode.OK;
+  }
+
+  private static String text(Path file) {
+    try {
+      return file.toString().equals("-") ? UserText.read(System.in) : UserText.read(file);
+    } catch (NoSuchFileException e) {
+      throw new StreamException(ErrorCode.NOT_FOUND, "there is no file " + file, e);
+    } catch (IOException e) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          "cannot read %s: %s"
+              .formatted(
+                  file, e instanceof AccessDeniedException ? "permission denied" : e.getMessage()),
+          e);
+    }
+  }
+
+  /** The surroundings of a file on this machine. */
+  private record Beside(Path origin, @Nullable Path folder) implements Surroundings {
+    @Override
+    public String file(String path) {
+      return text(origin.toAbsolutePath().resolveSibling(path(path)));
+    }
+
+    @Override
+    public Optional<String> variable(String name) {
+      return Optional.ofNullable(System.getenv(name));
+    }
+
+    @Override
+    public Optional<String> passwordFileOf(String user) {
+      return Optional.ofNullable(folder)
+          .map(in -> in.resolve(path(user)))
+          .filter(file -> Objects.equals(file.getParent(), folder) && !Files.notExists(file))
+          .map(ApplyOptions::text);
+    }
+
+    private static Path path(String text) {
+      try {
+        return Path.of(text);
+      } catch (InvalidPathException e) {
+        throw new StreamException(
+            ErrorCode.INVALID_CONFIG, "not the name of a file: " + e.getMessage(), e);
+      }
+    }
+  }
+}

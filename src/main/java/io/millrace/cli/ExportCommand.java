@@ -1,0 +1,45 @@
+package io.millrace.cli;
+
+import io.millrace.cli.apply.ClusterFile;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code export} command. */
+@Command(
+    name = "export",
+    description =
+        "Print topics, queues, schemas, users, ACLs, quotas, links and settings as a file for apply.",
+    sortOptions = false,
+    addMethodSubcommands = false,
+    footer = {"", "The file has no records, offsets or passwords."})
+final class ExportCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+  @Mixin private ClientOptions client = new ClientOptions();
+
+  @Option(names = "--registry", paramLabel = "URL", description = ConnectedCluster.REGISTRY)
+  private @Nullable String registry;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
+    try (ConnectedCluster cluster = ConnectedCluster.of(client, registry)) {
+      ClusterFile.export(cluster, spec.commandLine().getErr()::println)
+          .lines()
+          .forEach(out::println);
+    }
+    // Half a file is still YAML, and would prune what it lacks.
+    if (out.checkError() || System.out.checkError()) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "cannot write to standard output; the file is incomplete");
+    }
+    return ExitCode.OK;
+  }
+}

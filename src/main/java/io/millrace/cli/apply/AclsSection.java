@@ -1,0 +1,168 @@
+package io.millrace.cli.apply;
+
+import static io.millrace.cli.apply.YamlValue.spelled;
+
+import io.millrace.client.Admin;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.PatternType;
+import io.millrace.model.access.Permission;
+import io.millrace.model.access.Principal;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The ACLs of a file. The one of {@code cluster require-login} decides which nodes may start, so it
+ * is neither exported nor pruned.
+ */
+final class AclsSection implements Section {
+  private static final List<String> RESOURCES =
+      Stream.of(ResourceType.values()).map(YamlValue::spelled).toList();
+  private static final List<String> KEYS =
+      Stream.concat(
+              Stream.of("principal", "operations", "pattern", "host", "permission"),
+              RESOURCES.stream())
+          .toList();
+
+  private final YamlValue source;
+  private final Map<Acl, YamlValue> wanted = new LinkedHashMap<>();
+
+  AclsSection(YamlValue source) {
+    this.source = source;
+    source.elements().forEach(entry -> entry.run(() -> read(entry)));
+  }
+
+  private void read(YamlValue entry) {
+    entry.allow(KEYS);
+    Principal principal = entry.require("principal").as(Principal::parse);
+    String host = entry.find("host").map(YamlValue::text).orElse(Acl.ANY_HOST);
+    Permission permission =
+        entry.find("permission").map(at -> at.oneOf(Permission.values())).orElse(Permission.ALLOW);
+    for (YamlValue operation : entry.require("operations").oneOrMore()) {
+      wanted.put(
+          new Acl(pattern(entry), principal, host, operation.oneOf(Operation.values()), permission),
+          entry);
+    }
+  }
+
+  private static ResourcePattern pattern(YamlValue entry) {
+    List<ResourceType> types =
+        Stream.of(ResourceType.values())
+            .filter(type -> entry.find(spelled(type)).isPresent())
+            .toList();
+    if (types.size() != 1) {
+      throw entry.invalid("an ACL needs exactly one of " + String.join(", ", RESOURCES));
+    }
+    ResourceType type = types.get(0);
+    String name = entry.require(spelled(type)).text();
+    return entry
+        .find("pattern")
+        .map(at -> new ResourcePattern(type, at.oneOf(PatternType.values()), name))
+        .orElseGet(
+            () ->
+                readsAsPrefix(name)
+                    ? new ResourcePattern(
+                        type, PatternType.PREFIXED, name.substring(0, name.length() - 1))
+                    : new ResourcePattern(type, PatternType.LITERAL, name));
+  }
+
+  private static boolean readsAsPrefix(String name) {
+    return name.length() > 1 && name.endsWith(ResourcePattern.WILDCARD);
+  }
+
+  static List<Map<String, Object>> export(Admin admin) {
+    Map<Map<String, Object>, List<String>> operations = new LinkedHashMap<>();
+    managed(admin.listAcls().await())
+        .forEach(
+            acl ->
+                operations
+                    .computeIfAbsent(fields(acl), first -> new ArrayList<>())
+                    .add(spelled(acl.operation())));
+    List<Map<String, Object>> all = new ArrayList<>();
+    operations.forEach(
+        (fields, names) -> {
+          Map<String, Object> entry = new LinkedHashMap<>(fields);
+          entry.put("operations", names);
+          all.add(entry);
+        });
+    return all;
+  }
+
+  private static Stream<Acl> managed(Collection<Acl> acls) {
+    return acls.stream()
+        .filter(acl -> !acl.equals(Acl.LOGIN_REQUIRED))
+        .sorted(Comparator.comparing(AclsSection::line));
+  }
+
+  /** The keys of an ACL in the file, without its operation. */
+  private static Map<String, Object> fields(Acl acl) {
+    ResourcePattern pattern = acl.pattern();
+    boolean isPrefix = pattern.patternType() == PatternType.PREFIXED;
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("principal", acl.principal().toString());
+    fields.put(
+        spelled(pattern.type()), pattern.name() + (isPrefix ? ResourcePattern.WILDCARD : ""));
+    if (!isPrefix && readsAsPrefix(pattern.name())) {
+      fields.put("pattern", spelled(PatternType.LITERAL));
+    }
+    if (!acl.host().equals(Acl.ANY_HOST)) {
+      fields.put("host", acl.host());
+    }
+    if (acl.permission() == Permission.DENY) {
+      fields.put("permission", spelled(Permission.DENY));
+    }
+    return fields;
+  }
+
+  private static String line(Acl acl) {
+    return fields(acl).entrySet().stream()
+            .map(each -> each.getKey() + " " + each.getValue())
+            .collect(Collectors.joining(", "))
+        + ": "
+        + spelled(acl.operation());
+  }
+
+  @Override
+  public void plan(Cluster cluster, Plan plan) {
+    Admin admin = cluster.admin();
+    Set<Acl> present = Set.copyOf(admin.listAcls().await());
+    wanted.forEach(
+        (acl, entry) -> {
+          if (!present.contains(acl) && !acl.hasValidHost()) {
+            throw entry
+                .require("host")
+                .invalid(
+                    "'%s' is neither an IP address nor a range, so the ACL would apply to no client"
+                        .formatted(acl.host()));
+          }
+        });
+    List<Acl> added = wanted.keySet().stream().filter(acl -> !present.contains(acl)).toList();
+    List<Acl> removed = managed(present).filter(acl -> !wanted.containsKey(acl)).toList();
+    // One request each, so that no ACL that allows is ever without the one that denies.
+    if (!added.isEmpty()) {
+      plan.add(
+          Plan.Stage.ACLS,
+          source,
+          "+ acls",
+          added.stream().map(AclsSection::line).toList(),
+          () -> admin.addAcls(added).await());
+    }
+    if (plan.prunes() && !removed.isEmpty()) {
+      plan.add(
+          Plan.Stage.ACLS,
+          source,
+          "- acls",
+          removed.stream().map(AclsSection::line).toList(),
+          () -> admin.deleteAcls(removed).await());
+    }
+  }
+}

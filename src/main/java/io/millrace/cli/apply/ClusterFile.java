@@ -1,0 +1,115 @@
+package io.millrace.cli.apply;
+
+import io.millrace.client.Admin;
+import io.millrace.client.TopicDetails;
+import io.millrace.model.InternalTopics;
+import io.millrace.model.StreamException;
+import io.millrace.model.link.LinkDescription;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/** A file that describes a cluster; {@code conf/cluster.schema.json} has its form. */
+public final class ClusterFile {
+  static final List<String> SECTIONS =
+      List.of("settings", "topics", "queues", "schemas", "users", "acls", "quotas", "links");
+
+  private final SettingsSection settings;
+  private final YamlValue root;
+  private final List<Section> sections = new ArrayList<>();
+
+  /**
+   * Reads a file and those that it refers to.
+   *
+   * @param name for messages
+   * @throws StreamException for the first mistake, with its line
+   */
+  public ClusterFile(String name, String text, Surroundings surroundings) {
+    root = YamlValue.parse(name, text);
+    root.allow(SECTIONS);
+    settings = new SettingsSection(root);
+    sections.add(settings);
+    sections.add(new TopicsSection(root, settings));
+    add("queues", value -> new QueuesSection(value, settings));
+    add("schemas", value -> new SchemasSection(value, surroundings));
+    add("users", value -> new UsersSection(value, surroundings));
+    add("acls", AclsSection::new);
+    add("quotas", QuotasSection::new);
+    add("links", LinksSection::new);
+  }
+
+  private void add(String key, Function<YamlValue, Section> reader) {
+    root.find(key)
+        .ifPresent(
+            value -> {
+              Section section = reader.apply(value);
+              sections.add((cluster, plan) -> value.run(() -> section.plan(cluster, plan)));
+            });
+  }
+
+  /**
+   * Compares the file with a cluster, and changes nothing.
+   *
+   * @param prunes whether ACLs, quotas and settings that the file's sections lack are to go
+   * @throws StreamException if the cluster would refuse a change, with its line
+   */
+  public Plan plan(Cluster cluster, boolean prunes) {
+    Plan plan = new Plan(prunes);
+    sections.forEach(section -> section.plan(cluster, plan));
+    return plan;
+  }
+
+  /**
+   * The file of a cluster, in a fixed order. It is ASCII, so no locale can spoil it.
+   *
+   * @param warnings gets a sentence for what may be missing
+   */
+  public static String export(Cluster cluster, Consumer<String> warnings) {
+    Admin admin = cluster.admin();
+    List<LinkDescription> links = admin.links().list().await();
+    Set<String> mirrors = links.stream().flatMap(LinksSection::mirrors).collect(Collectors.toSet());
+    List<TopicDetails> topics =
+        admin.listTopics().await().stream()
+            .filter(topic -> !mirrors.contains(topic.name()))
+            .toList();
+    boolean hasRegistry =
+        topics.stream()
+            .anyMatch(
+                topic ->
+                    topic.name().equals(InternalTopics.SCHEMAS.value())
+                        && TopicsSection.holdsState(topic));
+    Map<String, Object> file = new LinkedHashMap<>();
+    file.put("settings", SettingsSection.export(admin));
+    file.put("topics", TopicsSection.export(topics));
+    file.put("queues", QueuesSection.export(admin, warnings));
+    file.put("schemas", hasRegistry ? new SchemasExport(new Registry(cluster)).all() : Map.of());
+    file.put("users", UsersSection.export(admin));
+    file.put("acls", AclsSection.export(admin));
+    file.put("quotas", QuotasSection.export(admin));
+    file.put("links", LinksSection.export(links));
+    return toYaml(file);
+  }
+
+  static String toYaml(Map<String, ?> file) {
+    return new Dump(
+            DumpSettings.builder()
+                .setSchema(new CoreSchema())
+                .setDefaultFlowStyle(FlowStyle.BLOCK)
+                .setIndicatorIndent(2)
+                .setIndentWithIndicator(true)
+                .setSplitLines(false)
+                .setUseUnicodeEncoding(false)
+                .setDereferenceAliases(true)
+                .build())
+        .dumpToString(file);
+  }
+}

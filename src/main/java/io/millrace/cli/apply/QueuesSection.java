@@ -1,0 +1,88 @@
+package io.millrace.cli.apply;
+
+import io.millrace.client.Admin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.share.QueueDescription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The settings of queues, which may be stored before the first worker starts. */
+final class QueuesSection implements Section {
+  private record Queue(YamlValue source, Map<String, String> settings) {}
+
+  private final List<Queue> queues = new ArrayList<>();
+  private final SettingsSection settings;
+
+  QueuesSection(YamlValue section, SettingsSection settings) {
+    this.settings = settings;
+    for (YamlValue entry : section.entries()) {
+      entry.allow(List.of("settings"));
+      queues.add(
+          new Queue(
+              entry, SettingChanges.read(entry.entries("settings"), OwnGroupSettings.none())));
+    }
+  }
+
+  static Map<String, Object> export(Admin admin, Consumer<String> warnings) {
+    // These come first, so that a queue that starts meanwhile is in one of the lists.
+    List<String> names = new ArrayList<>();
+    Replies.unless(
+            ErrorCode.INVALID_REQUEST,
+            () -> admin.listGroups(List.of(QueueDescription.NOT_STARTED), List.of("share")).await())
+        .ifPresentOrElse(
+            all -> all.forEach(each -> names.add(each.group())),
+            () ->
+                warnings.accept(
+                    "the broker runs an earlier release, so queues that never had a worker are left out"));
+    names.addAll(admin.queues().list().await());
+    Map<String, Object> all = new TreeMap<>();
+    for (String name : names) {
+      Map<String, String> own = stored(admin, name);
+      if (!own.isEmpty()) {
+        all.put(name, Map.of("settings", SettingChanges.exported(own)));
+      }
+    }
+    return all;
+  }
+
+  private static Map<String, String> stored(Admin admin, String name) {
+    return Replies.unless(
+            ErrorCode.GROUP_ID_NOT_FOUND, () -> admin.queues().describe(name).await().settings())
+        .orElse(Map.of());
+  }
+
+  @Override
+  public void plan(Cluster cluster, Plan plan) {
+    Admin admin = cluster.admin();
+    Optional<SettingValues> defaults =
+        settings
+            .inForce(admin)
+            .map(
+                all ->
+                    SettingsSection.defaults(
+                        OwnGroupSettings.none(), OwnGroupSettings::brokerWide, all.after()));
+    for (Queue queue : queues) {
+      String name = queue.source.name();
+      SettingChanges own =
+          SettingChanges.between(
+              queue.source.check(() -> stored(admin, name)), queue.settings, plan.prunes());
+      if (own.isEmpty()) {
+        continue;
+      }
+      queue.source.run(
+          () -> defaults.map(all -> all.with(own.after())).ifPresent(OwnGroupSettings::check));
+      plan.add(
+          Plan.Stage.QUEUES,
+          queue.source,
+          "~ queue " + name,
+          own.lines(),
+          () -> admin.queues().alter(name, own.changes()).await());
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.millrace.cli.apply;
+
+import io.millrace.model.config.SettingValues;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The difference between the settings that something has and those in the file.
+ *
+ * @param changes as admin requests take them: an empty text removes a value
+ */
+record SettingChanges(Map<String, String> before, Map<String, String> changes) {
+  private static final Pattern DELETING =
+      Pattern.compile("retention|cleanup|compaction|remote\\.(storage|log)|trash");
+
+  static SettingChanges between(
+      Map<String, String> before, Map<String, String> wanted, boolean prunes) {
+    Map<String, String> changes = new TreeMap<>(wanted);
+    if (prunes) {
+      before.keySet().forEach(name -> changes.putIfAbsent(name, ""));
+    }
+    changes
+        .entrySet()
+        .removeIf(each -> each.getValue().equals(before.getOrDefault(each.getKey(), "")));
+    return new SettingChanges(before, changes);
+  }
+
+  /** Reads settings of a known list, each in its canonical form. */
+  static Map<String, String> read(List<YamlValue> entries, SettingValues known) {
+    Map<String, String> values = new TreeMap<>();
+    for (YamlValue entry : entries) {
+      values.put(
+          entry.name(),
+          entry.check(() -> known.effective(given(entry))).getOrDefault(entry.name(), ""));
+    }
+    return values;
+  }
+
+  /** One setting as users write it: a list becomes words with commas between them. */
+  static Map<String, String> given(YamlValue entry) {
+    return Map.of(
+        entry.name(),
+        entry.oneOrMore().stream().map(YamlValue::text).collect(Collectors.joining(",")));
+  }
+
+  /** Settings for an export: in order, and typed so that numbers and booleans get no quotes. */
+  static Map<String, Object> exported(Map<String, String> values) {
+    Map<String, Object> typed = new TreeMap<>(values);
+    values.forEach(
+        (name, text) -> {
+          if (text.matches("0|-?[1-9][0-9]{0,14}")) {
+            typed.put(name, Long.valueOf(text));
+          } else if (text.matches("true|false")) {
+            typed.put(name, Boolean.valueOf(text));
+          }
+        });
+    return typed;
+  }
+
+  boolean isEmpty() {
+    return changes.isEmpty();
+  }
+
+  Map<String, String> after() {
+    Map<String, String> after = new TreeMap<>(before);
+    after.putAll(changes);
+    after.values().removeIf(String::isEmpty);
+    return after;
+  }
+
+  /** The changed settings that decide which records are kept. */
+  List<String> ofRetention() {
+    return changes.keySet().stream().filter(DELETING.asPredicate()).toList();
+  }
+
+  List<String> lines() {
+    return changes.entrySet().stream()
+        .map(each -> line(each.getKey(), before.getOrDefault(each.getKey(), ""), each.getValue()))
+        .toList();
+  }
+
+  static String line(String name, Object before, Object after) {
+    return name + ": " + shown(before) + " -> " + shown(after);
+  }
+
+  private static Object shown(Object value) {
+    return value.equals("") ? "(not set)" : value;
+  }
+}

@@ -1,0 +1,148 @@
+package io.millrace.cli.apply;
+
+import io.millrace.client.Admin;
+import io.millrace.client.SettingsAdmin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.config.LiveSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.SettingsReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The settings of the whole cluster. Those of single nodes are not in the file. */
+final class SettingsSection implements Section {
+  private final Optional<YamlValue> source;
+  private final Map<String, String> wanted = new TreeMap<>();
+
+  /** The brokers' values before the file's are set, and afterwards. */
+  record InForce(Map<String, String> before, Map<String, String> after) {}
+
+  SettingsSection(YamlValue root) {
+    source = root.find("settings");
+    for (YamlValue entry : root.entries("settings")) {
+      entry
+          .check(() -> LiveSettings.checked(SettingChanges.given(entry), false))
+          .forEach(
+              (name, value) -> {
+                if (wanted.put(name, value) != null) {
+                  throw entry.invalid(name + " is given twice, under two names");
+                }
+              });
+    }
+  }
+
+  static Map<String, Object> export(Admin admin) {
+    return SettingChanges.exported(stored(admin));
+  }
+
+  private static List<SettingsReport.Entry> describe(Admin admin) {
+    return admin.settings().describe(SettingsAdmin.CLUSTER, List.of()).await().settings();
+  }
+
+  private static Map<String, String> stored(Admin admin) {
+    return describe(admin).stream()
+        .filter(each -> !each.clusterValue().isEmpty())
+        .collect(Collectors.toMap(SettingsReport.Entry::name, SettingsReport.Entry::clusterValue));
+  }
+
+  /** The values in force; empty for a caller who may not see them. */
+  Optional<InForce> inForce(Admin admin) {
+    return Replies.unless(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, () -> describe(admin))
+        .map(
+            all -> {
+              Map<String, String> before = new HashMap<>();
+              all.forEach(
+                  each ->
+                      each.values()
+                          .forEach(value -> before.putIfAbsent(each.name(), value.text())));
+              return new InForce(before, new SettingChanges(before, withValues()).after());
+            });
+  }
+
+  /** The defaults of topics or groups among the brokers' values. */
+  static SettingValues defaults(
+      SettingValues none, Function<Setting<?>, String> brokerWide, Map<String, String> ofBrokers) {
+    return none.with(
+        none.settings().stream()
+            .collect(
+                Collectors.toMap(
+                    Setting::name, each -> ofBrokers.getOrDefault(brokerWide.apply(each), ""))));
+  }
+
+  private Map<String, String> withValues() {
+    return new SettingChanges(Map.of(), wanted).after();
+  }
+
+  @Override
+  public void plan(Cluster cluster, Plan plan) {
+    source.ifPresent(at -> at.run(() -> plan(cluster.admin(), at, plan)));
+  }
+
+  private void plan(Admin admin, YamlValue at, Plan plan) {
+    SettingChanges set = SettingChanges.between(stored(admin), withValues(), false);
+    SettingChanges removed = SettingChanges.between(set.after(), wanted, plan.prunes());
+    if (!set.isEmpty()) {
+      alter(admin, set, true);
+      plan.add(Plan.Stage.SETTINGS, at, "~ settings", set.lines(), () -> alter(admin, set, false));
+    }
+    if (!removed.isEmpty()) {
+      alter(admin, SettingChanges.between(set.before(), wanted, plan.prunes()), true);
+      plan.add(
+          Plan.Stage.REMOVED_SETTINGS,
+          at,
+          "- settings",
+          removed.lines(),
+          () -> alter(admin, removed, false));
+    }
+    // Brokers report only the value in force, not the one that lies below it.
+    removed
+        .ofRetention()
+        .forEach(
+            name ->
+                plan.addDeletion(
+                    "without %s the nodes' own value applies, which may delete records"
+                        .formatted(name)));
+    if (!set.ofRetention().isEmpty()
+        && admin.previews().ofClusterSettings(set.changes()).await().stream()
+            .anyMatch(each -> each.topic().isEmpty())) {
+      plan.addDeletion("the settings delete records of topics that you may not describe");
+    }
+    Map<String, String> now = inForce(admin).orElseThrow().before();
+    set.changes()
+        .forEach(
+            (name, value) -> {
+              if (keepsLess(name, now.getOrDefault(name, value), value) && hasData(admin)) {
+                plan.addDeletion("%s=%s deletes what is kept now".formatted(name, value));
+              }
+            });
+  }
+
+  /** Whether a new value keeps less of the trash, of backups or of committed offsets. */
+  static boolean keepsLess(String name, String before, String after) {
+    return switch (name) {
+      case "log.trash.ms",
+          "log.trash.extra.bytes",
+          "log.trash.entries.max",
+          "remote.backup.retention.ms",
+          "offsets.retention.minutes" ->
+          Long.parseLong(after) < Long.parseLong(before);
+      case "log.trash.min.free.percent" -> Long.parseLong(after) > Long.parseLong(before);
+      default -> false;
+    };
+  }
+
+  private static boolean hasData(Admin admin) {
+    return !admin.listTopics().await().isEmpty()
+        || !admin.trash().list().await().entries().isEmpty();
+  }
+
+  private static void alter(Admin admin, SettingChanges changes, boolean validateOnly) {
+    admin.settings().alter(SettingsAdmin.CLUSTER, changes.changes(), validateOnly).await();
+  }
+}

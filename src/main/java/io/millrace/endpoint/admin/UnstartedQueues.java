@@ -1,0 +1,39 @@
+package io.millrace.endpoint.admin;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.image.GroupImage;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The queues that have only their settings, and so are in no list of groups. */
+public final class UnstartedQueues {
+  private UnstartedQueues() {}
+
+  /** The names of those that the client may describe, in order. */
+  public static Future<List<String>> list(AdminServices services, ClientAccess access) {
+    return new GroupAdmin(services, access)
+        .list(Set.of(), Set.of())
+        .map(
+            groups -> {
+              Set<String> started =
+                  groups.stream().map(group -> group.groupId()).collect(Collectors.toSet());
+              List<String> names =
+                  services.image().groups().stream()
+                      .filter(UnstartedQueues::isQueue)
+                      .map(GroupImage::groupId)
+                      .filter(name -> !started.contains(name))
+                      .toList();
+              return List.copyOf(
+                  access.filter(Operation.DESCRIBE, ResourceType.GROUP, names, name -> name));
+            });
+  }
+
+  private static boolean isQueue(GroupImage group) {
+    return group.settings().given().keySet().stream()
+        .anyMatch(name -> name.startsWith("share.") || name.startsWith("errors.deadletterqueue."));
+  }
+}
