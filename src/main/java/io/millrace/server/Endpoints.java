@@ -118,7 +118,8 @@ final class Endpoints {
     this.fetchSessions = new FetchSessionSlots(settings);
     this.shareSessions = new Semaphore(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
-    this.recordSchemas = new RecordSchemas(schemas, schemaParser, this::onWorker);
+    this.recordSchemas =
+        new RecordSchemas(schemas, schemaParser, metadata.latest()::get, this::onWorker);
   }
 
   /** Adds the metrics of what connections share, and of the lease that they depend on. */

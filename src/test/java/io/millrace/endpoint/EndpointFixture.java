@@ -23,6 +23,7 @@ import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
@@ -102,7 +103,10 @@ public abstract class EndpointFixture implements AutoCloseable {
         null,
         new ConsumerProtocolCodec(),
         new RecordSchemas(
-            new LatestSchemas(), new SchemaParser(), task -> Future.succeededFuture(task.get())),
+            new LatestSchemas(),
+            new SchemaParser(),
+            ClusterImage::empty,
+            task -> Future.succeededFuture(task.get())),
         new MemberClaims(),
         new TableMemory(settings),
         new NodeProducers(settings),

@@ -2,9 +2,14 @@ package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.LinkSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.MirrorImage;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SubjectName;
 import io.millrace.protocol.stream.ContentDecoder;
@@ -24,6 +29,7 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +55,7 @@ public final class RecordSchemas {
 
   private final LatestSchemas latest;
   private final SchemaParser parser;
+  private final Supplier<ClusterImage> cluster;
   private final Function<Supplier<String>, Future<String>> workers;
   private final Map<ContextId, FirstParse> firstParses = new ConcurrentHashMap<>();
   private volatile Owners owners =
@@ -60,14 +67,17 @@ public final class RecordSchemas {
    *
    * @param latest of the node
    * @param parser of the node
+   * @param cluster the node's newest image
    * @param workers runs a task on a worker
    */
   public RecordSchemas(
       LatestSchemas latest,
       SchemaParser parser,
+      Supplier<ClusterImage> cluster,
       Function<Supplier<String>, Future<String>> workers) {
     this.latest = latest;
     this.parser = parser;
+    this.cluster = cluster;
     this.workers = workers;
   }
 
@@ -227,9 +237,28 @@ public final class RecordSchemas {
     private ContentDecoder decoder(TopicName topic, Use use) {
       String ofKeys = topic.value() + "-key";
       String ofValues = topic.value() + "-value";
+      Optional<MirrorImage> foreign = mirrorWithoutSchemas(topic);
       return (isKey, content, headers) ->
           SchemaPrefix.of(isKey, headers, content)
-              .map(prefix -> decodeIn(this, use, isKey ? ofKeys : ofValues, prefix));
+              .map(
+                  prefix ->
+                      foreign.isPresent() && isOfOtherTopics(prefix, topic, foreign.get().source())
+                          ? failed(
+                              0,
+                              "id %s is of the link's source, whose schemas are not copied; if both registries agree, give link '%s' schemas=false"
+                                  .formatted(prefix.id(), foreign.get().link()))
+                          : decodeIn(this, use, isKey ? ofKeys : ofValues, prefix));
+    }
+
+    /**
+     * Whether this registry has an id only for subjects that are not a mirror's, by either name.
+     */
+    private boolean isOfOtherTopics(SchemaPrefix prefix, TopicName here, TopicName atSource) {
+      SchemaImage image = latest.get();
+      ContextId id = meant(image, here + "-value", prefix.id());
+      return prefix.guid() == null
+          && schema(image, id).isPresent()
+          && Collections.disjoint(topicsOf(image, id), List.of(here.value(), atSource.value()));
     }
 
     /** The schema that an id means in a subject's records, as for deserializers. */
@@ -254,6 +283,17 @@ public final class RecordSchemas {
                           mayDescribe == null
                               || topicsOf(image, id).stream().anyMatch(mayDescribe)));
     }
+  }
+
+  /** The origin of a read-only mirror whose link cannot copy schemas, since there are own ones. */
+  private Optional<MirrorImage> mirrorWithoutSchemas(TopicName topic) {
+    ClusterImage image = cluster.get();
+    return image
+        .topic(topic)
+        .flatMap(TopicImage::readOnlyMirror)
+        .filter(mirror -> image.requireLink(mirror.link()).settings().get(LinkSettings.SCHEMAS))
+        .filter(
+            mirror -> image.topic(InternalTopics.SCHEMAS).flatMap(TopicImage::mirror).isEmpty());
   }
 
   private interface SchemaSupplier {

@@ -3,6 +3,7 @@ package io.millrace.verticle.link;
 import io.millrace.link.MirrorTopics;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -75,6 +76,15 @@ final class SourceWatch {
         new MirrorTopics(link, node.settings().get(ListenerSettings.SOCKET_REQUEST_MAX_BYTES));
     Set<String> known = new HashSet<>(mirrored);
     image.topic(InternalTopics.SCHEMAS).ifPresent(own -> known.add(own.name().value()));
+    if (link.state() == MirrorState.FAILED_OVER) {
+      // No comparison has named the topics that were never copied, since their names are taken
+      // here.
+      String prefix = link.settings().get(LinkSettings.PREFIX);
+      image.topics().stream()
+          .map(own -> own.name().value())
+          .filter(own -> own.startsWith(prefix))
+          .forEach(own -> known.add(own.substring(prefix.length())));
+    }
     return topic ->
         link.state().isEnded()
             && !known.contains(topic)

@@ -57,6 +57,8 @@ class LinkComparisonIT {
         "0",
         "http.port",
         "0",
+        "group.initial.rebalance.delay.ms",
+        "0",
         "offsets.topic.num.partitions",
         "1",
         "share.coordinator.state.topic.num.partitions",
@@ -174,16 +176,22 @@ class LinkComparisonIT {
   void shouldHoldAPromotionUntilEachDifferenceIsAcceptedAndKeepItsTimeLimit() throws Exception {
     // given
     east.create("orders", 1, Map.of());
-    east.write("orders", "a", "b", "c");
+    String ofSchemaOne = "\0\0\0\0\1\0";
+    east.write("orders", ofSchemaOne, "b", "c");
     east.commit("billing", "orders", 1);
     register(eastBroker, "long");
     register(westBroker, "string");
     west.link("old", east, "--topics orders,hidden");
-    west.awaitValues("orders", "a", "b", "c");
+    west.awaitValues("orders", ofSchemaOne, "b", "c");
     west.awaitCommitted("billing", "orders", 1);
     west.command("consume orders --group billing");
 
     // when // then
+    assertThat(
+            send(
+                request(
+                    westBroker, "/v1/topics/orders/records?partition=0&offset=0&decode=schema")))
+        .contains("id 1 is of the link's source");
     west.tryCommand("link promote old")
         .assertFailed(1, "(--accept topic:hidden); --dry-run shows 2 more");
     west.tryCommand("link promote old --accept billing").assertFailed(1, "names no difference");
@@ -260,14 +268,21 @@ class LinkComparisonIT {
   }
 
   private static void post(KafkaBroker broker, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
+    send(
+        request(broker, path)
             .header("Content-Type", "application/json")
-            .version(HttpClient.Version.HTTP_1_1)
-            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-            .build();
+            .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"'))));
+  }
+
+  private static HttpRequest.Builder request(KafkaBroker broker, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
+        .version(HttpClient.Version.HTTP_1_1);
+  }
+
+  private static String send(HttpRequest.Builder request) throws Exception {
     HttpResponse<String> reply =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
     assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
+    return reply.body();
   }
 }

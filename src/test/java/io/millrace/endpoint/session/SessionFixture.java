@@ -22,6 +22,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -109,7 +110,8 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 null,
                 null,
                 new ConsumerProtocolCodec(),
-                new RecordSchemas(schemas, new SchemaParser(), this::parseLater),
+                new RecordSchemas(
+                    schemas, new SchemaParser(), ClusterImage::empty, this::parseLater),
                 new MemberClaims(),
                 new TableMemory(given),
                 producers,
