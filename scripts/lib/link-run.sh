@@ -142,7 +142,7 @@ clients() {
 # promote I LINK SOURCE COPY: stops the clients and switches; the copy must then have all records and offsets.
 promote() {
   clients stop
-  run_and_say millrace_at "$1" link promote "$2" --timeout 60
+  run_and_say millrace_at "$1" link promote "$2" --records --timeout 60
   clients check "$4"
   clients compare "$3" "$4"
 }

@@ -143,14 +143,19 @@ final class Link {
    */
   void end(KafkaClient ofSource) throws Exception {
     boolean failsOver = trial.oneOf(true, false, false);
+    // The members of these two groups have read on in the mirror.
+    String group = "group:" + trial.topic() + "-copied-";
+    JsonObject terms = JsonObject.of("accept", List.of(group + "slow", group + "done"));
     if (!failsOver && trial.has(Row.TRANSACTIONS)) {
-      http().send("POST", path + "/promote", "{}");
+      http().send("POST", path + "/promote", terms);
       Trial.eventually(
           () -> assertThat(http().get(path).getString("waitsFor")).contains("transaction is open"));
       ofSource.abort();
       trial.models().forEach(Model::abortOpen);
+    } else if (failsOver) {
+      http().send("POST", path + "/failover", "{}");
     } else {
-      http().send("POST", path + (failsOver ? "/failover" : "/promote"), "{}");
+      http().send("POST", path + "/promote", terms);
     }
     Trial.eventually(() -> assertEnds(http().get(path), failsOver ? "failed over" : "promoted"));
     trial.models().forEach(Model::promote);
