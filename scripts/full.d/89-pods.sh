@@ -51,6 +51,7 @@ mkdir "$NODES_DIR"/{tls,nodes,logins,apply}
 sign tls tls millrace
 for i in 0 1 2; do sign nodes "$i" "$i"; done
 echo "$PASSWORD" >"$NODES_DIR/logins/admin"
+echo password-of-ann >"$NODES_DIR/logins/ann"
 jq -r '.data["cluster.yaml"] // empty' "$NODES_DIR/manifest.json" >"$NODES_DIR/apply/cluster.yaml"
 cp "$NODES_DIR/tls/ca.crt" "$NODES_DIR/kcat"
 chmod -R a+rX "$NODES_DIR"/{tls,nodes,logins,apply,kcat}

@@ -63,3 +63,5 @@ serviceMonitor:
 
 # The text of a file for "millrace apply": --set-file apply=cluster.yaml
 apply: ""
+# Such as --prune or --allow-deletion.
+applyOptions: []

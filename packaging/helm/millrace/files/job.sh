@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The chart's jobs: "check-nodes" fails if an upgrade would remove a node that is not drained, and "apply" applies the file.
+# The chart's jobs: "check-nodes" fails if an upgrade would remove a node that is not drained, and "apply OPTION..." applies the file.
 # Environment: RELEASE, DOMAIN, NODES, and NODES_BEFORE, which is 0 where Helm cannot look into the cluster.
 set -euo pipefail
 options=(-b "$RELEASE.$DOMAIN:7070")
@@ -38,10 +38,11 @@ apply() {
     echo "waiting for $NODES nodes"
     sleep 5
   done
-  millrace apply /etc/millrace/apply/cluster.yaml "${options[@]}"
+  if [[ -d /etc/millrace/logins ]]; then options+=(--password-dir /etc/millrace/logins); fi
+  millrace apply /etc/millrace/apply/cluster.yaml "${options[@]}" "$@"
 }
 
 case $1 in
   check-nodes) check_nodes ;;
-  apply) apply ;;
+  apply) apply "${@:2}" ;;
 esac

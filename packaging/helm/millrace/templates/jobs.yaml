@@ -37,6 +37,9 @@ spec:
               {{- $.Files.Get "files/job.sh" | trim | nindent 14 }}
             - job.sh
             - {{ $task }}
+          {{- if eq $task "apply" }}
+          args: {{ toJson $.Values.applyOptions }}
+          {{- end }}
           env:
             - {name: RELEASE, value: {{ quote $name }}}
             - {name: DOMAIN, value: "{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"}

@@ -11,3 +11,6 @@ apply: |
   topics:
     orders:
       partitions: 3
+  users:
+    ann: {}
+applyOptions: [--prune]
