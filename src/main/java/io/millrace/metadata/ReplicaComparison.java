@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  * The election of a leader for a partition without one, by the logs that its replicas report.
  *
  * <ol>
- *   <li>An in-sync replica leads, or else an eligible one (KIP-966), unless it lacks files or ends
- *       below another's high watermark. While such a replica is away, it is waited for.
+ *   <li>The longest log of the in-sync and eligible replicas (KIP-966) leads, unless it lacks files
+ *       or ends below another's high watermark. While such a replica is away, it is waited for.
  *   <li>If all of them may have lost their last records, as after a power loss, the longest log of
  *       all replicas leads once they have all reported.
  *   <li>If records are known to be lost, or nobody is left who had them all, only {@link
@@ -64,7 +64,7 @@ final class ReplicaComparison {
   void elect() {
     markLosses();
     Optional<NodeId> inSync =
-        election.first(draft, node -> draft.inSync().contains(node) && isWhole(node));
+        election.first(draft, node -> draft.inSync().contains(node) && isLongestComplete(node));
     if (inSync.isPresent()) {
       draft.setLeader(inSync.get(), true);
       draft.setInSync(
@@ -74,12 +74,20 @@ final class ReplicaComparison {
       return;
     }
     Optional<NodeId> eligible =
-        election.first(draft, node -> draft.isEligible(node) && isWhole(node));
+        election.first(draft, node -> draft.isEligible(node) && isLongestComplete(node));
     if (eligible.isPresent()) {
       leadAlone(eligible.get(), true);
     } else if (complete().isEmpty()) {
       longestWhole().filter(this::hasAllThatSurvived).ifPresent(node -> leadAlone(node, false));
     }
+  }
+
+  /** A shorter log may be an older copy, and high watermarks lag too far to show that. */
+  private boolean isLongestComplete(NodeId node) {
+    return isWhole(node)
+        && complete().stream()
+            .filter(other -> election.isActive(other) && isWhole(other))
+            .allMatch(other -> position(other).compareTo(position(node)) <= 0);
   }
 
   /** A replica that lacks files is remembered, since it may come back with them. */

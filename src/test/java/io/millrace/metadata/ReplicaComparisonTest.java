@@ -113,6 +113,28 @@ class ReplicaComparisonTest {
   }
 
   @Test
+  void shouldPreferAnEligibleReplicaWhoseLogIsLonger() {
+    // given
+    rules.brokers(ONE, TWO);
+    rules.topic(List.of(ONE, TWO));
+    rules.take(rules.controller.alterTopic(TOPIC, Map.of("min.insync.replicas", "2")));
+    rules.fence(TWO);
+    rules.fence(ONE);
+
+    // when
+    rules.unfence(ONE);
+    rules.unfence(TWO);
+    rules.tellPosition(
+        TWO,
+        new ReplicaPosition(0, 27, 20, rules.partition().leaderEpoch(), false, Optional.empty()));
+    report(ONE, 26, 20);
+
+    // then
+    assertThat(rules.partition().leader()).contains(TWO);
+    assertThat(rules.partition().leaderUnclean()).isFalse();
+  }
+
+  @Test
   void shouldElectANodeThatRejoinedWithItsPartitions() {
     // given
     stopFollowerThenLeader(rules);

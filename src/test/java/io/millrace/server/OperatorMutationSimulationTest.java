@@ -301,7 +301,11 @@ class OperatorMutationSimulationTest {
             piece(
                 "metadata/ReplicaComparison",
                 "position(node).endOffset() < committedOffset",
-                "false")));
+                "false"),
+            piece(
+                "metadata/ReplicaComparison",
+                "position(other).compareTo(position(node)) <= 0",
+                "true")));
   }
 
   private static Stream<Mistake> inRemovals() {

@@ -280,7 +280,9 @@ public final class ClusterMetadataLog implements MetadataLog {
     if (member != checked || ended != null) {
       return;
     }
-    int removedChecks = wasMember && isRemoved(checked) ? removedBefore + 1 : 0;
+    // A member that was opened for a vote stays until it may vote, or its wait would begin anew.
+    boolean owesVote = hasClosedMember && checked.takeDeferredVote();
+    int removedChecks = wasMember && !owesVote && isRemoved(checked) ? removedBefore + 1 : 0;
     if (removedChecks == CHECKS_TO_CLOSE) {
       closeMember(checked);
     } else {

@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ final class RaftLink implements Transport {
   private final CommitWatch commits;
   private final AtomicLong waitingBytes = new AtomicLong();
   private final Map<MemberId, Boolean> answeredProbes = new HashMap<>();
+  private final AtomicBoolean hasDeferredVote = new AtomicBoolean();
   private @Nullable RaftNodeImpl node;
   private volatile long removedInTerm;
 
@@ -149,9 +151,12 @@ final class RaftLink implements Transport {
       return;
     }
     commits.lossShownBy(message).ifPresent(fuse::blow);
-    if (fuse.isBlown()
-        || !voterWait.admits(receiver, message)
-        || electsOutdated(receiver, message)) {
+    if (fuse.isBlown()) {
+      return;
+    } else if (!voterWait.admits(receiver, message)) {
+      hasDeferredVote.set(true);
+      return;
+    } else if (electsOutdated(receiver, message)) {
       return;
     }
     if ((message instanceof AppendEntriesSuccessResponse
@@ -202,6 +207,11 @@ final class RaftLink implements Transport {
     }
     return message instanceof PreVoteResponse
         && receiver.state().log().lastLogOrSnapshotTerm() < removedInTerm;
+  }
+
+  /** Whether {@link VoterWait} has held a vote back since the last call. Thread-safe. */
+  boolean takeDeferredVote() {
+    return hasDeferredVote.getAndSet(false);
   }
 
   private void forgetLater(RaftNodeImpl receiver, InstallSnapshotRequest snapshot) {

@@ -148,6 +148,11 @@ public final class RaftMetadataLog implements MetadataLog {
     return !isForked;
   }
 
+  /** See {@link RaftLink#takeDeferredVote}. */
+  boolean takeDeferredVote() {
+    return replica.link().takeDeferredVote();
+  }
+
   /** Notes a committed state that was read from another node. Thread-safe. */
   void onObserved(MetadataState observed) {
     Set<NodeId> voters = observed.cluster().voters();
