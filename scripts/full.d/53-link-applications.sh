@@ -88,7 +88,7 @@ await_that 90 'the cluster is whole' is_whole 1
 
 stop_applications
 require_lag
-millrace_at 1 link promote old --timeout 90
+millrace_at 1 link promote old --records --timeout 90
 kill_process kafka-1
 
 # A consumer that stops before it has reached the promotion's offset must not commit past it.

@@ -158,7 +158,7 @@ final class Link {
       http().send("POST", path + "/promote", terms);
     }
     Trial.eventually(() -> assertEnds(http().get(path), failsOver ? "failed over" : "promoted"));
-    trial.models().forEach(Model::promote);
+    trial.models().forEach(Model::abortOpen);
     http().text(http().request(path).DELETE().build());
   }
 }

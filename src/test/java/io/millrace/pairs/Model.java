@@ -60,12 +60,6 @@ final class Model {
     }
   }
 
-  /** Ends a mirror: a marker takes an offset, and the source's transaction is aborted. */
-  void promote() {
-    log.add(new Entry(end(), null, Outcome.PLAIN));
-    abortOpen();
-  }
-
   void deleteBefore(long offset) {
     start = Math.max(start, offset);
   }
