@@ -136,8 +136,9 @@ final class AdminSession implements AutoCloseable {
     // A broker delays its refusals by up to five seconds.
     other.put("socket.connection.setup.timeout.ms", String.valueOf(TIMEOUT_MS));
     Admin probe = Admin.create(vertx, other);
+    // A request fails with the first refusal, and this one needs no right.
     return probe
-        .connected(TIMEOUT_MS)
+        .offsets(List.of(), Admin.LATEST)
         .map(true)
         .recover(
             failure ->

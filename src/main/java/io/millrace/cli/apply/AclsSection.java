@@ -10,8 +10,10 @@ import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.config.SecuritySettings;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,9 +36,11 @@ final class AclsSection implements Section {
           .toList();
 
   private final YamlValue source;
+  private final SettingsSection settings;
   private final Map<Acl, YamlValue> wanted = new LinkedHashMap<>();
 
-  AclsSection(YamlValue source) {
+  AclsSection(YamlValue source, SettingsSection settings) {
+    this.settings = settings;
     this.source = source;
     source.elements().forEach(entry -> entry.run(() -> read(entry)));
   }
@@ -137,12 +141,8 @@ final class AclsSection implements Section {
     Set<Acl> present = Set.copyOf(admin.listAcls().await());
     wanted.forEach(
         (acl, entry) -> {
-          if (!present.contains(acl) && !acl.hasValidHost()) {
-            throw entry
-                .require("host")
-                .invalid(
-                    "'%s' is neither an IP address nor a range, so the ACL would apply to no client"
-                        .formatted(acl.host()));
+          if (!present.contains(acl)) {
+            requireEffective(admin, acl, entry);
           }
         });
     List<Acl> added = wanted.keySet().stream().filter(acl -> !present.contains(acl)).toList();
@@ -150,7 +150,7 @@ final class AclsSection implements Section {
     // One request each, so that no ACL that allows is ever without the one that denies.
     if (!added.isEmpty()) {
       plan.add(
-          Plan.Stage.ACLS,
+          admin.whoami().await().superUser() ? Plan.Stage.FIRST_ACLS : Plan.Stage.ACLS,
           source,
           "+ acls",
           added.stream().map(AclsSection::line).toList(),
@@ -164,5 +164,34 @@ final class AclsSection implements Section {
           removed.stream().map(AclsSection::line).toList(),
           () -> admin.deleteAcls(removed).await());
     }
+  }
+
+  private void requireEffective(Admin admin, Acl acl, YamlValue entry) {
+    if (!acl.hasValidHost()) {
+      throw entry
+          .require("host")
+          .invalid(
+              "'%s' is neither an IP address nor a range, so the ACL would apply to no client"
+                  .formatted(acl.host()));
+    } else if (List.of(Principal.group(""), Principal.group("*")).contains(acl.principal())) {
+      throw entry.invalid("a principal names one group; User:* stands for everybody");
+    } else if (acl.principal().isGroup()
+        && acl.permission() == Permission.DENY
+        && readsNoGroups(admin)) {
+      throw entry.invalid(
+          "denying '%s' would stop no client, since the brokers read no groups from tokens; set %s first"
+              .formatted(acl.principal(), SecuritySettings.OAUTH_GROUPS_CLAIMS));
+    }
+  }
+
+  private boolean readsNoGroups(Admin admin) {
+    List<String> sources =
+        List.of(
+            SecuritySettings.OAUTH_GROUPS_CLAIMS.name(),
+            SecuritySettings.OAUTH_ISSUERS_FILE.name());
+    return settings
+        .inForce(admin)
+        .filter(all -> Collections.disjoint(all.after().keySet(), sources))
+        .isPresent();
   }
 }

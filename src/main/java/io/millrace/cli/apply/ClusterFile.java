@@ -42,7 +42,7 @@ public final class ClusterFile {
     add("queues", value -> new QueuesSection(value, settings));
     add("schemas", value -> new SchemasSection(value, surroundings));
     add("users", value -> new UsersSection(value, surroundings));
-    add("acls", AclsSection::new);
+    add("acls", value -> new AclsSection(value, settings));
     add("quotas", QuotasSection::new);
     add("links", LinksSection::new);
   }

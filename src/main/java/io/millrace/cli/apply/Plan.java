@@ -13,6 +13,8 @@ public final class Plan {
    * caller's own password is last, since its change ends the connection.
    */
   enum Stage {
+    /** New ACLs of a caller whom they cannot lock out, so that no new user or topic lacks them. */
+    FIRST_ACLS,
     TOPICS_BEFORE_DEFAULTS,
     SETTINGS,
     TOPICS,

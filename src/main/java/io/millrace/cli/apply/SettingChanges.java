@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  */
 record SettingChanges(Map<String, String> before, Map<String, String> changes) {
   private static final Pattern DELETING =
-      Pattern.compile("retention|cleanup|compaction|remote\\.(storage|log)|trash");
+      Pattern.compile("retention\\.(ms|bytes)|cleanup|compaction|remote\\.(storage|log)");
 
   static SettingChanges between(
       Map<String, String> before, Map<String, String> wanted, boolean prunes) {

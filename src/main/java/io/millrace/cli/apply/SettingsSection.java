@@ -113,33 +113,6 @@ final class SettingsSection implements Section {
             .anyMatch(each -> each.topic().isEmpty())) {
       plan.addDeletion("the settings delete records of topics that you may not describe");
     }
-    Map<String, String> now = inForce(admin).orElseThrow().before();
-    set.changes()
-        .forEach(
-            (name, value) -> {
-              if (keepsLess(name, now.getOrDefault(name, value), value) && hasData(admin)) {
-                plan.addDeletion("%s=%s deletes what is kept now".formatted(name, value));
-              }
-            });
-  }
-
-  /** Whether a new value keeps less of the trash, of backups or of committed offsets. */
-  static boolean keepsLess(String name, String before, String after) {
-    return switch (name) {
-      case "log.trash.ms",
-          "log.trash.extra.bytes",
-          "log.trash.entries.max",
-          "remote.backup.retention.ms",
-          "offsets.retention.minutes" ->
-          Long.parseLong(after) < Long.parseLong(before);
-      case "log.trash.min.free.percent" -> Long.parseLong(after) > Long.parseLong(before);
-      default -> false;
-    };
-  }
-
-  private static boolean hasData(Admin admin) {
-    return !admin.listTopics().await().isEmpty()
-        || !admin.trash().list().await().entries().isEmpty();
   }
 
   private static void alter(Admin admin, SettingChanges changes, boolean validateOnly) {

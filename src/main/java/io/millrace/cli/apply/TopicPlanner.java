@@ -168,7 +168,14 @@ final class TopicPlanner {
     }
     validate(admin, topic.name().value(), 1, withNewDefaults(own));
     // The preview checks the caller's right, and the topic's protection against deletion.
-    admin.previews().ofTopicSettings(topic.name(), own.changes()).await();
+    boolean deletesNow =
+        !admin.previews().ofTopicSettings(topic.name(), own.changes()).await().isEmpty();
+    // The broker also knows the settings that an ACL hides from the caller.
+    if (deletesNow
+        && knowsDefaults
+        && new RetentionSteps(own, oldDefaults, oldDefaults).losses().isEmpty()) {
+      plan.addDeletion("topic %s deletes records".formatted(topic.name()));
+    }
     Plan.Stage stage =
         new RetentionSteps(own, oldDefaults, newDefaults)
             .safeStage()

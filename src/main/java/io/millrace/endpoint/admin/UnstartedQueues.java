@@ -2,7 +2,6 @@ package io.millrace.endpoint.admin;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.access.Operation;
-import io.millrace.model.access.ResourceType;
 import io.millrace.model.image.GroupImage;
 import io.vertx.core.Future;
 import java.util.List;
@@ -21,14 +20,11 @@ public final class UnstartedQueues {
             groups -> {
               Set<String> started =
                   groups.stream().map(group -> group.groupId()).collect(Collectors.toSet());
-              List<String> names =
-                  services.image().groups().stream()
-                      .filter(UnstartedQueues::isQueue)
-                      .map(GroupImage::groupId)
-                      .filter(name -> !started.contains(name))
-                      .toList();
-              return List.copyOf(
-                  access.filter(Operation.DESCRIBE, ResourceType.GROUP, names, name -> name));
+              return access.groups(Operation.DESCRIBE).stream()
+                  .filter(UnstartedQueues::isQueue)
+                  .map(GroupImage::groupId)
+                  .filter(name -> !started.contains(name))
+                  .toList();
             });
   }
 

@@ -51,7 +51,7 @@ users:
 acls:
   - {principal: "User:ann", topic: "shop.*", operations: [read, describe-configs]}
   - {principal: "User:ann", group: "star*", pattern: literal, operations: read}
-  - {principal: "Group:guests", transactional-id: "*", operations: all, host: 127.0.0.0/8, permission: deny}
+  - {principal: "User:guest", transactional-id: "*", operations: all, host: 127.0.0.0/8, permission: deny}
 quotas:
   - {user: "*", producer_byte_rate: 1000000}
   - {user: ann, client-id: '\*', request_percentage: 12.5}
