@@ -45,7 +45,7 @@ async function should(name, body, options = {}) {
   const welcome = (features = ['filters', 'keys', 'queues', 'recordSchemas']) => tell({ type: 'welcome', maxFrameBytes: 4 << 20, features });
   const answer = ({ requestId }, reply) => tell({ requestId, ...reply });
   try {
-    await body({ client, sent, welcome, answer, tell, greet: () => socket.onopen(), cut: (code = 1006) => socket.onclose({ code }) });
+    await body({ client, sent, welcome, answer, tell, refuse: () => socket.onerror(), greet: () => socket.onopen(), cut: (code = 1006) => socket.onclose({ code }) });
     client.close();
     assert.equal(timers.size, 0, 'a timer would keep Node alive');
   } catch (error) {
@@ -167,6 +167,13 @@ for (const [call, message] of [
 ]) {
   await should(`refuse ${call}`, ({ client }) => assert.rejects(async () => Promise.race([call(client), turn()]), { name: 'TypeError', message }));
 }
+
+await should('give up a connection at its refusal, which Node reports without a close', async ({ client, refuse }) => {
+  const calls = states(client.latest('t', 'k'));
+  refuse();
+  await turn();
+  assert.deepEqual(calls, ['CONNECTION_LOST']);
+}, { maxBlockMs: 0 });
 
 const jobs = { group: 'g', topics: ['t'] };
 const LOCK_MS = 1_200;

@@ -171,11 +171,13 @@ export class Millrace {
     const end = ({ code, reason }) => {
       clearInterval(pings);
       socket.onclose = socket.onmessage = socket.onopen = null;
+      socket.onerror = () => {};
       socket.close();
       const cause = reason || (this.#welcomed ? `closed with ${code}` : 'cannot connect');
       this.#disconnected(this.#error ?? new MillraceError('CONNECTION_LOST', `${url}: ${cause}`, true), code);
     };
     socket.onopen = () => {
+      socket.onerror = () => {}; // close follows, with its code
       const features = user === undefined ? this.#features : [...this.#features, 'auth'];
       socket.send(toJson({ type: 'hello', minVersion: 1, maxVersion: 1, clientId, features }));
     };
@@ -183,7 +185,7 @@ export class Millrace {
       silentPings = 0;
       this.#receive(parseExactly(data));
     };
-    socket.onerror = () => {}; // close follows
+    socket.onerror = () => end({}); // Node reports a refused connection by this alone
     socket.onclose = end;
   }
 
