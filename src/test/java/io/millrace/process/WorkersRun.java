@@ -39,7 +39,8 @@ import java.util.stream.IntStream;
 public final class WorkersRun implements AutoCloseable {
   private static final int STEP_MS = 500;
   private static final int CALM_STEPS = 28;
-  private static final int DRAIN_STEPS = 240;
+  private static final int OUTAGE_STEPS = 24;
+private static final int DRAIN_STEPS = 240;
   private static final String LETTERS = "letters";
   private static final List<String> ODD_KINDS =
       List.of("fail", "reject", "flaky", "flaky", "postpone", "postpone", "long");
@@ -203,7 +204,7 @@ public final class WorkersRun implements AutoCloseable {
     Thread thread = new Thread(restart, "restart");
     thread.start();
     try {
-      while (!restart.isDone()) {
+      for (int step = 0; step < OUTAGE_STEPS; step++) {
         for (WorkerFleet fleet : fleets.values()) {
           send(fleet, "quick");
           if (!fleet.history().queue().hasDefaults() && random.nextInt(7) == 0) {
@@ -212,7 +213,8 @@ public final class WorkersRun implements AutoCloseable {
         }
         step();
       }
-    } finally {
+    while (!restart.isDone()) { step(); }
+} finally {
       thread.join();
     }
     restart.get();
