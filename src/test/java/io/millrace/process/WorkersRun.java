@@ -40,7 +40,7 @@ public final class WorkersRun implements AutoCloseable {
   private static final int STEP_MS = 500;
   private static final int CALM_STEPS = 28;
   private static final int OUTAGE_STEPS = 24;
-private static final int DRAIN_STEPS = 240;
+  private static final int DRAIN_STEPS = 240;
   private static final String LETTERS = "letters";
   private static final List<String> ODD_KINDS =
       List.of("fail", "reject", "flaky", "flaky", "postpone", "postpone", "long");
@@ -213,8 +213,10 @@ private static final int DRAIN_STEPS = 240;
         }
         step();
       }
-    while (!restart.isDone()) { step(); }
-} finally {
+      while (!restart.isDone()) {
+        step();
+      }
+    } finally {
       thread.join();
     }
     restart.get();
