@@ -7,6 +7,7 @@ import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.NamePattern;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
@@ -142,5 +143,15 @@ public final class MirrorTopics {
   /** Whether the link's topics match this name, whatever else leaves it out. */
   public boolean matches(String name) {
     return names.matches(name);
+  }
+
+  /** The origin of a read-only mirror whose link is to copy schemas, but does not. */
+  public static Optional<MirrorImage> withoutSchemas(ClusterImage image, TopicName topic) {
+    return image
+        .topic(topic)
+        .flatMap(TopicImage::readOnlyMirror)
+        .filter(mirror -> image.requireLink(mirror.link()).settings().get(LinkSettings.SCHEMAS))
+        .filter(
+            mirror -> image.topic(InternalTopics.SCHEMAS).flatMap(TopicImage::mirror).isEmpty());
   }
 }

@@ -26,6 +26,7 @@ import io.millrace.endpoint.session.TableMemory;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.group.codec.KafkaGroupRecords;
+import io.millrace.link.MirrorTopics;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaListener;
@@ -119,7 +120,11 @@ final class Endpoints {
     this.shareSessions = new Semaphore(settings.get(ShareSettings.GROUP_SHARE_MAX_SHARE_SESSIONS));
     this.schemaParser = new SchemaParser(settings.get(SchemaSettings.SCHEMA_MEMORY_BYTES));
     this.recordSchemas =
-        new RecordSchemas(schemas, schemaParser, metadata.latest()::get, this::onWorker);
+        new RecordSchemas(
+            schemas,
+            schemaParser,
+            topic -> MirrorTopics.withoutSchemas(metadata.latest().get(), topic),
+            this::onWorker);
   }
 
   /** Adds the metrics of what connections share, and of the lease that they depend on. */

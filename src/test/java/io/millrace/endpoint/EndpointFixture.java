@@ -23,7 +23,6 @@ import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.schema.LatestSchemas;
 import io.millrace.schema.SchemaParser;
@@ -34,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
@@ -105,7 +105,7 @@ public abstract class EndpointFixture implements AutoCloseable {
         new RecordSchemas(
             new LatestSchemas(),
             new SchemaParser(),
-            ClusterImage::empty,
+            topic -> Optional.empty(),
             task -> Future.succeededFuture(task.get())),
         new MemberClaims(),
         new TableMemory(settings),

@@ -35,7 +35,9 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The operations that describe and change links to other clusters. */
@@ -213,12 +215,10 @@ public final class LinkAdmin {
         Feature.LINK_SAFEGUARDS, "compare or promote a link ('millrace link failover' works now)");
     image.requireLink(name);
     PromotionTerms.requireNames(request.accepted());
+    Set<TopicName> mirrors =
+        image.mirrorsOf(name).stream().map(TopicImage::name).collect(Collectors.toSet());
     for (TopicName topic : names(request.topics())) {
-      if (image
-          .topic(topic)
-          .flatMap(TopicImage::mirror)
-          .filter(of -> of.link().equals(name))
-          .isEmpty()) {
+      if (!mirrors.contains(topic)) {
         throw new StreamException(
             ErrorCode.NOT_FOUND, "link '%s' has no mirror '%s'".formatted(name, topic));
       }

@@ -2,13 +2,9 @@ package io.millrace.endpoint.session;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.InternalTopics;
 import io.millrace.model.Metrics;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
-import io.millrace.model.config.LinkSettings;
-import io.millrace.model.image.ClusterImage;
-import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.model.schema.SubjectName;
@@ -55,7 +51,7 @@ public final class RecordSchemas {
 
   private final LatestSchemas latest;
   private final SchemaParser parser;
-  private final Supplier<ClusterImage> cluster;
+  private final Function<TopicName, Optional<MirrorImage>> foreignIds;
   private final Function<Supplier<String>, Future<String>> workers;
   private final Map<ContextId, FirstParse> firstParses = new ConcurrentHashMap<>();
   private volatile Owners owners =
@@ -67,17 +63,17 @@ public final class RecordSchemas {
    *
    * @param latest of the node
    * @param parser of the node
-   * @param cluster the node's newest image
+   * @param foreignIds the origin of a mirror whose ids are those of another registry
    * @param workers runs a task on a worker
    */
   public RecordSchemas(
       LatestSchemas latest,
       SchemaParser parser,
-      Supplier<ClusterImage> cluster,
+      Function<TopicName, Optional<MirrorImage>> foreignIds,
       Function<Supplier<String>, Future<String>> workers) {
     this.latest = latest;
     this.parser = parser;
-    this.cluster = cluster;
+    this.foreignIds = foreignIds;
     this.workers = workers;
   }
 
@@ -237,7 +233,7 @@ public final class RecordSchemas {
     private ContentDecoder decoder(TopicName topic, Use use) {
       String ofKeys = topic.value() + "-key";
       String ofValues = topic.value() + "-value";
-      Optional<MirrorImage> foreign = mirrorWithoutSchemas(topic);
+      Optional<MirrorImage> foreign = foreignIds.apply(topic);
       return (isKey, content, headers) ->
           SchemaPrefix.of(isKey, headers, content)
               .map(
@@ -283,17 +279,6 @@ public final class RecordSchemas {
                           mayDescribe == null
                               || topicsOf(image, id).stream().anyMatch(mayDescribe)));
     }
-  }
-
-  /** The origin of a read-only mirror whose link cannot copy schemas, since there are own ones. */
-  private Optional<MirrorImage> mirrorWithoutSchemas(TopicName topic) {
-    ClusterImage image = cluster.get();
-    return image
-        .topic(topic)
-        .flatMap(TopicImage::readOnlyMirror)
-        .filter(mirror -> image.requireLink(mirror.link()).settings().get(LinkSettings.SCHEMAS))
-        .filter(
-            mirror -> image.topic(InternalTopics.SCHEMAS).flatMap(TopicImage::mirror).isEmpty());
   }
 
   private interface SchemaSupplier {

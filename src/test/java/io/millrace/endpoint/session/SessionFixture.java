@@ -22,7 +22,6 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
-import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
@@ -52,6 +51,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
@@ -111,7 +111,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 null,
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(
-                    schemas, new SchemaParser(), ClusterImage::empty, this::parseLater),
+                    schemas, new SchemaParser(), topic -> Optional.empty(), this::parseLater),
                 new MemberClaims(),
                 new TableMemory(given),
                 producers,
