@@ -56,7 +56,7 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
   /** The queue's {@code share.delivery.count.limit}. */
   int deliveryLimit() {
     return new NodeSettings(loop.services().settings(), loop::image)
-        .ofGroup(loop.image().group(worker.groupId()))
+        .ofGroup(client.group(Operation.READ, worker.groupId()))
         .get(OwnShareSettings.DELIVERY_COUNT_LIMIT);
   }
 

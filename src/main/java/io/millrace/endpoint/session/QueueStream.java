@@ -277,14 +277,15 @@ public final class QueueStream implements OpenStream {
   public void acknowledge(Acknowledge message, String reason, int sizeBytes) {
     AcknowledgeCall call =
         new AcknowledgeCall(access, held, message.getItems(), reason, fetcher::topic);
-    Request request = Request.begin(session, message, sizeBytes);
-    unanswered++;
-    isSilent = false;
+
     int adoptedCount = call.adoptRenewed();
     if (adoptedCount > 0 && adoptedCount >= access.deliveryLimit()) {
       stopAwaitingEmptyHand();
       awaitsEmptyHand = true;
     }
+    Request request = Request.begin(session, message, sizeBytes);
+    unanswered++;
+    isSilent = false;
     request.answer(
         call.send(),
         refused -> new Acknowledged(message.getRequestId(), refused),

@@ -64,6 +64,7 @@ final class SchemaBaselineTest {
           "Committed",
           "ChangeAcls",
           "ChangeQuotas",
+          "Acknowledge",
           "QueueDescribed"
         }) {
       parse(parser, shared);
