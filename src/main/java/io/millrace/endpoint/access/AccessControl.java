@@ -10,6 +10,7 @@ import io.millrace.model.access.AccessChange;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessDecision.Rule;
 import io.millrace.model.access.AccessImage;
+import io.millrace.model.access.Acl;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.Principal;
@@ -95,6 +96,11 @@ public final class AccessControl {
   /** Whether ACLs bind clients, and all brokers know that. */
   boolean isEnforced() {
     return refuses() && image().supports(Feature.ACCESS_CONTROL);
+  }
+
+  /** Whether {@code cluster require-login} is in force. */
+  public boolean clusterRequiresLogin() {
+    return image().access().acls().contains(Acl.LOGIN_REQUIRED);
   }
 
   /** Whether this node refuses what ACLs do not allow. */

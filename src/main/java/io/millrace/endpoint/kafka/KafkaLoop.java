@@ -17,7 +17,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RecordConverter;
 import io.millrace.model.TopicPartition;
-import io.millrace.model.access.Acl;
 import io.millrace.model.access.Identity;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.KafkaListener;
@@ -157,8 +156,7 @@ public final class KafkaLoop {
   /** Whether the listener's protocol demands a log-in, or the whole cluster does. */
   boolean requiresLogin() {
     return limits.isEnforced()
-        && (listener.protocol().requiresLogin()
-            || image().access().acls().contains(Acl.LOGIN_REQUIRED));
+        && (listener.protocol().requiresLogin() || access.clusterRequiresLogin());
   }
 
   public Future<KafkaServices.DiskSpace> diskSpace() {

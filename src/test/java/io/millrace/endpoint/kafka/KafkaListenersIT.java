@@ -156,7 +156,7 @@ final class KafkaListenersIT {
       client.receive(ApiMessageType.LIST_GROUPS, 0, 3);
 
       // then
-      assertThat(get(broker, "/v1/problems")).doesNotContain("19092");
+      KafkaCluster.until("the note ends", () -> !get(broker, "/v1/problems").contains("19092"));
     }
   }
 

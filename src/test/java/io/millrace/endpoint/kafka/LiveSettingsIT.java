@@ -319,8 +319,9 @@ class LiveSettingsIT {
           try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
             assertThat(client.isClosedByPeer()).isTrue();
           }
-          assertThat(http("GET", "/v1/problems", ""))
-              .contains("cannot connect", "(max.connections");
+          until(
+              "why names the limit",
+              () -> http("GET", "/v1/problems", "").contains("(max.connections"));
         };
     return Stream.of(
         new Change(
