@@ -94,7 +94,7 @@ umask 022
 export TZ=UTC
 mkdir -p target/release
 work=$(mktemp -d "$PWD/target/release/work.XXXXXX")
-trap 'rm -rf "$work"' EXIT
+trap '[[ ! -d $work ]] || echo "The failed build is left in $work" >&2' EXIT
 out=$work/out
 mkdir -p "$work/source" "$out/npm"
 git -c tar.umask=022 -c core.autocrlf=false archive "$commit" | tar -xmf - -C "$work/source"
@@ -111,4 +111,5 @@ cd "$out"
 find . -type f | cut -c 3- | LC_ALL=C sort | xargs sha256sum >"$work/SHA256SUMS"
 mv "$work/SHA256SUMS" .
 mv "$out" "$release"
+rm -rf "$work"
 echo "built $release (image: $with_image, chart: $with_chart); nothing was published"
