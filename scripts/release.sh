@@ -11,6 +11,8 @@ cd "$(dirname "$script")/.."
 # shellcheck source=scripts/lib/prerequisites.sh
 source scripts/lib/prerequisites.sh
 readonly CHART=packaging/helm/millrace CYCLONEDX=org.cyclonedx:cyclonedx-maven-plugin:2.9.1
+# The console's libraries are files in the sources, so Maven does not know them. Each is NAME:VERSION:LICENCE.
+readonly CONSOLE=src/main/resources/io/millrace/console/lib CONSOLE_LIBRARIES='htm:3.1.1:Apache-2.0 preact:11.3.0:MIT uplot:1.6.32:MIT'
 
 usage() {
   sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p;}' "$script"
@@ -45,19 +47,32 @@ build_java() {
     dependency:copy-dependencies -DincludeScope=runtime
   cp target/millrace.jar "$out/millrace-$version.jar"
   cp "target/millrace-$version.tar.gz" target/millrace_*_all.deb conf/cluster.schema.json "$out"
-  cp target/bom.json "$out/millrace-$version.cdx.json"
   scripts/check/client-artifacts.sh "$out/maven"
   find "$out/maven" -type f ! -name '*.jar' ! -name '*.pom' -delete
 }
 
-# notices: the licence that each library declares, and then the licence and notice files in its jar.
+# libraries: Maven's list in CycloneDX, with those of the console.
+libraries() {
+  local file
+  for file in "$CONSOLE"/*.LICENSE; do
+    [[ " $CONSOLE_LIBRARIES" == *" $(basename "$file" .LICENSE):"* ]] || fail "CONSOLE_LIBRARIES lacks the library of $file"
+  done
+  jq --arg all "$CONSOLE_LIBRARIES" '.components += [$all | splits(" ") | split(":") |
+    {type: "library", name: .[0], version: .[1], purl: "pkg:npm/\(.[0])@\(.[1])", licenses: [{license: {id: .[2]}}]}]' target/bom.json
+}
+
+# notices LIST: the licence that each library declares, and then the licence and notice files in its jar.
 notices() {
   local unknown jar entry
-  unknown=$(jq -r '.components[] | select(.licenses | length == 0) | .purl' target/bom.json)
+  unknown=$(jq -r '.components[] | select(.licenses | length == 0) | .purl' "$1")
   [[ -z $unknown ]] || fail "these libraries declare no licence: $unknown"
   printf 'Millrace %s contains these libraries.\n\n' "$version"
-  jq -r '.components[] | "\(.group):\(.name):\(.version)  " +
-    ([.licenses[] | .expression // ([.license | .id // .name, .url // empty] | join(" "))] | join(", "))' target/bom.json | sort -u
+  jq -r '.components[] | "\(.group // "npm"):\(.name):\(.version)  " +
+    ([.licenses[] | .expression // ([.license | .id // .name, .url // empty] | join(" "))] | join(", "))' "$1" | sort -u
+  for entry in "$CONSOLE"/*.LICENSE; do
+    printf '\n===== %s\n\n' "${entry##*/}"
+    cat "$entry"
+  done
   for jar in target/dependency/*.jar; do
     unzip -Z1 "$jar" | awk 'tolower($0) ~ /licen[cs]e|notice|copying/ && !/(\/|\.class)$/' | while read -r entry; do
       printf '\n===== %s: %s\n\n' "${jar##*/}" "$entry"
@@ -104,7 +119,8 @@ echo "building $version from $commit"
 npm pack --silent --ignore-scripts --pack-destination "$out/npm" >/dev/null
 [[ $with_chart == no ]] || helm package "$CHART" --destination "$out/helm" >/dev/null
 build_java
-notices >"$out/THIRD-PARTY-NOTICES.txt"
+libraries >"$out/millrace-$version.cdx.json"
+notices "$out/millrace-$version.cdx.json" >"$out/THIRD-PARTY-NOTICES.txt"
 [[ $with_image == no ]] || build_image
 
 cd "$out"

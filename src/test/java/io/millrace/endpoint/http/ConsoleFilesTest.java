@@ -20,7 +20,7 @@ class ConsoleFilesTest {
 
   private static final int LIBRARY_BYTES = 75_000;
 
-  /** SHA-256 of the libraries as their makers published them. */
+  /** SHA-256 of the libraries as published. scripts/release.sh names their versions too. */
   private static final Map<String, String> PUBLISHED =
       Map.of(
           "lib/preact.js",
