@@ -49,7 +49,8 @@ public final class JobWorker implements AutoCloseable {
    *
    * @param settings see {@link QueueWorkerSettings}; {@code group.id} names the queue
    * @param concurrency the most jobs that run at once, each on a thread of its own
-   * @throws io.millrace.model.StreamException for instance INVALID_CONFIG or UNKNOWN_TOPIC_OR_PARTITION
+   * @throws io.millrace.model.StreamException for instance INVALID_CONFIG or
+   *     UNKNOWN_TOPIC_OR_PARTITION
    */
   public static JobWorker start(
       Map<String, String> settings, List<String> topics, int concurrency, JobHandler handler)
@@ -86,7 +87,8 @@ public final class JobWorker implements AutoCloseable {
   /**
    * Waits until the worker has ended.
    *
-   * @throws io.millrace.model.StreamException if an error has ended it, such as a lost right or a deleted topic
+   * @throws io.millrace.model.StreamException if an error has ended it, such as a lost right or a
+   *     deleted topic
    */
   public void await() throws InterruptedException {
     BlockingCalls.requireMayBlock(loop.isCurrent());
