@@ -3,12 +3,18 @@ package io.millrace.metadata;
 import io.millrace.metadata.MetadataRecord.MetadataVersionRaised;
 import io.millrace.metadata.MetadataRecord.VotersChanged;
 import io.millrace.metadata.RuleResult.Grant;
+import io.millrace.model.Feature;
 import io.millrace.model.config.ControllerSettings;
+import io.millrace.model.config.LogSettings;
+import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingSource;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.QuorumImage;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -75,8 +81,24 @@ final class MaintenanceRules {
     // A single node does not register its limit.
     int next = Math.min(common, ControllerSettings.highestMetadataVersion(settings.ofBroker()));
     return next > state.metadataVersion()
-        ? new Grant<>(List.of(new MetadataVersionRaised(next)), done -> 1)
+        ? new Grant<>(raising(state.cluster(), next), done -> 1)
         : none();
+  }
+
+  /** The records of a new version. Existing topics do not begin to wait for queues unasked. */
+  private List<MetadataRecord> raising(ClusterImage image, int version) {
+    MetadataRecord raised = new MetadataVersionRaised(version);
+    Setting<Long> waits = LogSettings.QUEUE_AUTO_RETENTION_MS;
+    boolean wouldWait =
+        !image.supports(Feature.QUEUE_RETENTION)
+            && image.withMetadataVersion(version).supports(Feature.QUEUE_RETENTION)
+            && image.topics().stream().anyMatch(topic -> !topic.isInternal())
+            && settings.levels(waits).get(0).source() == SettingSource.DEFAULT;
+    return wouldWait
+        ? List.of(
+            raised,
+            new MetadataRecord.BrokerSettingsChanged(Optional.empty(), Map.of(waits.name(), "0")))
+        : List.of(raised);
   }
 
   /** Drained, and stopped since. */

@@ -7,6 +7,7 @@ import io.millrace.model.group.GroupError;
 import io.millrace.model.share.ShareStateReply;
 import io.millrace.model.share.ShareStateRequest;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -28,4 +29,6 @@ public interface SharePeers {
 
   /** Creates a topic that takes dead letters. */
   void createTopic(TopicName name, Consumer<GroupError> whenAnswered);
+
+  void alterTopic(TopicName name, Map<String, String> changes, Consumer<GroupError> whenAnswered);
 }

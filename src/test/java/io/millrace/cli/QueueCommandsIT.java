@@ -485,6 +485,27 @@ class QueueCommandsIT {
     assertThat(take("held", "held").findValuesAsText("offset")).containsExactly("1");
   }
 
+  @Test
+  void shouldLetTheDefaultRetentionWaitOnceAQueueReads() throws Exception {
+    // given
+    json("PATCH", "/v1/queues/unasked", "{'settings':{'share.order':'key'}}");
+    broker.done("topic", "create", "unread", "--partitions", "1");
+    broker.done(
+        "topic", "create", "chosen", "--partitions", "1", "--config", "retention.ms=3600000");
+    broker.done("topic", "create", "unasked", "--partitions", "1");
+
+    // when
+    for (String topic : List.of("chosen", "unasked")) {
+      json("POST", "/v1/topics/" + topic + "/records", "{'value':'job'}");
+      take("unasked", topic);
+    }
+
+    // then
+    awaitText("/v1/topics/unasked", "3888000000");
+    assertThat(broker.done("topic", "describe", "chosen")).doesNotContain("3888000000");
+    assertThat(broker.done("topic", "describe", "unread")).doesNotContain("3888000000");
+  }
+
   private static JsonNode take(String queue, String topic) throws Exception {
     return json(
             "POST",

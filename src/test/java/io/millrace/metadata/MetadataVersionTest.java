@@ -7,6 +7,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.control.BrokerRegistration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -97,5 +98,20 @@ class MetadataVersionTest {
     assertThat(held.state().metadataVersion()).isEqualTo(OLD_VERSION);
     assertThat(held.refusal(brokers -> brokers.register(ofTheReleaseBefore())))
         .isEqualTo(ErrorCode.NONE);
+  }
+
+  @Test
+  void shouldNotLetExistingTopicsWaitForQueuesUnasked() {
+    // given
+    RulesFixture released = new RulesFixture(Map.of("cluster.balance.enable", "false"), 7);
+    released.brokers(ONE, TWO);
+    released.topic(List.of(ONE, TWO));
+
+    // when
+    released.decide(BrokerDecisions::raiseVersion);
+
+    // then
+    assertThat(released.state().cluster().storedSettings().of(Optional.empty()))
+        .isEqualTo(Map.of("queue.auto.retention.ms", "0"));
   }
 }

@@ -44,6 +44,7 @@ final class Cluster implements AutoCloseable {
           // Background work and reports come at once.
           Map.entry("log.checkpoint.interval.ms", "200"),
           Map.entry("log.retention.check.interval.ms", "200"),
+          Map.entry("queue.auto.retention.ms", "0"),
           Map.entry("remote.upload.interval.ms", "500"),
           Map.entry("log.cleaner.backoff.ms", "200"),
           Map.entry("log.cleaner.dedupe.buffer.size", "65536"),

@@ -261,6 +261,12 @@ final class QueueCluster {
     public void createTopic(TopicName name, Consumer<GroupError> whenAnswered) {
       throw new AssertionError("the settings allow no topic to be created: " + name);
     }
+
+    @Override
+    public void alterTopic(
+        TopicName name, Map<String, String> changes, Consumer<GroupError> whenAnswered) {
+      throw new AssertionError("only retention alters a topic: " + name);
+    }
   }
 
   private BatchResult appendDeadLetters(ByteBuffer batch) {

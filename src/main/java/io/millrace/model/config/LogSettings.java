@@ -58,6 +58,11 @@ public final class LogSettings {
           .doc(
               "Size of the file 'reserve', whose space lets checkpoints and a start succeed on a"
                   + " full disk; 100 bytes per partition or more.");
+  public static final Setting<Long> QUEUE_AUTO_RETENTION_MS =
+      Setting.longInteger("queue.auto.retention.ms", 3_888_000_000L, 0, Long.MAX_VALUE)
+          .live(SettingScope.CLUSTER)
+          .doc(
+              "The queue.retention.ms that a topic with the default retention gets once a queue reads it; 0 for none.");
   public static final Setting<Long> LOG_TRASH_MS =
       Setting.longInteger("log.trash.ms", 86_400_000, 0, Long.MAX_VALUE)
           .doc("Maximum time for which removed records stay in the node's trash; 0 turns it off.");

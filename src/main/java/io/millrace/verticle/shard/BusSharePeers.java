@@ -138,8 +138,18 @@ final class BusSharePeers implements SharePeers {
             ControllerCommand.CreateTopic.DEFAULT,
             Map.of(TopicSettings.DEAD_LETTERS.name(), "true"),
             false);
+    execute(creation, whenAnswered);
+  }
+
+  @Override
+  public void alterTopic(
+      TopicName name, Map<String, String> changes, Consumer<GroupError> whenAnswered) {
+    execute(new ControllerCommand.AlterTopic(name, changes), whenAnswered);
+  }
+
+  private void execute(ControllerCommand command, Consumer<GroupError> whenAnswered) {
     call(
-        clients -> clients.metadata().execute(creation).map(GroupError.NONE),
+        clients -> clients.metadata().execute(command).map(GroupError.NONE),
         GroupError::new,
         whenAnswered);
   }

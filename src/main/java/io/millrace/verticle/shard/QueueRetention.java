@@ -1,28 +1,47 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
+import io.millrace.model.config.LogSettings;
+import io.millrace.model.config.SettingSource;
+import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
+import io.millrace.model.image.TopicImage;
 import io.millrace.share.NeededOffsets;
 import io.millrace.share.SharePeers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The retention of topics that wait for their queues. By itself, every replica keeps their records
  * for queue.retention.ms. Only the leader deletes sooner, right after the coordinators have told it
  * what the queues need, and followers follow its log start.
  *
+ * <p>A topic whose retention nobody has chosen gets that setting once a queue reads it.
+ *
  * <p>Threading: the shard's thread.
  */
 final class QueueRetention {
+  private static final Logger LOG = LoggerFactory.getLogger(QueueRetention.class);
+
+  private final NodeSettings settings;
   private final ShardPartitions partitions;
   private final SharePeers peers;
   private final ShardMaintenance upkeep;
   private boolean isAsking;
 
-  QueueRetention(ShardPartitions partitions, SharePeers peers, ShardMaintenance upkeep) {
+  QueueRetention(
+      ShardPartitions partitions, SharePeers peers, ShardMaintenance upkeep, SettingValues broker) {
+    this.settings = new NodeSettings(broker, partitions::latestImage);
     this.partitions = partitions;
     this.peers = peers;
     this.upkeep = upkeep;
@@ -31,7 +50,7 @@ final class QueueRetention {
   void run(Collection<HostedPartition> all) {
     Map<PartitionId, HostedPartition> led = new HashMap<>();
     all.stream()
-        .filter(QueueRetention::waits)
+        .filter(each -> waits(each) || (leads(each) && isUnchosen(each.partition().id())))
         .forEach(each -> led.put(each.partition().id(), each));
     if (isAsking || led.isEmpty()) {
       return;
@@ -44,6 +63,12 @@ final class QueueRetention {
         needed -> {
           isAsking = false;
           led.forEach((id, hosted) -> retain(hosted, needed.getOrDefault(id, 0L)));
+          led.keySet().stream()
+              .filter(id -> needed.containsKey(id) && isUnchosen(id))
+              .flatMap(id -> partitions.latestImage().topic(id.topicId()).stream())
+              .map(TopicImage::name)
+              .distinct()
+              .forEach(this::beginToWait);
         });
   }
 
@@ -56,9 +81,43 @@ final class QueueRetention {
     }
   }
 
+  /** Whether neither the topic nor a default says how long its records stay. */
+  private boolean isUnchosen(PartitionId id) {
+    ClusterImage image = partitions.latestImage();
+    TopicImage topic = image.topic(id.topicId()).orElse(null);
+    return topic != null
+        && settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS) > 0
+        && image.supports(Feature.QUEUE_RETENTION)
+        && image.topic(InternalTopics.SHARE_STATE).isPresent()
+        && topic.readOnlyMirror().isEmpty()
+        && TopicSettings.queueRetentionMs(settings.ofTopic(topic)) >= 0
+        && Stream.of(TopicSettings.RETENTION_MS, TopicSettings.QUEUE_RETENTION_MS)
+            .allMatch(
+                each -> settings.levels(topic, each).get(0).source() == SettingSource.DEFAULT);
+  }
+
+  /** A failure is repeated at the next check of retention. */
+  private void beginToWait(TopicName topic) {
+    Map<String, String> change =
+        Map.of(
+            TopicSettings.QUEUE_RETENTION_MS.name(),
+            Long.toString(settings.get(LogSettings.QUEUE_AUTO_RETENTION_MS)));
+    peers.alterTopic(
+        topic,
+        change,
+        answer ->
+            LOG.info(
+                "letting retention wait for a queue: topic={} change={} error={}",
+                topic,
+                change,
+                answer.code()));
+  }
+
   private static boolean waits(HostedPartition hosted) {
-    return !hosted.isClosing()
-        && TopicSettings.waitsForQueues(hosted.partition().settings())
-        && hosted.partition().reader().earliest().error() == ErrorCode.NONE;
+    return TopicSettings.waitsForQueues(hosted.partition().settings()) && leads(hosted);
+  }
+
+  private static boolean leads(HostedPartition hosted) {
+    return !hosted.isClosing() && hosted.partition().reader().earliest().error() == ErrorCode.NONE;
   }
 }

@@ -119,7 +119,8 @@ final class Shard {
             environment.replication().lease());
     this.shares =
         new ShareHandler(environment, partitions, tasks, sharePeers, outbox, afterwards::add);
-    upkeep.afterRetention(new QueueRetention(partitions, sharePeers, upkeep)::run);
+    upkeep.afterRetention(
+        new QueueRetention(partitions, sharePeers, upkeep, environment.settings())::run);
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
     this.keys =
         new KeysHandler(partitions, upkeep.keyIndexes(), environment.keyIndexes(), tasks, outbox);
