@@ -570,7 +570,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                     node.id(),
                     settings,
                     metadata,
-                    partitions,
+                    BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
                     null,
                     new BusNodeReportClient(calls, node.id(), latest::get),
                     mirrors,
