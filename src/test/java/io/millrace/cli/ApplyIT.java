@@ -1,0 +1,151 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/** The commands export and apply. */
+class ApplyIT {
+  private static final Path EVERYTHING = Path.of("src/test/resources/io/millrace/cli/apply/ClusterFileFuzzTestInputs/everything.yaml");
+
+  @TempDir private static Path folder;
+  private static CommandBroker broker;
+
+  @BeforeAll
+  static void start() throws IOException {
+    broker = new CommandBroker(folder.resolve("data"), "kafka.port", "0");
+    Files.writeString(folder.resolve("ann"), "s\"e\\cret\r\n");
+    apply(broker, "topics: {kept: {partitions: 2}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}").succeeded();
+  }
+
+  @AfterAll
+  static void stop() {
+    broker.close();
+  }
+
+  private static CommandResult apply(CommandBroker to, String text, String... options) throws IOException {
+    Path file = Files.writeString(folder.resolve("cluster.yaml"), text);
+    return to.talk(Stream.concat(Stream.of("apply", file.toString(), "--password-dir", folder.toString()), Stream.of(options)).toArray(String[]::new));
+  }
+
+  private static void assertFitsJsonSchema(String yaml) throws IOException {
+    JsonNode tree = new ObjectMapper().valueToTree(new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(yaml));
+    assertThat(JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(Files.readString(Path.of("conf/cluster.schema.json"))).validate(tree)).isEmpty();
+  }
+
+  @Test
+  void shouldExportTheSameFileAfterItIsAppliedToAnEmptyCluster() throws IOException {
+    try (CommandBroker first = new CommandBroker(folder.resolve("first"));
+        CommandBroker second = new CommandBroker(folder.resolve("second"), "security.mode", "enforce")) {
+      // given
+      String login = "--login=" + folder.resolve("second/admin.properties");
+      String written = Files.readString(EVERYTHING).replace("127.0.0.1:9092", broker.kafka());
+      String ofWindows = "\uFEFF" + written.replaceAll("(?m): (-?\\d+)$", ": \"$1\"").replace("\n", "\r\n");
+      apply(first, ofWindows).succeeded();
+      String exported = first.done("export");
+      second.done("cluster", "require-login", login);
+
+      // when
+      byte[] plan = apply(second, exported, login).succeeded();
+
+// then
+assertThat(plan).asString().startsWith("+ acls");
+      assertThat(second.done("export", login)).isEqualTo(exported).doesNotContain("cret");
+      for (String text : List.of(written, exported)) {
+        assertThat(apply(first, text, "--prune", "--dry-run").succeeded()).asString().isEqualToIgnoringNewLines("no changes");
+        assertThat(apply(second, text, "--prune", login).succeeded()).asString().isEqualToIgnoringNewLines("no changes");
+        assertFitsJsonSchema(text);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
+    "` kept: {partitions: 1}`|topic kept has 2 partitions",
+    "` kept: {replication-factor: 2}`|the replication factor is 2",
+    "` kept: {settings: {min.compaction.lag.ms: 9, max.compaction.lag.ms: 5}}`|min.compaction.lag.ms would be 9",
+    "` guarded: {settings: {retention.ms: 5}}`|topic 'guarded' is protected",
+    "` other: {replication-factor: 3}`|the replication factor is 3",
+    "` other: {partitions: 999999999}`|the topic would have",
+    "users: {bob: }|the new user bob needs a password",
+    "acls: [{principal: 'User:a', topic: a, operations: all, host: office}]|'office' is neither",
+"acls: [{principal: 'Group:g', topic: a, operations: all, permission: deny}]|denying 'Group:g'",
+    "schemas: {subjects: {s: {versions: [{type: avro, schema: '{'}]}}}|",
+    "schemas: {subjects: {s: {versions: [{type: avro, schema: '\"long\"'}, {type: avro, schema: '\"int\"'}]}}}|the new schema cannot read",
+    "schemas: {subjects: {s: {versions: [{type: avro, schema: x, references: [{name: x, subject: s, version: 1}]}]}}}|the references",
+  })
+  void shouldChangeNothingIfTheClusterWouldRefuseALaterLine(String line, String reason) throws IOException {
+    // when
+    CommandResult result = apply(broker, "topics:\n never:\n" + line, "--allow-deletion");
+
+    // then
+    result.assertFailed(ExitCode.FAILED, "cluster.yaml:3: " + Objects.toString(reason, ""));
+    assertThat(broker.done("export")).doesNotContain("never");
+  }
+
+  @Test
+  void shouldShowEachValueAndDeleteRecordsOnlyWithTheFlag() throws IOException {
+    // given
+    apply(broker, "topics: {logs: {partitions: 1, settings: {retention.ms: -1}}}").succeeded();
+    String before = broker.done("export");
+    String shorter = "topics: {logs: {partitions: 2, settings: {retention.ms: 1000}}}";
+
+    // when
+    CommandResult plan = apply(broker, shorter, "--dry-run", "--allow-deletion");
+    List<CommandResult> refused = List.of(apply(broker, shorter), apply(broker, "topics: {logs: }", "--prune"),
+        apply(broker, "settings: {log.retention.ms: 1000}"));
+
+    // then
+    assertThat(plan.exitCode()).isEqualTo(ExitCode.DIFFERS);
+    assertThat(plan.out()).contains("partitions: 1 -> 2", "retention.ms: -1 -> 1000", "! topic logs deletes records older than 1000 ms");
+    assertThat(refused).allSatisfy(each -> assertThat(each.err()).contains("add --allow-deletion"));
+    assertThat(broker.done("export")).isEqualTo(before);
+    apply(broker, shorter, "--allow-deletion").succeeded();
+    apply(broker, shorter, "--dry-run").succeeded();
+  }
+
+  @Test
+  void shouldPruneOnlyTheKindsThatTheFileHasAndNoTopic() throws IOException {
+    // given
+    apply(broker, "acls: [{principal: 'User:cy', topic: x, operations: read}]\nquotas: [{user: cy, producer_byte_rate: 5}]").succeeded();
+    assertThat(apply(broker, "acls: []\nquotas: []").out()).contains("no changes");
+
+    // when
+    apply(broker, "acls: []\ntopics: {}", "--prune").succeeded();
+
+    // then
+    assertThat(broker.done("export")).contains("acls: []", "producer_byte_rate: 5", "kept:", "deletion.protection: true");
+  }
+
+  @Test
+  void shouldStoreAPasswordOnlyIfItIsAnother() throws IOException {
+    // given
+    apply(broker, "users: {dee: {password-file: ann}}").succeeded();
+    Files.writeString(folder.resolve("dee"), "änother");
+
+    // when
+    CommandResult changed = apply(broker, "users: {dee: }");
+
+    // then
+    assertThat(changed.out().lines()).containsExactly("~ user dee", "    password: changes", "made 1 change");
+    assertThat(apply(broker, "users: {dee: }").out()).contains("no changes");
+  }
+}
