@@ -24,7 +24,8 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** The commands export and apply. */
 class ApplyIT {
-  private static final Path EVERYTHING = Path.of("src/test/resources/io/millrace/cli/apply/ClusterFileFuzzTestInputs/everything.yaml");
+  private static final Path EVERYTHING =
+      Path.of("src/test/resources/io/millrace/cli/apply/ClusterFileFuzzTestInputs/everything.yaml");
 
   @TempDir private static Path folder;
   private static CommandBroker broker;
@@ -33,7 +34,10 @@ class ApplyIT {
   static void start() throws IOException {
     broker = new CommandBroker(folder.resolve("data"), "kafka.port", "0");
     Files.writeString(folder.resolve("ann"), "s\"e\\cret\r\n");
-    apply(broker, "topics: {kept: {partitions: 2}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}").succeeded();
+    apply(
+            broker,
+            "topics: {kept: {partitions: 2}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}")
+        .succeeded();
   }
 
   @AfterAll
@@ -41,24 +45,39 @@ class ApplyIT {
     broker.close();
   }
 
-  private static CommandResult apply(CommandBroker to, String text, String... options) throws IOException {
+  private static CommandResult apply(CommandBroker to, String text, String... options)
+      throws IOException {
     Path file = Files.writeString(folder.resolve("cluster.yaml"), text);
-    return to.talk(Stream.concat(Stream.of("apply", file.toString(), "--password-dir", folder.toString()), Stream.of(options)).toArray(String[]::new));
+    return to.talk(
+        Stream.concat(
+                Stream.of("apply", file.toString(), "--password-dir", folder.toString()),
+                Stream.of(options))
+            .toArray(String[]::new));
   }
 
   private static void assertFitsJsonSchema(String yaml) throws IOException {
-    JsonNode tree = new ObjectMapper().valueToTree(new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(yaml));
-    assertThat(JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(Files.readString(Path.of("conf/cluster.schema.json"))).validate(tree)).isEmpty();
+    JsonNode tree =
+        new ObjectMapper()
+            .valueToTree(
+                new Load(LoadSettings.builder().setSchema(new CoreSchema()).build())
+                    .loadFromString(yaml));
+    assertThat(
+            JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+                .getSchema(Files.readString(Path.of("conf/cluster.schema.json")))
+                .validate(tree))
+        .isEmpty();
   }
 
   @Test
   void shouldExportTheSameFileAfterItIsAppliedToAnEmptyCluster() throws IOException {
     try (CommandBroker first = new CommandBroker(folder.resolve("first"));
-        CommandBroker second = new CommandBroker(folder.resolve("second"), "security.mode", "enforce")) {
+        CommandBroker second =
+            new CommandBroker(folder.resolve("second"), "security.mode", "enforce")) {
       // given
       String login = "--login=" + folder.resolve("second/admin.properties");
       String written = Files.readString(EVERYTHING).replace("127.0.0.1:9092", broker.kafka());
-      String ofWindows = "\uFEFF" + written.replaceAll("(?m): (-?\\d+)$", ": \"$1\"").replace("\n", "\r\n");
+      String ofWindows =
+          "\uFEFF" + written.replaceAll("(?m): (-?\\d+)$", ": \"$1\"").replace("\n", "\r\n");
       apply(first, ofWindows).succeeded();
       String exported = first.done("export");
       second.done("cluster", "require-login", login);
@@ -66,33 +85,41 @@ class ApplyIT {
       // when
       byte[] plan = apply(second, exported, login).succeeded();
 
-// then
-assertThat(plan).asString().startsWith("+ acls");
+      // then
+      assertThat(plan).asString().startsWith("+ acls");
       assertThat(second.done("export", login)).isEqualTo(exported).doesNotContain("cret");
       for (String text : List.of(written, exported)) {
-        assertThat(apply(first, text, "--prune", "--dry-run").succeeded()).asString().isEqualToIgnoringNewLines("no changes");
-        assertThat(apply(second, text, "--prune", login).succeeded()).asString().isEqualToIgnoringNewLines("no changes");
+        assertThat(apply(first, text, "--prune", "--dry-run").succeeded())
+            .asString()
+            .isEqualToIgnoringNewLines("no changes");
+        assertThat(apply(second, text, "--prune", login).succeeded())
+            .asString()
+            .isEqualToIgnoringNewLines("no changes");
         assertFitsJsonSchema(text);
       }
     }
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
-    "` kept: {partitions: 1}`|topic kept has 2 partitions",
-    "` kept: {replication-factor: 2}`|the replication factor is 2",
-    "` kept: {settings: {min.compaction.lag.ms: 9, max.compaction.lag.ms: 5}}`|min.compaction.lag.ms would be 9",
-    "` guarded: {settings: {retention.ms: 5}}`|topic 'guarded' is protected",
-    "` other: {replication-factor: 3}`|the replication factor is 3",
-    "` other: {partitions: 999999999}`|the topic would have",
-    "users: {bob: }|the new user bob needs a password",
-    "acls: [{principal: 'User:a', topic: a, operations: all, host: office}]|'office' is neither",
-"acls: [{principal: 'Group:g', topic: a, operations: all, permission: deny}]|denying 'Group:g'",
-    "schemas: {subjects: {s: {versions: [{type: avro, schema: '{'}]}}}|",
-    "schemas: {subjects: {s: {versions: [{type: avro, schema: '\"long\"'}, {type: avro, schema: '\"int\"'}]}}}|the new schema cannot read",
-    "schemas: {subjects: {s: {versions: [{type: avro, schema: x, references: [{name: x, subject: s, version: 1}]}]}}}|the references",
-  })
-  void shouldChangeNothingIfTheClusterWouldRefuseALaterLine(String line, String reason) throws IOException {
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "` kept: {partitions: 1}`|topic kept has 2 partitions",
+        "` kept: {replication-factor: 2}`|the replication factor is 2",
+        "` kept: {settings: {min.compaction.lag.ms: 9, max.compaction.lag.ms: 5}}`|min.compaction.lag.ms would be 9",
+        "` guarded: {settings: {retention.ms: 5}}`|topic 'guarded' is protected",
+        "` other: {replication-factor: 3}`|the replication factor is 3",
+        "` other: {partitions: 999999999}`|the topic would have",
+        "users: {bob: }|the new user bob needs a password",
+        "acls: [{principal: 'User:a', topic: a, operations: all, host: office}]|'office' is neither",
+        "acls: [{principal: 'Group:g', topic: a, operations: all, permission: deny}]|denying 'Group:g'",
+        "schemas: {subjects: {s: {versions: [{type: avro, schema: '{'}]}}}|",
+        "schemas: {subjects: {s: {versions: [{type: avro, schema: '\"long\"'}, {type: avro, schema: '\"int\"'}]}}}|the new schema cannot read",
+        "schemas: {subjects: {s: {versions: [{type: avro, schema: x, references: [{name: x, subject: s, version: 1}]}]}}}|the references",
+      })
+  void shouldChangeNothingIfTheClusterWouldRefuseALaterLine(String line, String reason)
+      throws IOException {
     // when
     CommandResult result = apply(broker, "topics:\n never:\n" + line, "--allow-deletion");
 
@@ -110,12 +137,19 @@ assertThat(plan).asString().startsWith("+ acls");
 
     // when
     CommandResult plan = apply(broker, shorter, "--dry-run", "--allow-deletion");
-    List<CommandResult> refused = List.of(apply(broker, shorter), apply(broker, "topics: {logs: }", "--prune"),
-        apply(broker, "settings: {log.retention.ms: 1000}"));
+    List<CommandResult> refused =
+        List.of(
+            apply(broker, shorter),
+            apply(broker, "topics: {logs: }", "--prune"),
+            apply(broker, "settings: {log.retention.ms: 1000}"));
 
     // then
     assertThat(plan.exitCode()).isEqualTo(ExitCode.DIFFERS);
-    assertThat(plan.out()).contains("partitions: 1 -> 2", "retention.ms: -1 -> 1000", "! topic logs deletes records older than 1000 ms");
+    assertThat(plan.out())
+        .contains(
+            "partitions: 1 -> 2",
+            "retention.ms: -1 -> 1000",
+            "! topic logs deletes records older than 1000 ms");
     assertThat(refused).allSatisfy(each -> assertThat(each.err()).contains("add --allow-deletion"));
     assertThat(broker.done("export")).isEqualTo(before);
     apply(broker, shorter, "--allow-deletion").succeeded();
@@ -125,14 +159,18 @@ assertThat(plan).asString().startsWith("+ acls");
   @Test
   void shouldPruneOnlyTheKindsThatTheFileHasAndNoTopic() throws IOException {
     // given
-    apply(broker, "acls: [{principal: 'User:cy', topic: x, operations: read}]\nquotas: [{user: cy, producer_byte_rate: 5}]").succeeded();
+    apply(
+            broker,
+            "acls: [{principal: 'User:cy', topic: x, operations: read}]\nquotas: [{user: cy, producer_byte_rate: 5}]")
+        .succeeded();
     assertThat(apply(broker, "acls: []\nquotas: []").out()).contains("no changes");
 
     // when
     apply(broker, "acls: []\ntopics: {}", "--prune").succeeded();
 
     // then
-    assertThat(broker.done("export")).contains("acls: []", "producer_byte_rate: 5", "kept:", "deletion.protection: true");
+    assertThat(broker.done("export"))
+        .contains("acls: []", "producer_byte_rate: 5", "kept:", "deletion.protection: true");
   }
 
   @Test
@@ -145,7 +183,8 @@ assertThat(plan).asString().startsWith("+ acls");
     CommandResult changed = apply(broker, "users: {dee: }");
 
     // then
-    assertThat(changed.out().lines()).containsExactly("~ user dee", "    password: changes", "made 1 change");
+    assertThat(changed.out().lines())
+        .containsExactly("~ user dee", "    password: changes", "made 1 change");
     assertThat(apply(broker, "users: {dee: }").out()).contains("no changes");
   }
 }
