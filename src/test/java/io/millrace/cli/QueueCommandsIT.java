@@ -504,6 +504,10 @@ class QueueCommandsIT {
     awaitText("/v1/topics/unasked", "3888000000");
     assertThat(broker.done("topic", "describe", "chosen")).doesNotContain("3888000000");
     assertThat(broker.done("topic", "describe", "unread")).doesNotContain("3888000000");
+    broker.done("config", "set", "queue.auto.retention.ms=1234567890");
+    json("POST", "/v1/topics/unread/records", "{'value':'job'}");
+    take("unasked", "unread");
+    awaitText("/v1/topics/unread", "1234567890");
   }
 
   private static JsonNode take(String queue, String topic) throws Exception {

@@ -67,9 +67,12 @@ import org.slf4j.LoggerFactory;
 
 /** Each setting that can change at run time, changed on a running broker, and its effect. */
 class LiveSettingsIT {
-  /** These need several nodes; {@link KafkaClusterIT} changes them. */
-  private static final List<String> OF_CLUSTERS =
+  /**
+   * These need a queue or several nodes; QueueCommandsIT and {@link KafkaClusterIT} change them.
+   */
+  private static final List<String> ELSEWHERE =
       List.of(
+          "queue.auto.retention.ms",
           "topic.defaults.min.insync.replicas",
           "topic.defaults.unclean.leader.election.enable",
           "replication.throttle.bytes.per.sec",
@@ -428,7 +431,7 @@ class LiveSettingsIT {
   void shouldChangeEveryLiveSettingInSomeTest() {
     assertThat(
             Stream.concat(
-                Stream.concat(ofLogs(), ofRequests()).map(Change::name), OF_CLUSTERS.stream()))
+                Stream.concat(ofLogs(), ofRequests()).map(Change::name), ELSEWHERE.stream()))
         .containsAll(
             BrokerSettings.all().stream()
                 .filter(setting -> setting.scope() != SettingScope.RESTART)
