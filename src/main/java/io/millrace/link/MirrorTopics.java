@@ -71,6 +71,10 @@ public final class MirrorTopics {
       return Optional.of("it does not match the link's topics");
     } else if (excluded.matches(name)) {
       return Optional.of("it matches topics.exclude");
+    } else if (TopicName.isValid(name)
+        && new TopicName(name).isInternal()
+        && !listed.contains(name)) {
+      return Optional.of("it is internal, and each cluster has its own");
     }
     return isInternal(name) && !listed.contains(name)
         ? Optional.of(
