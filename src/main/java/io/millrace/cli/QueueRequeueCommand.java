@@ -88,7 +88,7 @@ final class QueueRequeueCommand implements Callable<Integer> {
       Map<String, String> writing = AdminSession.common(client.settings(Map.of()));
       writing.put("transactional.id", readerGroup());
       try (BlockingProducer producer = BlockingProducer.open(writing);
-          RequeueSource source = new RequeueSource(admin, client, force)) {
+          RequeueSource source = new RequeueSource(admin, client, force, this::warn)) {
         Requeue requeue =
             new Requeue(
                 new Requeue.Options(group, skipsMissing, force),

@@ -153,12 +153,16 @@ final class Requeue {
         settled++;
         return null;
       }
-      RequeueSource.Found found =
-          claims.verdictOn(origin) == RequeueClaims.Verdict.FORGOTTEN && !options.force()
-              ? new RequeueSource.Missing(
-                  "may have been redelivered, which the queue no longer knows; --force writes it")
-              : source.find(letter, origin);
+      RequeueSource.Found found = source.find(letter, origin);
       if (found instanceof RequeueSource.Whole whole) {
+        if (claims.verdictOn(origin) == RequeueClaims.Verdict.FORGOTTEN && !options.force()) {
+          // Also with --skip-missing, which would drop every letter after a restore.
+          flush();
+          throw new StreamException(
+              ErrorCode.NOT_FOUND,
+              "%s may have been redelivered: the queue does not remember it, as after a restore, a failover, a reset or a deletion; --force writes such letters, whose jobs may then run twice, and 'millrace group reset %s --topic %s' can move past them"
+                  .formatted(letter, member.group(), letter.copy().topic()));
+        }
         return written(letter, origin, whole.record());
       } else if (found instanceof RequeueSource.Missing missing) {
         refuse(letter, ErrorCode.NOT_FOUND, missing.problem());

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -52,14 +51,14 @@ final class RequeueClaims {
 
   void claim(List<Origin> origins) throws InterruptedException {
     for (List<Origin> range : ranges(origins)) {
-      ask(range, DeadLetterAction.CLAIM)
-          .ifPresent(
-              status -> {
-                range.forEach(origin -> verdicts.put(origin, verdict(origin, status.runs())));
-                if (status.obstacles().containsKey(ShareObstacle.MOVED_KEYS)) {
-                  movedKeys.addAll(range);
-                }
-              });
+      ShareStatus status = ask(range, DeadLetterAction.CLAIM);
+      // A cluster that knows no claims has redelivered nothing.
+      if (status.error() == ErrorCode.NONE || status.error() == ErrorCode.UNSUPPORTED_VERSION) {
+        range.forEach(origin -> verdicts.put(origin, verdict(origin, status.runs())));
+      }
+      if (status.obstacles().containsKey(ShareObstacle.MOVED_KEYS)) {
+        movedKeys.addAll(range);
+      }
     }
   }
 
@@ -70,8 +69,10 @@ final class RequeueClaims {
     }
   }
 
+  /** A copy without a topic id is from before queues could redeliver. */
   Verdict verdictOn(Origin origin) {
-    return verdicts.getOrDefault(origin, Verdict.WRITE);
+    return verdicts.getOrDefault(
+        origin, origin.topicId() == null ? Verdict.WRITE : Verdict.FORGOTTEN);
   }
 
   /** Whether the queue has key order, and the topic has got partitions since the record's write. */
@@ -107,8 +108,8 @@ final class RequeueClaims {
     return ranges;
   }
 
-  /** Empty if the queue remembers no dead letters of that partition. */
-  private Optional<ShareStatus> ask(List<Origin> origins, DeadLetterAction action)
+  /** The answer, which has an error if the queue remembers no dead letters of that partition. */
+  private ShareStatus ask(List<Origin> origins, DeadLetterAction action)
       throws InterruptedException {
     Origin first = origins.get(0);
     QueueRange range =
@@ -128,12 +129,10 @@ final class RequeueClaims {
                         ShareStatus.failed(
                             StreamException.of(failure).code(),
                             String.valueOf(failure.getMessage()))));
-    if (NOT_REMEMBERED.contains(status.error())) {
-      return Optional.empty();
-    } else if (status.error() != ErrorCode.NONE) {
+    if (!NOT_REMEMBERED.contains(status.error()) && status.error() != ErrorCode.NONE) {
       throw new StreamException(
           status.error(), "cannot ask the queue about %s: %s".formatted(first, status.reason()));
     }
-    return Optional.of(status);
+    return status;
   }
 }

@@ -5,19 +5,25 @@ import io.millrace.client.Admin;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.share.QueueHeaders;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** The source of the records that {@code queue requeue} writes: the copies, or their originals. */
 final class RequeueSource implements AutoCloseable {
   private final Admin admin;
   private final ClientOptions client;
   private final boolean force;
+  private final Consumer<String> warn;
+  private final Set<TopicName> unreadable = new HashSet<>();
   private final Map<String, RecordLookup> lookups = new HashMap<>();
   private final Map<TopicName, Optional<TopicDetails>> topics = new HashMap<>();
 
@@ -36,10 +42,11 @@ final class RequeueSource implements AutoCloseable {
   /**
    * @param force whether a letter is taken whose original cannot be checked
    */
-  RequeueSource(Admin admin, ClientOptions client, boolean force) {
+  RequeueSource(Admin admin, ClientOptions client, boolean force, Consumer<String> warn) {
     this.admin = admin;
     this.client = client;
     this.force = force;
+    this.warn = warn;
   }
 
   private Optional<TopicDetails> topicOf(Origin origin) throws InterruptedException {
@@ -82,7 +89,8 @@ final class RequeueSource implements AutoCloseable {
     } else if (isWhole && isCommitted) {
       return new Whole(letter.copy());
     }
-    Optional<ConsumerRecord> original = original(letter, origin);
+    Optional<ConsumerRecord> original =
+        isWhole ? originalIfReadable(letter, origin) : original(letter, origin);
     if (original.isEmpty()) {
       if (!isWhole) {
         return new Missing("is no whole copy, and %s is gone".formatted(origin));
@@ -90,7 +98,7 @@ final class RequeueSource implements AutoCloseable {
       return transaction == null || force
           ? new Whole(letter.copy())
           : new Missing(
-              "may be of an aborted transaction, and %s is gone; --force writes it"
+              "may be of an aborted transaction, and %s cannot be read; --force writes it"
                   .formatted(origin));
     } else if (isCommitted) {
       return new Whole(original.get());
@@ -102,6 +110,26 @@ final class RequeueSource implements AutoCloseable {
     return committed.at(origin.partition(), origin.offset()).isEmpty()
         ? new Aborted()
         : new Whole(isWhole ? letter.copy() : original.get());
+  }
+
+  /** The original of a whole copy, which needs no right to read its topic. */
+  private Optional<ConsumerRecord> originalIfReadable(DeadLetter letter, Origin origin)
+      throws InterruptedException {
+    TopicName topic = origin.partition().topic();
+    try {
+      return unreadable.contains(topic) ? Optional.empty() : original(letter, origin);
+    } catch (StreamException e) {
+      if (e.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        throw e;
+      }
+      unreadable.add(topic);
+      warn.accept(
+          "you may not read '%s', so its dead letters are not checked for aborted transactions"
+              .formatted(topic));
+      close(); // The refusal has ended the reader.
+      lookups.clear();
+      return Optional.empty();
+    }
   }
 
   /** Without a topic id, a record that is newer than the letter is taken for another one. */

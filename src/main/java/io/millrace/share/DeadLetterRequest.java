@@ -112,10 +112,7 @@ final class DeadLetterRequest {
     move(letters.find(RecordState.DEAD, nextOffset, last), RecordState.REQUEUED);
     listed = new ArrayList<>(letters.find(null, nextOffset, last));
     listed.replaceAll(run -> isClaimed(run) ? run : run.in(RecordState.SETTLED));
-    long lastForgotten = Math.min(last, letters.ledger().get(Figure.FORGOTTEN_END_OFFSET) - 1);
-    if (nextOffset <= lastForgotten) {
-      listed.add(new Run(nextOffset, lastForgotten, RecordState.UNREAD, 0));
-    }
+    listed.addAll(letters.unknown(nextOffset, last));
   }
 
   private boolean isClaimed(Run run) {

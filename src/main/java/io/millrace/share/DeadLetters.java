@@ -1,12 +1,14 @@
 package io.millrace.share;
 
 import io.millrace.model.TimeSource;
+import io.millrace.model.group.ShareProgress;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.SharePage;
 import io.millrace.share.Ledger.Figure;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +31,9 @@ final class DeadLetters {
   private boolean isEnabled;
   private long logStartOffset;
 
-  DeadLetters(List<SharePage> pages, long earlierDeadLetters, TimeSource time) {
+  DeadLetters(List<SharePage> pages, ShareProgress stored, TimeSource time) {
     this.time = time;
-    this.ledger = new Ledger(earlierDeadLetters);
+    this.ledger = new Ledger(stored);
     for (SharePage page : pages) {
       if (page.number() == SharePage.LEDGER) {
         ledger.load(page.runs());
@@ -58,6 +60,13 @@ final class DeadLetters {
 
   /** Forgets the offsets from this one on, which the queue reads again or the log has lost. */
   void truncateTo(long offset) {
+    // To read a dead letter again is to redeliver it.
+    find(null, offset, ShareInspection.ALL)
+        .forEach(run -> ledger.raise(Figure.SETTLED_END_OFFSET, run.lastOffset() + 1));
+    if (offset < ledger.get(Figure.UNSETTLED_END_OFFSET)) {
+      ledger.raise(Figure.SETTLED_END_OFFSET, ledger.get(Figure.UNSETTLED_END_OFFSET));
+      ledger.set(Figure.UNSETTLED_END_OFFSET, offset);
+    }
     runs.remove(offset, ShareInspection.ALL);
     noteFirstDead();
   }
@@ -76,6 +85,7 @@ final class DeadLetters {
   void onDead(Run run) {
     if (!isEnabled) {
       ledger.add(Figure.FORGOTTEN, run.length());
+      ledger.raise(Figure.UNSETTLED_END_OFFSET, run.lastOffset() + 1);
       return;
     }
 
@@ -106,6 +116,32 @@ final class DeadLetters {
    */
   List<Run> find(@Nullable RecordState state, long first, long last) {
     return runs.find(state, first, last, Long.MAX_VALUE);
+  }
+
+  /**
+   * The offsets of a range, as UNREAD, of which the queue cannot tell whether a dead letter there
+   * was settled.
+   */
+  List<Run> unknown(long first, long last) {
+    List<Run> known = new ArrayList<>(find(null, first, last));
+    long firstUnsettled = Math.max(first, ledger.get(Figure.FORGOTTEN_END_OFFSET));
+    long lastUnsettled = Math.min(last, ledger.get(Figure.UNSETTLED_END_OFFSET) - 1);
+    if (firstUnsettled <= lastUnsettled) {
+      known.add(new Run(firstUnsettled, lastUnsettled, RecordState.DEAD, 0));
+      known.sort(Comparator.comparingLong(Run::firstOffset));
+    }
+    List<Run> gaps = new ArrayList<>();
+    long next = first;
+    for (Run run : known) {
+      if (next < run.firstOffset()) {
+        gaps.add(new Run(next, run.firstOffset() - 1, RecordState.UNREAD, 0));
+      }
+      next = Math.max(next, run.lastOffset() + 1);
+    }
+    if (next <= last) {
+      gaps.add(new Run(next, last, RecordState.UNREAD, 0));
+    }
+    return gaps;
   }
 
   /** The first dead letters of a range that the log still has. */
@@ -177,6 +213,11 @@ final class DeadLetters {
       ledger.add(Figure.FORGOTTEN, runs.countBelow(RecordState.DEAD, end));
       ledger.raise(
           Figure.FORGOTTEN_END_OFFSET, Math.min(end, ledger.get(Figure.SETTLED_END_OFFSET)));
+      if (ledger.get(Figure.UNSETTLED_END_OFFSET) == 0) {
+        // Any earlier dead letter is from before this state.
+        ledger.raise(Figure.FORGOTTEN_END_OFFSET, runs.first(null, 0));
+      }
+      ledger.raise(Figure.UNSETTLED_END_OFFSET, end);
       runs.remove(0, end - 1);
     }
   }

@@ -1,6 +1,7 @@
 package io.millrace.share;
 
 import io.millrace.model.group.OpaqueBytes;
+import io.millrace.model.group.ShareProgress;
 import io.millrace.model.share.SharePage;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -28,18 +29,24 @@ final class Ledger {
     /** The number of the topic's partitions; 0 until the queue has key order. */
     PARTITION_COUNT,
     /** The offset below which records may have been written when there were fewer partitions. */
-    MOVED_KEYS_END_OFFSET
+    MOVED_KEYS_END_OFFSET,
+    /**
+     * The end of the offsets, from FORGOTTEN_END_OFFSET on, whose forgotten dead letters were never
+     * settled.
+     */
+    UNSETTLED_END_OFFSET
   }
 
   private final Map<Figure, Long> figures = new EnumMap<>(Figure.class);
   private boolean isChanged;
 
   /**
-   * @param earlierDeadLetters the number of those from before the queue had a ledger
+   * @param earlier the queue's progress from before it had a ledger
    */
-  Ledger(long earlierDeadLetters) {
+  Ledger(ShareProgress earlier) {
     figures.put(Figure.FIRST_DEAD_OFFSET, Runs.NONE);
-    figures.put(Figure.FORGOTTEN, earlierDeadLetters);
+    figures.put(Figure.FORGOTTEN, earlier.deadLetters());
+    figures.put(Figure.UNSETTLED_END_OFFSET, earlier.deadLetters() > 0 ? earlier.endOffset() : 0);
   }
 
   void load(OpaqueBytes stored) {

@@ -74,7 +74,7 @@ final class SharePartition {
       ShareMeters meters) {
     this.backlog =
         new Backlog(stored.endOffset(), pages.stream().filter(SharePage::isOfUnfinished).toList());
-    this.letters = new DeadLetters(pages, stored.deadLetters(), time);
+    this.letters = new DeadLetters(pages, stored, time);
     this.stored = stored;
     this.config = config;
     this.time = time;

@@ -396,6 +396,7 @@ class QueueCommandsIT {
     }
     answer("large", take("large", "large"), "reject");
     awaitFigure("large", "dead", 2);
+    broker.done("topic", "alter", "large", "--config", "max.message.bytes=90");
 
     // when
     CommandResult skipped = broker.talk("queue", "requeue", "large", "--skip-missing");

@@ -268,6 +268,7 @@ class DeadLettersTest {
     assertThat(order(DeadLetterAction.CLAIM, 0, 0).runs())
         .extracting(Run::state)
         .containsExactly(RecordState.UNREAD);
+    assertThat(order(DeadLetterAction.CLAIM, 1, 9).runs()).isEmpty();
   }
 
   @Test
@@ -312,6 +313,9 @@ class DeadLettersTest {
     // then
     assertThat(order(DeadLetterAction.LIST).runs())
         .containsExactly(new Run(0, 1, RecordState.DEAD, 1));
+    assertThat(order(DeadLetterAction.CLAIM, 1, 3).runs())
+        .containsExactly(
+            new Run(1, 1, RecordState.REQUEUED, 1), new Run(2, 3, RecordState.UNREAD, 0));
   }
 
   @Test
@@ -329,6 +333,8 @@ class DeadLettersTest {
     cluster.changeImage(image -> image.withMetadataVersion(Feature.latestVersion()));
     restart();
     assertThat(order(REDELIVER).obstacles().get(ShareObstacle.GONE_DEAD_LETTERS)).contains(": 2;");
+    assertThat(order(DeadLetterAction.CLAIM, 0, 2).runs())
+        .containsExactly(new Run(2, 2, RecordState.UNREAD, 0));
   }
 
   @Test

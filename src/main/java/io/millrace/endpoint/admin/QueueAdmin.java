@@ -18,6 +18,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.group.GroupError;
@@ -33,7 +34,9 @@ import io.millrace.model.share.QueueDescription;
 import io.millrace.model.share.QueuePartition;
 import io.millrace.model.share.QueueRange;
 import io.millrace.model.share.Run;
+import io.millrace.model.share.ShareCounts;
 import io.millrace.model.share.ShareInspection;
+import io.millrace.model.share.ShareStatus;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -150,7 +153,9 @@ public final class QueueAdmin {
       long claim) {
     boolean lists = action == DeadLetterAction.LIST || action == DeadLetterAction.NONE;
     boolean claims = action == DeadLetterAction.CLAIM || action == DeadLetterAction.UNCLAIM;
-    access.require(lists ? DESCRIBE : READ, GROUP, group);
+    if (!claims || !access.allows(READ, GROUP, group + OwnShareSettings.REQUEUE_SUFFIX)) {
+      access.require(lists ? DESCRIBE : READ, GROUP, group);
+    }
     if (lists) {
       return list(group, range, maxRecords, action);
     } else if (claims && range.lastOffset() - range.firstOffset() >= ShareInspection.MAX_RECORDS) {
@@ -158,7 +163,7 @@ public final class QueueAdmin {
           ErrorCode.INVALID_REQUEST,
           "a claim needs a range of at most %s offsets".formatted(ShareInspection.MAX_RECORDS));
     }
-    return chosen(group, range, claims ? Operation.WRITE : READ)
+    return (claims ? claimed(range) : chosen(group, range, READ))
         .compose(
             chosen ->
                 finder.find(
@@ -175,7 +180,34 @@ public final class QueueAdmin {
                             deliveryCount,
                             claim),
                     0,
-                    services.requestDeadline()));
+                    services.requestDeadline()))
+        .map(all -> claims ? all.stream().map(QueueAdmin::withoutFigures).toList() : all);
+  }
+
+  /** The partition of a claim, whose client may have no right to describe the queue. */
+  private Future<Map<TopicPartition, PartitionId>> claimed(QueueRange range) {
+    TopicImage topic = access.requireTopic(Operation.WRITE, range.topic());
+    PartitionId id = Topics.requirePartition(topic, range.partition());
+    return Future.succeededFuture(Map.of(new TopicPartition(topic.name(), range.partition()), id));
+  }
+
+  private static QueuePartition withoutFigures(QueuePartition found) {
+    ShareStatus all = found.status();
+    return new QueuePartition(
+        found.partition(),
+        new ShareStatus(
+            all.error(),
+            all.reason(),
+            -1,
+            -1,
+            -1,
+            -1,
+            -1,
+            ShareCounts.NONE,
+            all.obstacles(),
+            all.runs(),
+            all.purged()),
+        QueuePartition.UNKNOWN);
   }
 
   private Future<List<QueuePartition>> list(

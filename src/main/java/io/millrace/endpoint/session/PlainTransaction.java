@@ -119,11 +119,9 @@ public final class PlainTransaction {
         return singleBatch.future();
       }
     }
-    return loop.services()
-        .transactions()
-        .write(
-            new TransactionContent(parts.stream().map(this::batches).toList(), offsets, commitId),
-            deadlineNanos);
+    List<PartitionBatches> plain = parts.stream().map(this::batches).toList();
+    return RequeuedJob.fitted(loop, new TransactionContent(plain, offsets, commitId))
+        .compose(content -> loop.services().transactions().write(content, deadlineNanos));
   }
 
   private PartitionBatches batches(Part part) {
