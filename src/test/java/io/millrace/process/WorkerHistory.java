@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The account of one queue of {@link WorkersRun}, and its verdict: what the handlers saw, the dead
@@ -230,9 +229,13 @@ final class WorkerHistory {
     return outages.stream().anyMatch(time::meets);
   }
 
+  /** A worker that wakes up may begin jobs that have died in its socket, which is too late. */
   private List<Letter> unbegunLetters() {
-    Set<Attempt> begun = calls.stream().map(Call::attempt).collect(Collectors.toSet());
-    return letters.values().stream().filter(letter -> !begun.contains(letter.attempt())).toList();
+    Map<Attempt, Long> begunMs = new HashMap<>();
+    calls.forEach(call -> begunMs.merge(call.attempt(), call.time().fromMs(), Math::min));
+    return letters.values().stream()
+        .filter(letter -> begunMs.getOrDefault(letter.attempt(), Long.MAX_VALUE) > letter.seenMs())
+        .toList();
   }
 
   private List<Letter> unexplainedLetters() {

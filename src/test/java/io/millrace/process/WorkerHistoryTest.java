@@ -46,6 +46,7 @@ class WorkerHistoryTest {
     // when
     history.onLetter("a-k-1", 2, "", 30);
     history.onLetter("b-k-2", 2, "", 30);
+    read("worker", "40 b-k-2 2 begin 40; 41 b-k-2 2 done");
 
     // then
     assertThat(history.findings()).singleElement().asString().contains("not begun", "b-k-2");
