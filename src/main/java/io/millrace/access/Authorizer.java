@@ -165,7 +165,7 @@ public final class Authorizer {
         acls.stream().filter(acl -> acl.permission() == Permission.DENY).map(Acl::pattern).toList();
     return acls.stream()
         .filter(acl -> acl.permission() == Permission.ALLOW)
-        .filter(acl -> denied.stream().noneMatch(pattern -> includes(pattern, acl.pattern())))
+        .filter(acl -> denied.stream().noneMatch(pattern -> pattern.includes(acl.pattern())))
         .findFirst()
         .map(AccessDecision::by)
         .orElse(withoutAcls);
@@ -210,13 +210,5 @@ public final class Authorizer {
           case DESCRIBE_CONFIGS -> own == Operation.ALTER_CONFIGS;
           default -> false;
         };
-  }
-
-  /** Whether all resources of the second pattern are also of the first. */
-  private static boolean includes(ResourcePattern pattern, ResourcePattern other) {
-    return pattern.isWildcard()
-        || (pattern.patternType() == PatternType.PREFIXED
-            ? other.name().startsWith(pattern.name())
-            : pattern.equals(other));
   }
 }

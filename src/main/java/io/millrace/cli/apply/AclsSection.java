@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -157,6 +158,7 @@ final class AclsSection implements Section {
           () -> admin.addAcls(added).await());
     }
     if (plan.prunes() && !removed.isEmpty()) {
+      requireClosed(admin, removed);
       plan.add(
           Plan.Stage.ACLS,
           source,
@@ -164,6 +166,30 @@ final class AclsSection implements Section {
           removed.stream().map(AclsSection::line).toList(),
           () -> admin.deleteAcls(removed).await());
     }
+  }
+
+  /** Refuses a removal that reads as the end of a right, and gives all rights to everybody. */
+  private void requireClosed(Admin admin, List<Acl> removed) {
+    String setting = SecuritySettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND.name();
+    Optional<Boolean> isOpen =
+        settings.inForce(admin).map(all -> Boolean.parseBoolean(all.after().get(setting)));
+    for (Acl acl : removed) {
+      if (isOpen.orElse(true) && isLast(acl, wanted.keySet())) {
+        throw source.invalid(
+            String.format(
+                "without the ACL '%s' its resource has none, which opens it to everybody %s; keep"
+                    + " an ACL for it in the file, or remove this one with 'millrace acl remove'",
+                line(acl),
+                isOpen.isPresent()
+                    ? "since " + setting + " is true"
+                    : "if " + setting + " is true, and you may not describe that setting"));
+      }
+    }
+  }
+
+  /** Whether some resource of an ACL has none of the kept ones. */
+  static boolean isLast(Acl acl, Collection<Acl> kept) {
+    return kept.stream().noneMatch(other -> other.pattern().includes(acl.pattern()));
   }
 
   private void requireEffective(Admin admin, Acl acl, YamlValue entry) {

@@ -28,6 +28,13 @@ public record ResourcePattern(ResourceType type, PatternType patternType, String
     }
   }
 
+  /** Whether all resources of the other pattern are also of this one. */
+  public boolean includes(ResourcePattern other) {
+    return type == other.type
+        && (isWildcard()
+            || (patternType == PatternType.PREFIXED ? other.name.startsWith(name) : equals(other)));
+  }
+
   /** Whether this is the literal {@link #WILDCARD}. */
   public boolean isWildcard() {
     return patternType == PatternType.LITERAL && name.equals(WILDCARD);
