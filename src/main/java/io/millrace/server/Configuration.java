@@ -51,11 +51,14 @@ record Configuration(
     file.ifPresent(loading::file);
     loading.environment(environment);
     loading.flags(flags);
+    Map<String, String> passwords = Map.of();
     if (loading.given.values().get(ServerSettings.KAFKA_VARIABLES_ENABLE)) {
-      return loading.finished(KafkaVariables.apply(environment, root, loading.given));
+      passwords = KafkaVariables.apply(environment, root, loading.given);
+    } else {
+      KafkaVariables.warnOfUnread(environment, loading.given);
     }
-    KafkaVariables.warnOfUnread(environment, loading.given);
-    return loading.finished(Map.of());
+    new UpgradeCheck(loading.deliberate.values(), loading.given, root).apply();
+    return loading.finished(passwords);
   }
 
   /** The same for settings of one source, which {@code origin} names. */
@@ -70,6 +73,9 @@ record Configuration(
   private static final class Loading {
     private final GivenSettings given = new GivenSettings();
     private final List<String> problems = given.problems();
+
+    /** The values that no release has ignored: all but those of variables with Kafka's names. */
+    private final GivenSettings deliberate = new GivenSettings();
 
     void file(Path file) {
       Map<String, Given> source = new LinkedHashMap<>();
@@ -158,6 +164,9 @@ record Configuration(
             instead.ifPresentOrElse(
                 advice -> given.refuse(value, "unknown setting '" + name + "'; " + advice),
                 () -> given.give(name, value));
+            if (value.equals(source.get(name)) || !value.origin().startsWith("environment ")) {
+              deliberate.give(name, value);
+            }
           });
     }
 

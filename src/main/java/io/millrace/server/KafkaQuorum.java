@@ -18,7 +18,6 @@ import java.util.stream.Stream;
  */
 final class KafkaQuorum {
   private static final Pattern VOTER = Pattern.compile("(\\d+)@(.+):\\d+");
-  private static final Pattern LATER_HOST = Pattern.compile("[a-z_-]+0*[2-9](\\..*)?");
   private static final String SETTINGS =
       "give each broker MILLRACE_CLUSTER_SEEDS=HOST1:7800,HOST2:7800,HOST3:7800,"
           + " MILLRACE_CLUSTER_HOST=ITS_HOST and MILLRACE_CLUSTER_PRIVATE_NETWORK=true";
@@ -88,16 +87,18 @@ final class KafkaQuorum {
     }
   }
 
-  /** ZooKeeper's address, or a controller's, does not tell how many brokers meet there. */
+  /**
+   * ZooKeeper's address, or a controller's, does not tell how many brokers meet there. Only one of
+   * them can have the id 1, so only that one starts.
+   */
   private void checkAlone(Given meeting) {
     Optional<Given> factor = replicated();
     if (factor.isPresent()) {
       refuse(factor.get(), "this asks for several brokers");
     } else if (!kafka.containsKey("zookeeper.connect") && meeting.text().contains(",")) {
       refuse(meeting, "this names several controllers");
-    } else if (!nodeId().matches("|-1|0|1|1001")
-        || listeners.advertisedHosts().stream().anyMatch(LATER_HOST.asMatchPredicate())) {
-      refuse(meeting, "by its id or its name, this broker is one of several");
+    } else if (!nodeId().equals("1")) {
+      refuse(meeting, "a broker without the id 1 may be one of several");
     } else {
       own.warn(
           "this broker runs alone, and meets no others through %s; if there are more, %s"

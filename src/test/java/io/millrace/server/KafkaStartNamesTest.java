@@ -132,7 +132,7 @@ class KafkaStartNamesTest {
         .hasMessageContaining("has Kafka's files");
   }
 
-  private static Configuration load(Map<String, String> environment, String... flags) {
-    return Configuration.load(Optional.empty(), environment, List.of(flags));
+  private Configuration load(Map<String, String> environment, String... flags) {
+    return Configuration.load(Optional.empty(), environment, List.of(flags), directory);
   }
 }

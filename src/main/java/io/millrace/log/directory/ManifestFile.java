@@ -68,6 +68,17 @@ public final class ManifestFile implements Closeable {
     throw new DamagedException();
   }
 
+  /** Whether a node has used the directory, and last with a release before 0.4.0. */
+  public static boolean isOfEarlierRelease(Disk disk, Path directory) throws IOException {
+    Path path = directory.resolve(Manifest.FILE);
+    if (!disk.exists(path)) {
+      return disk.exists(directory.resolve(DirectoryIdentity.FILE));
+    }
+    // Those releases do not write this key.
+    return !new String(AtomicFile.read(disk, path, 2 * BLOCK_BYTES), StandardCharsets.UTF_8)
+        .contains("\ncommit.index=");
+  }
+
   /** Atomically and durably creates the file, or replaces it. */
   public static void create(Disk disk, Path directory, Manifest manifest) throws IOException {
     ByteBuffer block = block(manifest.encode());

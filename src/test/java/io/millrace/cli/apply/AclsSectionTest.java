@@ -26,11 +26,18 @@ class AclsSectionTest {
   })
   void shouldTellWhetherAResourceLosesItsLastAcl(
       PatternType removed, ResourceType type, PatternType kept, String name, boolean isLast) {
-    assertThat(AclsSection.isLast(acl(ResourceType.TOPIC, removed, "pay"), List.of(acl(type, kept, name))))
+    assertThat(
+            AclsSection.isLast(
+                acl(ResourceType.TOPIC, removed, "pay"), List.of(acl(type, kept, name))))
         .isEqualTo(isLast);
   }
 
   private static Acl acl(ResourceType type, PatternType pattern, String name) {
-    return new Acl(new ResourcePattern(type, pattern, name), Principal.parse("User:ann"), Acl.ANY_HOST, Operation.READ, Permission.ALLOW);
+    return new Acl(
+        new ResourcePattern(type, pattern, name),
+        Principal.parse("User:ann"),
+        Acl.ANY_HOST,
+        Operation.READ,
+        Permission.ALLOW);
   }
 }
