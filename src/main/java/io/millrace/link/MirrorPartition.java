@@ -57,6 +57,9 @@ public final class MirrorPartition {
   private int checkedEpoch = SourceRequest.UNCHECKED;
   private long doubtedFrom = NONE;
 
+  /** Whether a later epoch of the source begins before this log's end. */
+  private boolean isOverwritten;
+
   /** The unproved end of the last epoch here at a source that was promoted since. */
   private long promotedAt = NONE;
 
@@ -225,7 +228,7 @@ public final class MirrorPartition {
             : NONE;
     sourceStart = reply.logStartOffset(); // Another leader may have more.
     doubtedFrom = common < log.endOffset() ? common : NONE;
-
+    isOverwritten = doubtedFrom != NONE && theirs.endOffset() < log.endOffset();
     return true;
   }
 
@@ -253,9 +256,14 @@ public final class MirrorPartition {
   private boolean mayEndWithRecord() {
     long end = log.endOffset();
     int index = partition.name().partition();
+    // At a site that goes back, an empty last batch is the work of its own compaction.
+    boolean mayBeEmptied =
+        partition.isCompacted()
+            && !hasFetched
+            && checkedEpoch - partition.tier().latestEpoch() >= PROMOTION_EPOCHS;
     return partition.tier().startOffset() < end
         && filledEnd != end
-        && !lastBatch.isHole()
+        && (mayBeEmptied || !lastBatch.isHole())
         && mirror.gaps().stream()
             .noneMatch(gap -> gap.partition() == index && gap.endOffset() == end);
   }
@@ -339,7 +347,8 @@ public final class MirrorPartition {
 
   /** Whether the source is now known to have no record between the doubt and this log's end. */
   private boolean resolveDoubt(List<ByteBuffer> batches, long highWatermark) {
-    boolean differs = highWatermark < log.endOffset();
+    // Compaction may have removed all that the source wrote in place of the records here.
+    boolean differs = highWatermark < log.endOffset() || (isOverwritten && mayEndWithRecord());
     long reached = fetchOffset();
     for (ByteBuffer batch : batches) {
       BatchHeader.requireValid(batch, 0);

@@ -45,13 +45,15 @@ public record ReaderPair(
       Long theirs = atSource.get(pair.name());
       Long ours = here.get(pair.name());
       long wanted = next(pair, theirs);
+      // Also behind the source's end, where it would skip the first records that are written here.
+      boolean isAhead = ours != null && ours > Math.max(wanted, theirs == null ? 0 : theirs);
       if (theirs != null && wanted < pair.start()) {
         skipping.add(
             "%s is at %s at the source, but the mirror starts at %s"
                 .formatted(pair.name(), theirs, pair.start()));
-      } else if (next(pair, ours) > wanted && (theirs == null || hasReadHere)) {
+      } else if (isAhead && (theirs == null || hasReadHere)) {
         skipping.add(both(pair, theirs, ours));
-      } else if (ours == null || next(pair, ours) != wanted) {
+      } else if (ours == null || isAhead || next(pair, ours) != wanted) {
         behind.add(both(pair, theirs, ours));
       }
     }

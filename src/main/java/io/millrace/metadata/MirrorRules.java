@@ -19,6 +19,7 @@ import io.millrace.model.link.LinkChange.NoteMirror;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,24 @@ final class MirrorRules {
       throw refused(
           "'%s' has more partitions here than at the source; save their records, and delete it"
               .formatted(old.name()));
+    }
+    requireCopied(old, source.leaderEpochs());
+  }
+
+  /**
+   * Refuses a partition that the source has added since its promotion, and that exists here too.
+   * Both begin in epoch 0, so no later check of epochs could tell their histories apart.
+   */
+  private static void requireCopied(TopicImage old, List<Integer> sourceEpochs) {
+    int least = Collections.max(sourceEpochs) - ENDING_EPOCHS / 2;
+    for (int i = 0; i < old.partitions().size(); i++) {
+      if (sourceEpochs.get(i) < 0) {
+        throw refused("the source tells no leader epoch of partition " + i + " yet");
+      } else if (sourceEpochs.get(i) < least) {
+        throw refused(
+            "partition %s of '%s' was never copied to the source, which has added its own; save its records, and delete the topic here"
+                .formatted(i, old.name()));
+      }
     }
   }
 

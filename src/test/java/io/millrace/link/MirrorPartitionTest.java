@@ -6,11 +6,13 @@ import io.millrace.log.Batches;
 import io.millrace.log.compaction.CompactionDriver;
 import io.millrace.model.EpochEnd;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorStatus;
 import io.millrace.partition.TestBatches;
 import io.millrace.record.BatchHeader;
+import io.millrace.record.BatchRewriter;
 import io.millrace.record.CompressionType;
 import io.millrace.record.PromotionMarker;
 import io.millrace.record.RecordBatchBuilder;
@@ -276,6 +278,73 @@ class MirrorPartitionTest {
     assertThat(fixture.append(keyed(0, 0)).baseOffset()).as("a true duplicate").isEqualTo(3);
     assertThat(fixture.append(keyed(0, 1)).baseOffset()).isEqualTo(4);
     assertThat(fixture.log.describe().producers().get(0).coordinatorEpoch()).isEqualTo(-1);
+  }
+
+  @Test
+  void shouldStopGoingBackIfTheNewSiteHasCompactedItsOwnRecordsAtTheSameOffsets()
+      throws IOException {
+    // given
+    MirrorFixture newSite = new MirrorFixture(COMPACTED, Set.of());
+    source.append(keyed(1, 0));
+    newSite.catchUp(source::answer);
+    source.append(keyed(2, 0));
+    fixture.catchUp(source::answer);
+    newSite.failOver();
+    IntStream.range(0, 10).forEach(sequence -> newSite.append(keyed(9, sequence)));
+    Batches.flush(newSite.log);
+    CompactionDriver.compact(newSite.log, newSite.time.monotonicNanos());
+    assertThat(newSite.batches().get(1L)).matches(MirrorBatches::isHole);
+
+    // when
+    fixture.linkBack();
+    fixture.catchUp(newSite::answer);
+
+    // then
+    assertThat(fixture.mirror.status().reason()).contains("offsets 1 to 1 here are not in");
+    assertThat(fixture.batches()).isEqualTo(source.batches());
+  }
+
+  @Test
+  void shouldKeepRecordsThatNeverArrivedAlsoIfCompactionHasEmptiedTheLastBatchHere() {
+    // given
+    fixture = new MirrorFixture(COMPACTED, Set.of());
+    MirrorFixture newSite = new MirrorFixture(Map.of(), Set.of());
+    source.append(keyed(1, 0));
+    newSite.catchUp(source::answer);
+    source.append(keyed(2, 0));
+    source.append(BatchRewriter.inPlaceOf(2, 2, 0, 1));
+    fixture.catchUp(source::answer);
+    newSite.failOver(List.of(new MirrorImage.PartitionEnd(1, -1, -1)));
+    newSite.append(TestBatches.of(10));
+    Batches.flush(newSite.log);
+    Batches.run(newSite.log.deleteRecordsBefore(11, Removal.Trim.DELETE_RECORDS));
+
+    // when
+    fixture.linkBack();
+    fixture.catchUp(newSite::answer);
+
+    // then
+    assertThat(fixture.log.startOffset()).isZero();
+    assertThat(fixture.mirror.status().reason()).contains("offsets 1 to 2 here are not in");
+  }
+
+  @Test
+  void shouldStopIfTheSourceHasLostARecordAndCompactedTheOneInItsPlace() {
+    // given
+    source.append(keyed(1, 0));
+    source.append(keyed(2, 0));
+    fixture.catchUp(source::answer);
+
+    // when
+    source.electWithout(1);
+    source.append(keyed(9, 0));
+    source.append(keyed(9, 1));
+    source.batches().remove(1L);
+    fixture.catchUp(source::answer);
+
+    // then
+    assertThat(fixture.mirror.status().reason()).contains("offsets 1 to 1 here are not in");
+    assertThat(fixture.log.endOffset()).isEqualTo(2);
   }
 
   @Test

@@ -51,6 +51,8 @@ class PartitionPairTest {
     "10, 50, 50, SAME",
     "10, 3, 10, SAME",
     "10, 120, 100, SAME",
+    "10, 120, 110, SAME",
+    "10, 100, 150, DIFFERENT",
     "10, 50, 49, BEHIND",
     "10, 50, 51, DIFFERENT",
     "51, 50, 50, DIFFERENT"

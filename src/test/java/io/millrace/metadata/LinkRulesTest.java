@@ -185,6 +185,23 @@ class LinkRulesTest {
   }
 
   @Test
+  void shouldNotReuseAPartitionThatEachSiteHasAddedByItself() {
+    // given
+    rules.take(rules.controller.createTopic(ORDERS, 2, 1, Map.of(), false));
+    String id = topic(ORDERS).id().toString();
+
+    // when
+    Decision<Integer> addedOnBoth =
+        rules.controller.changeLink(
+            "east", new FollowSource(ORDERS, "id", id, List.of(65_636, 0), Map.of(), 1));
+
+    // then
+    assertThat(refusal(addedOnBoth)).contains("partition 1 of 'orders'");
+    change(new FollowSource(ORDERS, "id", id, List.of(65_636, 65_640, 0), Map.of(), 1));
+    assertThat(topic(ORDERS).readOnlyMirror()).as("one added only at the source").isPresent();
+  }
+
+  @Test
   void shouldLetTheRegistryWriteOnlyAfterThePromotionOfItsTopic() {
     // given
     change(source(InternalTopics.SCHEMAS, 0));
