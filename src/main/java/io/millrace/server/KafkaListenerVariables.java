@@ -139,10 +139,12 @@ final class KafkaListenerVariables {
     return entries(LISTENERS).stream().map(this::protocolOf).collect(Collectors.toSet());
   }
 
-  /** The protocols of the listeners for clients that other containers can reach. */
+  /**
+   * The protocols of the listeners for clients that are not confined to loopback or one IP address.
+   */
   Set<String> reachableProtocols() {
     return entries(LISTENERS).stream()
-        .filter(entry -> !entry.matches("(?i).*://(localhost|127\\.[\\d.]+|\\[::1]):.*"))
+        .filter(entry -> !entry.matches("(?i).*://(localhost|[1-9][\\d.]+|\\[.*[1-9a-f].*]):.*"))
         .map(this::protocolOf)
         .collect(Collectors.toSet());
   }
