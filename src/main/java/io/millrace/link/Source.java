@@ -44,6 +44,9 @@ public interface Source {
    */
   CompletionStage<SourceReply.Fetched> read(TopicPartition partition, long offset, int maxBytes);
 
+  /** The groups and queues that have settings, also those that have never had a member. */
+  CompletionStage<List<String>> configuredGroups();
+
   /** All ACLs that this server could have too. */
   CompletionStage<List<Acl>> acls();
 

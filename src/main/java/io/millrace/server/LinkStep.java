@@ -19,6 +19,7 @@ import io.millrace.model.link.LinkImage;
 import io.millrace.verticle.link.LinkEnvironment;
 import io.millrace.verticle.link.LinkStatuses;
 import io.millrace.verticle.link.LinkVerticle;
+import io.millrace.verticle.link.OwnGroups;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -36,6 +37,7 @@ final class LinkStep implements StartStep {
   private final SettingValues settings;
   private final SourceClusters sources;
   private final Mirrors mirrors;
+  private final Supplier<LinkEnvironment> environments;
   private final LinkVerticle verticle;
   private final LinkStatuses statuses;
   private @Nullable String deployment;
@@ -53,7 +55,8 @@ final class LinkStep implements StartStep {
     this.settings = settings;
     this.sources = new SourceClusters(settings, images, LinkStep::startThread, TimeSource.SYSTEM);
     this.mirrors = new Mirrors(sources::of);
-    this.verticle = new LinkVerticle(() -> environment(self.get(), clients.get()));
+    this.environments = () -> environment(self.get(), clients.get());
+    this.verticle = new LinkVerticle(environments);
     this.statuses = new LinkStatuses(images, mirrors, verticle::statuses, TimeSource.SYSTEM);
   }
 
@@ -111,6 +114,7 @@ final class LinkStep implements StartStep {
     return Future.fromCompletionStage(
             MirrorAcls.read(mirrors.source(link.name()), link, topics),
             loops.vertx().getOrCreateContext())
+        .compose(acls -> new OwnGroups(environments.get()).requireNoneIn(acls).map(acls))
         .recover(
             failure ->
                 Future.failedFuture(

@@ -141,6 +141,11 @@ final class SimulatedSource {
     }
 
     @Override
+    public CompletionStage<List<String>> configuredGroups() {
+      return ask(List::of);
+    }
+
+    @Override
     public CompletionStage<List<Acl>> acls() {
       return ask(List::of);
     }

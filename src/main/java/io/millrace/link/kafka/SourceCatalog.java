@@ -26,12 +26,15 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.ListConfigResourcesRequest;
+import org.apache.kafka.common.requests.ListConfigResourcesResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -160,6 +163,25 @@ final class SourceCatalog {
               return DescribeAclsResponse.aclBindings(reply.acls()).stream()
                   .flatMap(SourceCatalog::acl)
                   .toList();
+            });
+  }
+
+  CompletableFuture<List<String>> configuredGroups() {
+    ListConfigResourcesRequestData asked =
+        new ListConfigResourcesRequestData()
+            .setResourceTypes(List.of(ConfigResource.Type.GROUP.id()));
+    return metadata
+        .of(List.of())
+        .thenCompose(
+            snapshot ->
+                network.ask(
+                    snapshot.from(),
+                    new ListConfigResourcesRequest.Builder(asked),
+                    ListConfigResourcesResponse.class))
+        .thenApply(
+            reply -> {
+              GroupWalk.require(reply.data().errorCode(), "the groups that have settings");
+              return reply.configResources().stream().map(ConfigResource::name).toList();
             });
   }
 

@@ -191,6 +191,11 @@ final class SourceCluster implements Source, Runnable {
   }
 
   @Override
+  public CompletionStage<List<String>> configuredGroups() {
+    return ask(catalog::configuredGroups);
+  }
+
+  @Override
   public CompletionStage<List<Acl>> acls() {
     return ask(catalog::acls);
   }

@@ -5,6 +5,7 @@ import io.millrace.link.Findings;
 import io.millrace.link.MirrorTopics;
 import io.millrace.link.PartitionPair;
 import io.millrace.link.ShownNames;
+import io.millrace.link.Source;
 import io.millrace.link.TopicComparison;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * One comparison of a link's sides. It asks both anew, since what the link has copied may have
@@ -86,6 +88,7 @@ final class Comparison {
         .compose(catalog -> schemas(shown.all(), topics.copiesSchemas(catalog)).map(catalog))
         .compose(catalog -> pair(topics.compare(shown.all(), catalog)))
         .compose(paired -> new ComparedReaders(node, link, pairs, notes, findings).compare())
+        .compose(compared -> unusedQueues())
         .compose(compared -> partitions())
         .map(compared -> LinkComparison.of(request.id(), totalOffsets, findings.all(), caveats))
         .recover(
@@ -157,6 +160,36 @@ final class Comparison {
     } else {
       pairs.put(pair.name(), pair);
     }
+  }
+
+  /** Names the queues that have only settings, which the source does not list among its groups. */
+  private Future<Void> unusedQueues() {
+    Set<String> listed =
+        findings.all().stream()
+            .filter(each -> each.kind() == Kind.GROUP || each.kind() == Kind.QUEUE)
+            .map(LinkComparison.Finding::name)
+            .collect(Collectors.toSet());
+    return node.ask(link.name(), Source::configuredGroups)
+        .otherwise(
+            failure -> {
+              // Kafka tells them since 4.1, and only to who may read the cluster's settings.
+              caveats.add(
+                  "the source does not tell which queues have settings but have never read");
+              return List.of();
+            })
+        .map(
+            names -> {
+              for (String name : names) {
+                if (!listed.contains(name)) {
+                  findings.add(
+                      Kind.QUEUE,
+                      name,
+                      Verdict.LEFT_OUT,
+                      "it has only settings at the source; set them here before its workers start");
+                }
+              }
+              return null;
+            });
   }
 
   private Future<Void> partitions() {

@@ -65,6 +65,35 @@ class LinkGroupsIT {
     }
   }
 
+  @Test
+  void shouldNameAQueueThatHasOnlySettingsAndCopyNoAclOfAnOwnGroup() {
+    try (KafkaBroker source = broker("east");
+        KafkaBroker target = broker("west");
+        LinkSite east = site(source);
+        LinkSite west = site(target)) {
+      // given
+      east.create("jobs", 1, Map.of());
+      east.write("jobs", "a");
+      setOfQueue(east, "share.order", "key");
+      awaitOfQueue(east, "share.order", "key");
+      east.command("acl add ann read jobs");
+      east.command("acl add ann read group:audit");
+      west.create("payroll", 1, Map.of());
+      west.commit("audit", "payroll", 0);
+
+      // when
+      west.link("old", east, "--topics jobs");
+      west.awaitValues("jobs", "a");
+
+      // then
+      assertThat(west.command("link promote old --dry-run"))
+          .contains("left out: queue workers: it has only settings");
+      assertThat(west.tryCommand("link copy-acls old").err())
+          .contains("group 'audit' here: it reads a topic");
+      assertThat(west.command("acl list")).doesNotContain("audit");
+    }
+  }
+
   private KafkaBroker broker(String name) {
     return new KafkaBroker(
         folder.resolve(name), "tcp.port", "0", "offsets.topic.num.partitions", "1");
