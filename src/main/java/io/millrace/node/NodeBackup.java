@@ -128,10 +128,10 @@ public final class NodeBackup {
   private void markAsCopy(Manifest original) throws IOException {
     Manifest marked = original.withComparedInodes(NO_INODES);
     if (!Files.isWritable(unfinished.resolve(Manifest.FILE))) {
-      ManifestFile.create(disk, unfinished, marked);
+      ManifestFile.createOffline(disk, unfinished, marked);
       return;
     }
-    try (ManifestFile file = ManifestFile.open(disk, unfinished)) {
+    try (ManifestFile file = ManifestFile.openOffline(disk, unfinished)) {
       file.store(marked);
     }
   }

@@ -174,7 +174,7 @@ public final class StoppedNode implements Closeable {
 
   /** Durably gives the directory another manifest and identity, and no ties to other nodes. */
   void become(Manifest next) throws IOException {
-    ManifestFile.create(place.disk(), place.path(), next);
+    ManifestFile.createOffline(place.disk(), place.path(), next);
     for (String name : CLUSTER_FILES) {
       place.disk().delete(place.path().resolve(name));
     }

@@ -57,7 +57,7 @@ record Configuration(
     } else {
       KafkaVariables.warnOfUnread(environment, loading.given);
     }
-    new UpgradeCheck(loading.deliberate.values(), loading.given, root).apply();
+    new UpgradeCheck(loading.deliberate.values(), loading.given, root).apply(passwords.keySet());
     return loading.finished(passwords);
   }
 

@@ -139,12 +139,10 @@ final class KafkaListenerVariables {
     return entries(LISTENERS).stream().map(this::protocolOf).collect(Collectors.toSet());
   }
 
-  /**
-   * The protocols of the listeners for clients that are not confined to loopback or one IP address.
-   */
+  /** The protocols of the listeners for clients that are bound to every address. */
   Set<String> reachableProtocols() {
     return entries(LISTENERS).stream()
-        .filter(entry -> !entry.matches("(?i).*://(localhost|[1-9][\\d.]+|\\[.*[1-9a-f].*]):.*"))
+        .filter(entry -> entry.matches(".*://[0.:\\[\\]]*:[^:]*"))
         .map(this::protocolOf)
         .collect(Collectors.toSet());
   }

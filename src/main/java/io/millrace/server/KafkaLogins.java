@@ -90,6 +90,9 @@ final class KafkaLogins {
       Given images = new Given("0.0.0.0", "environment " + host.environmentName());
       if (own.find(host.name()).equals(Optional.of(images))) {
         own.give(host.name(), new Given("127.0.0.1", list.origin()));
+        own.warn(
+            "%s is 127.0.0.1, since %s binds no listener to every address; --set %s=0.0.0.0 opens it"
+                .formatted(host.name(), list.origin(), host.name()));
       }
     }
   }

@@ -10,6 +10,7 @@ import io.millrace.node.NodeDisk;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -42,8 +43,12 @@ final class UpgradeCheck {
     this.root = root;
   }
 
-  void apply() {
+  /** Checks the settings, and the names of the users whom those variables list. */
+  void apply(Set<String> users) {
     try {
+      if (!users.isEmpty() && isUpgraded(after)) {
+        refuseUsers(users);
+      }
       for (Setting<?> setting : after.settings()) {
         boolean isDirectory = setting.equals(ServerSettings.DATA_DIR);
         if (mayHarm(setting) && (isUpgraded(before) || (!isDirectory && isUpgraded(after)))) {
@@ -74,6 +79,17 @@ final class UpgradeCheck {
     String name = settings.get(ServerSettings.DATA_DIR);
     Path directory = root.getParent() == null ? Path.of(name) : Path.of(root.toString(), name);
     return ManifestFile.isOfEarlierRelease(NodeDisk.local(directory).disk(), directory);
+  }
+
+  private void refuseUsers(Set<String> users) {
+    String problem =
+        String.format(
+            "the release that last ran on this node's data ignored the users in KAFKA_CLIENT_USERS"
+                + " and in Kafka's JAAS settings (%s); now they would be created, or their passwords"
+                + " replaced; take them out, or to confirm them, start once without them and then"
+                + " list them again",
+            String.join(", ", users));
+    given.problems().add(problem);
   }
 
   private void refuse(Setting<?> setting, Given value) {

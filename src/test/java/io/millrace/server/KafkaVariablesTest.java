@@ -43,6 +43,8 @@ class KafkaVariablesTest {
         "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=PLAINTEXT:SASL_PLAINTEXT | security.mode | enforce",
         "KAFKA_LISTENERS=PLAINTEXT://localhost:9092 | http.host | 127.0.0.1",
         "KAFKA_LISTENERS=PLAINTEXT://10.0.0.5:9092 | http.host | 127.0.0.1",
+        "KAFKA_LISTENERS=PLAINTEXT://kafka:9092 | http.host | 127.0.0.1",
+        "KAFKA_LISTENERS=PLAINTEXT://:9092 | http.host | 0.0.0.0",
         "KAFKA_LISTENERS=PLAINTEXT://0.0.0.0:9092 | http.host | 0.0.0.0",
         "KAFKA_LISTENERS=PLAINTEXT://[::]:9092 | http.host | 0.0.0.0",
         "KAFKA_LISTENERS=SSL://:1 KAFKA_SSL_CLIENT_AUTH=required MILLRACE_TLS_KEY_FILE=k MILLRACE_TLS_CERTIFICATE_FILE=c MILLRACE_TLS_CLIENT_CA_FILE=a | http.tls.enable | true",

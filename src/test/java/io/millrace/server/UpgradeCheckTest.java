@@ -1,13 +1,17 @@
 package io.millrace.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.directory.DirectoryIdentity;
+import io.millrace.log.directory.LocalMachine;
 import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.ManifestFile;
 import io.millrace.model.NodeId;
+import io.millrace.node.NodeBackup;
 import io.millrace.node.NodeDisk;
+import io.millrace.node.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UpgradeCheckTest {
+  private static final String USERS =
+      "KAFKA_LISTENERS=SASL_PLAINTEXT://127.0.0.1:9092 KAFKA_CLIENT_USERS=ann KAFKA_CLIENT_PASSWORDS=hush";
+
   @TempDir Path root;
   private Path data;
 
@@ -67,7 +75,7 @@ class UpgradeCheckTest {
   }
 
   @Test
-  void shouldTakeAShorterRetentionOnceThisReleaseHasRun() throws IOException {
+  void shouldTakeAShorterRetentionAndUsersOnceThisReleaseHasRun() throws IOException {
     // given
     String id = "A".repeat(22);
     ManifestFile.create(
@@ -77,7 +85,43 @@ class UpgradeCheckTest {
             new DirectoryIdentity(id, new NodeId(1), id), Manifest.SyncedEnd.NONE));
 
     // when // then
-    assertThatCode(() -> load("KAFKA_LOG_RETENTION_HOURS=1")).doesNotThrowAnyException();
+    assertThatCode(() -> load("KAFKA_LOG_RETENTION_HOURS=1 " + USERS)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void shouldRefuseListedUsers() {
+    assertThatThrownBy(() -> load("MILLRACE_SECURITY_MODE=enforce " + USERS))
+        .hasMessageContainingAll("(ann)", "start once without")
+        .hasMessageNotContaining("hush");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldKnowTheLastReleaseAfterARepairAndInABackup(boolean isEarlier) throws IOException {
+    // given
+    NodeDisk place = NodeDisk.local(data);
+    Path copy = root.resolve("copy");
+    String id = "A".repeat(22);
+    DirectoryIdentity identity = new DirectoryIdentity(id, new NodeId(1), id);
+    identity.write(place.disk(), data);
+    Files.createFile(data.resolve("cluster.properties"));
+    if (!isEarlier) {
+      ManifestFile.create(
+          place.disk(), data, Manifest.ofSingleNode(identity, Manifest.SyncedEnd.NONE));
+    }
+
+    // when
+    try (StoppedNode node = StoppedNode.open(place, new LocalMachine())) {
+      node.rejoin(new Random(1));
+    }
+    try (StoppedNode node = StoppedNode.open(place, new LocalMachine())) {
+      NodeBackup.write(node, copy);
+    }
+
+    // then
+    assertThat(ManifestFile.isOfEarlierRelease(place.disk(), data)).isEqualTo(isEarlier);
+    assertThat(ManifestFile.isOfEarlierRelease(place.disk(), copy)).isEqualTo(isEarlier);
+    assertThat(ManifestFile.read(place.disk(), copy).orElseThrow().rejoins()).isTrue();
   }
 
   private void load(String variables) {

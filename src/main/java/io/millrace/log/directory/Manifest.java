@@ -161,6 +161,11 @@ public record Manifest(
   }
 
   byte[] encode() {
+    return encode(false);
+  }
+
+  /** The text; with {@code isEarlier} that of releases before 0.4.0, which note no commit. */
+  byte[] encode(boolean isEarlier) {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("version", Integer.toString(VERSION));
     identity.putInto(values);
@@ -174,8 +179,10 @@ public record Manifest(
     values.put("metadata.bytes", Long.toString(metadata.bytes()));
     values.put("inodes", inodes);
     values.put("inodes.compared", comparedInodes);
-    values.put("commit.index", Long.toString(commit.index()));
-    values.put("commit.term", Long.toString(commit.term()));
+    if (!isEarlier) {
+      values.put("commit.index", Long.toString(commit.index()));
+      values.put("commit.term", Long.toString(commit.term()));
+    }
     return KeyValueText.format(values);
   }
 

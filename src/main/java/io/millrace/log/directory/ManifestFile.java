@@ -41,9 +41,11 @@ public final class ManifestFile implements Closeable {
   }
 
   private final DiskFile file;
+  private final boolean isEarlier;
 
-  private ManifestFile(DiskFile file) {
+  private ManifestFile(DiskFile file, boolean isEarlier) {
     this.file = file;
+    this.isEarlier = isEarlier;
   }
 
   /**
@@ -81,26 +83,42 @@ public final class ManifestFile implements Closeable {
 
   /** Atomically and durably creates the file, or replaces it. */
   public static void create(Disk disk, Path directory, Manifest manifest) throws IOException {
-    ByteBuffer block = block(manifest.encode());
+    replace(disk, directory, manifest.encode());
+  }
+
+  /** Like {@link #create}, for a stopped node: {@link #isOfEarlierRelease} keeps its answer. */
+  public static void createOffline(Disk disk, Path directory, Manifest manifest)
+      throws IOException {
+    replace(disk, directory, manifest.encode(isOfEarlierRelease(disk, directory)));
+  }
+
+  private static void replace(Disk disk, Path directory, byte[] text) throws IOException {
+    ByteBuffer block = block(text);
     ByteBuffer both = ByteBuffer.allocate(2 * BLOCK_BYTES).put(block.duplicate()).put(block);
     AtomicFile.replace(disk, directory.resolve(Manifest.FILE), both.array());
   }
 
   /** Opens an existing file. It stays open, so that a write needs no file descriptor. */
   public static ManifestFile open(Disk disk, Path directory) throws IOException {
-    return new ManifestFile(disk.open(directory.resolve(Manifest.FILE), true));
+    return new ManifestFile(disk.open(directory.resolve(Manifest.FILE), true), false);
+  }
+
+  /** Like {@link #open}, for a stopped node: {@link #isOfEarlierRelease} keeps its answer. */
+  public static ManifestFile openOffline(Disk disk, Path directory) throws IOException {
+    boolean isEarlier = isOfEarlierRelease(disk, directory);
+    return new ManifestFile(disk.open(directory.resolve(Manifest.FILE), true), isEarlier);
   }
 
   /** Writes a manifest that survives the end of this process, but maybe not a power loss. */
   public void note(Manifest manifest) throws IOException {
-    file.write(block(manifest.encode()), BLOCK_BYTES);
+    file.write(block(manifest.encode(isEarlier)), BLOCK_BYTES);
   }
 
   /** Writes a manifest that survives a power loss, and damage to either copy. */
   public void store(Manifest manifest) throws IOException {
     note(manifest);
     file.sync();
-    file.write(block(manifest.encode()), 0);
+    file.write(block(manifest.encode(isEarlier)), 0);
     file.sync();
   }
 
