@@ -379,7 +379,8 @@ final class QueueCommand implements Runnable {
       @Option(names = "--all", description = "In all of its topics that you may read.") boolean all,
       @Option(
               names = "--force",
-              description = "In key order, also if the topic has got more partitions since.")
+              description =
+                  "Also if 'queue requeue' of 0.3.0 may have brought them back, or, in key order, the topic has got more partitions since.")
           boolean force,
       @Parameters(paramLabel = "QUEUE", description = "Which.") String group)
       throws InterruptedException {

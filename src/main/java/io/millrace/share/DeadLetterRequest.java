@@ -40,15 +40,33 @@ final class DeadLetterRequest {
 
   /** The reason why nothing is done; empty if the request may be carried out. */
   Optional<String> refusal() {
-    boolean splitsKeys =
-        asked.letters() == DeadLetterAction.REDELIVER
-            && letters.redeliverable(nextOffset, asked.lastOffset(), 1).stream()
-                .anyMatch(first -> hasMovedKey(first.firstOffset()));
-    return splitsKeys
-        ? Optional.of(
-            MOVED_KEYS
-                + " and run at the same time; 'millrace queue requeue' writes them to where their keys are now, and --force (\"force\":true) delivers them where they are")
+    if (asked.letters() == DeadLetterAction.NOTE_REQUEUE
+        && letters.ledger().get(Figure.REDELIVERED) > 0) {
+      return Optional.of(
+          "the queue has redelivered dead letters, whose jobs 'queue requeue' of 0.3.0 would bring a second time; use the command of the server's release, which leaves them out");
+    }
+    return asked.letters() == DeadLetterAction.REDELIVER
+        ? letters.redeliverable(nextOffset, asked.lastOffset(), 1).stream()
+            .findFirst()
+            .flatMap(first -> risksFrom(first.firstOffset()))
         : Optional.empty();
+  }
+
+  /** All that speaks against a redelivery from this offset on, since one override lifts it all. */
+  private Optional<String> risksFrom(long offset) {
+    List<String> risks = new ArrayList<>();
+    long unclaimedEnd = letters.ledger().get(Figure.UNCLAIMED_END_OFFSET);
+    if (offset < unclaimedEnd) {
+      risks.add(
+          "'queue requeue' of 0.3.0 may have brought back the dead letters below offset %s; 'millrace queue requeue' writes the copies that it has left, and --force (\"force\":true) delivers them all, so that jobs may run twice"
+              .formatted(unclaimedEnd));
+    }
+    if (hasMovedKey(offset)) {
+      risks.add(
+          MOVED_KEYS
+              + " and run at the same time; 'millrace queue requeue' writes them to where their keys are now, and --force (\"force\":true) delivers them where they are");
+    }
+    return risks.isEmpty() ? Optional.empty() : Optional.of(String.join("; also, ", risks));
   }
 
   private boolean hasMovedKey(long offset) {
@@ -66,6 +84,8 @@ final class DeadLetterRequest {
                   asked.lastOffset(),
                   Math.min(asked.maxRecords(), ShareInspection.MAX_RECORDS));
       case CLAIM -> claim();
+      case NOTE_REQUEUE ->
+          letters.ledger().raise(Figure.UNCLAIMED_END_OFFSET, partition.backlog().end());
       case UNCLAIM ->
           move(
               letters.find(RecordState.REQUEUED, nextOffset, asked.lastOffset()), RecordState.DEAD);
@@ -95,6 +115,7 @@ final class DeadLetterRequest {
         letters.put(settled);
         if (asked.letters() != DeadLetterAction.PURGE) {
           partition.backlog().runs().put(settled.in(RecordState.UNREAD));
+          letters.ledger().add(Figure.REDELIVERED, run.length());
         }
         changed += run.length();
         nextOffset = run.lastOffset() + 1;

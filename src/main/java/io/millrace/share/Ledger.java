@@ -34,7 +34,11 @@ final class Ledger {
      * The end of the offsets, from FORGOTTEN_END_OFFSET on, whose forgotten dead letters were never
      * settled.
      */
-    UNSETTLED_END_OFFSET
+    UNSETTLED_END_OFFSET,
+    /** The number of dead letters that were delivered again. */
+    REDELIVERED,
+    /** The offset below which dead letters may have been requeued without a claim. */
+    UNCLAIMED_END_OFFSET
   }
 
   private final Map<Figure, Long> figures = new EnumMap<>(Figure.class);

@@ -953,7 +953,7 @@ paths:
               type: object
               properties:
                 all: {type: boolean}
-                force: {type: boolean, description: 'In key order, also if the topic has got more partitions.'}
+                force: {type: boolean, description: 'Also if the command line of 0.3.0 may have requeued them, or, in key order, the topic has got more partitions.'}
                 topic: {type: string}
                 partition: {type: integer}
                 offset: {$ref: '#/components/schemas/GivenLong'}

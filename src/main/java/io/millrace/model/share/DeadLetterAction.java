@@ -6,9 +6,12 @@ public enum DeadLetterAction {
   NONE,
   /** Lists those that can be delivered again. */
   LIST,
-  /** Makes them unfinished again; refused in key order if their keys may have moved. */
+  /**
+   * Makes them unfinished again; refused if they may be requeued, or in key order if their keys may
+   * have moved.
+   */
   REDELIVER,
-  /** The same, even if their keys may have moved. */
+  /** The same, without those refusals. */
   FORCE_REDELIVER,
   /** Gives them up for good. */
   PURGE,
@@ -19,5 +22,10 @@ public enum DeadLetterAction {
    */
   CLAIM,
   /** Undoes a claim, after the topic has refused the copies. */
-  UNCLAIM
+  UNCLAIM,
+  /**
+   * Notes that copies are written to the partition without a claim, so that the dead letters so far
+   * are redelivered only by force. Refused once the queue has redelivered in that partition.
+   */
+  NOTE_REQUEUE
 }
