@@ -12,6 +12,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,7 +156,18 @@ public final class MirrorTopics {
         .topic(topic)
         .flatMap(TopicImage::readOnlyMirror)
         .filter(mirror -> image.requireLink(mirror.link()).settings().get(LinkSettings.SCHEMAS))
-        .filter(
-            mirror -> image.topic(InternalTopics.SCHEMAS).flatMap(TopicImage::mirror).isEmpty());
+        .filter(mirror -> !hasSchemasOf(image, image.requireLink(mirror.link())));
+  }
+
+  /** Whether the schemas here were copied by this link, or by another one with its source. */
+  private static boolean hasSchemasOf(ClusterImage image, LinkImage link) {
+    List<String> source = link.settings().get(LinkSettings.BOOTSTRAP_SERVERS);
+    return image
+        .topic(InternalTopics.SCHEMAS)
+        .flatMap(TopicImage::mirror)
+        .map(schemas -> image.links().get(schemas.link()))
+        .map(copier -> copier.settings().get(LinkSettings.BOOTSTRAP_SERVERS))
+        .filter(addresses -> !Collections.disjoint(addresses, source))
+        .isPresent();
   }
 }

@@ -2,10 +2,19 @@ package io.millrace.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.model.InternalTopics;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.LinkSettings;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorState;
+import io.millrace.testing.TestLinks;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,5 +43,32 @@ class MirrorTopicsTest {
 
     // when // then
     assertThat(new MirrorTopics(link, 1).whyLeftOut(name).orElse("copied")).contains(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"east, false", "east-too, false", "north, true", "'', true"})
+  void shouldTrustOnlySchemasFromTheSourceOfAMirror(String copier, boolean isForeign) {
+    // given
+    TopicName orders = new TopicName("orders");
+    ClusterImage image =
+        ClusterImage.empty()
+            .withLink("east", link("east", "east.example:9092"))
+            .withLink("east-too", link("east-too", "east.example:9092"))
+            .withLink("north", link("north", "north.example:9092"))
+            .withTopic(mirror(1, orders, "east"))
+            .withTopic(mirror(2, InternalTopics.SCHEMAS, copier));
+
+    // when // then
+    assertThat(MirrorTopics.withoutSchemas(image, orders).isPresent()).isEqualTo(isForeign);
+  }
+
+  private static LinkImage link(String name, String source) {
+    return new LinkImage(
+        name, MirrorState.COPYING, LinkSettings.of(Map.of("bootstrap.servers", source)), Map.of());
+  }
+
+  private static TopicImage mirror(int id, TopicName name, String link) {
+    return new TopicImage(new TopicId(1, id), name, List.of(), TopicSettings.of(Map.of()), false)
+        .withMirror(TestLinks.MIRROR.in(MirrorState.COPYING, "").of(link, Set.of()));
   }
 }

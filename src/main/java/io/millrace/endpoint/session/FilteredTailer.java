@@ -237,6 +237,10 @@ final class FilteredTailer {
           .onFailure(failed -> dismiss(follower -> true, true))
           .onComplete(done -> goOn());
     } else {
+      if (cause instanceof StreamException refusal && !refusal.code().retriable()) {
+        // Each stream that needs the record meets the refusal in its own scan, and tells its client.
+        dismiss(follower -> true, true);
+      }
       loop.after(RETRY_MS, this::goOn);
     }
   }

@@ -25,7 +25,6 @@ import io.vertx.core.Future;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -221,7 +220,7 @@ public final class RecordSchemas {
 
     /**
      * A decoder for filters, which must skip no record for a reason that passes. It throws {@link
-     * UnknownSchemaException}, and THROTTLED while there is no memory for schemas.
+     * UnknownSchemaException}, THROTTLED while there is no memory for schemas, and POLICY_VIOLATION for an id of another registry.
      *
      * @param isCurrent whether {@link #readToEnd} was done since the records were read: an unknown
      *     schema does not exist then
@@ -234,27 +233,21 @@ public final class RecordSchemas {
       String ofKeys = topic.value() + "-key";
       String ofValues = topic.value() + "-value";
       Optional<MirrorImage> foreign = foreignIds.apply(topic);
-      return (isKey, content, headers) ->
-          SchemaPrefix.of(isKey, headers, content)
-              .map(
-                  prefix ->
-                      foreign.isPresent() && isOfOtherTopics(prefix, topic, foreign.get().source())
-                          ? failed(
-                              0,
-                              "id %s is of the link's source, whose schemas are not copied; if both registries agree, give link '%s' schemas=false"
-                                  .formatted(prefix.id(), foreign.get().link()))
-                          : decodeIn(this, use, isKey ? ofKeys : ofValues, prefix));
+      return (isKey, content, headers) -> {
+        String subject = isKey ? ofKeys : ofValues;
+        return SchemaPrefix.of(isKey, headers, content)
+            .map(
+                prefix ->
+                    foreign.isPresent() && hasId(subject, prefix)
+                        ? refuseForeign(use, prefix.id(), foreign.get())
+                        : decodeIn(this, use, subject, prefix));
+      };
     }
 
-    /**
-     * Whether this registry has an id only for subjects that are not a mirror's, by either name.
-     */
-    private boolean isOfOtherTopics(SchemaPrefix prefix, TopicName here, TopicName atSource) {
+    /** Whether this registry has a record's id. A GUID means the same in every registry. */
+    private boolean hasId(String subject, SchemaPrefix prefix) {
       SchemaImage image = latest.get();
-      ContextId id = meant(image, here + "-value", prefix.id());
-      return prefix.guid() == null
-          && schema(image, id).isPresent()
-          && Collections.disjoint(topicsOf(image, id), List.of(here.value(), atSource.value()));
+      return prefix.guid() == null && schema(image, meant(image, subject, prefix.id())).isPresent();
     }
 
     /** The schema that an id means in a subject's records, as for deserializers. */
@@ -328,6 +321,17 @@ public final class RecordSchemas {
       }
       return failed(id.id(), String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The refusal of another registry's id. A filter fails, since it would skip the record. */
+  private static Decoded refuseForeign(Use use, int id, MirrorImage mirror) {
+    String reason =
+        "id %s is of the link's source, whose schemas are not copied; if both registries agree, give link '%s' schemas=false"
+            .formatted(id, mirror.link());
+    if (use != Use.SHOWING) {
+      throw new StreamException(ErrorCode.POLICY_VIOLATION, reason);
+    }
+    return failed(0, reason);
   }
 
   private static Decoded failed(int id, String error) {

@@ -88,6 +88,7 @@ final class Comparison {
         .compose(catalog -> schemas(shown.all(), topics.copiesSchemas(catalog)).map(catalog))
         .compose(catalog -> pair(topics.compare(shown.all(), catalog)))
         .compose(paired -> new ComparedReaders(node, link, pairs, notes, findings).compare())
+        .andThen(compared -> noteDeadLetters())
         .compose(compared -> unusedQueues())
         .compose(compared -> partitions())
         .map(compared -> LinkComparison.of(request.id(), totalOffsets, findings.all(), caveats))
@@ -159,6 +160,15 @@ final class Comparison {
           Kind.PARTITION, pair.name().toString(), Verdict.BEHIND, "it does not exist here yet");
     } else {
       pairs.put(pair.name(), pair);
+    }
+  }
+
+  /** Kafka's protocol does not tell whether a queue remembers any. */
+  private void noteDeadLetters() {
+    if (findings.all().stream()
+        .anyMatch(each -> each.kind() == Kind.QUEUE && each.verdict() != Verdict.LEFT_OUT)) {
+      caveats.add(
+          "the dead letters that a queue remembers are neither compared nor copied; redeliver them at the source before the switch");
     }
   }
 

@@ -98,6 +98,7 @@ class LinkComparisonIT {
     // then
     assertThat(findings(compared)).as(compared.out()).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(compared.exitCode()).isEqualTo(5);
+    assertThat(compared.out()).contains("dead letters");
     assertThat(new JsonObject(compared.out()).getLong("comparedOffsets")).isGreaterThan(10);
   }
 
@@ -180,7 +181,7 @@ class LinkComparisonIT {
     east.write("orders", ofSchemaOne, "b", "c");
     east.commit("billing", "orders", 1);
     register(eastBroker, "long");
-    register(westBroker, "string");
+    post(westBroker, "/registry/subjects/orders-value/versions", "{'schema':'\\'string\\''}");
     west.link("old", east, "--topics orders,hidden");
     west.awaitValues("orders", ofSchemaOne, "b", "c");
     west.awaitCommitted("billing", "orders", 1);
@@ -191,6 +192,8 @@ class LinkComparisonIT {
             send(
                 request(
                     westBroker, "/v1/topics/orders/records?partition=0&offset=0&decode=schema")))
+        .contains("id 1 is of the link's source");
+    assertThat(west.tryCommand("consume orders --where value.cents=0").err())
         .contains("id 1 is of the link's source");
     west.tryCommand("link promote old")
         .assertFailed(1, "(--accept topic:hidden); --dry-run shows 2 more");
