@@ -16,6 +16,7 @@ import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.link.LinkImage;
+import io.millrace.protocol.kafka.ConsumerProtocolCodec;
 import io.millrace.verticle.link.LinkEnvironment;
 import io.millrace.verticle.link.LinkStatuses;
 import io.millrace.verticle.link.LinkVerticle;
@@ -37,7 +38,7 @@ final class LinkStep implements StartStep {
   private final SettingValues settings;
   private final SourceClusters sources;
   private final Mirrors mirrors;
-  private final Supplier<LinkEnvironment> environments;
+  private final Supplier<OwnGroups> ownGroups;
   private final LinkVerticle verticle;
   private final LinkStatuses statuses;
   private @Nullable String deployment;
@@ -55,7 +56,11 @@ final class LinkStep implements StartStep {
     this.settings = settings;
     this.sources = new SourceClusters(settings, images, LinkStep::startThread, TimeSource.SYSTEM);
     this.mirrors = new Mirrors(sources::of);
-    this.environments = () -> environment(self.get(), clients.get());
+    Supplier<LinkEnvironment> environments = () -> environment(self.get(), clients.get());
+    this.ownGroups =
+        () ->
+            new OwnGroups(
+                environments.get(), clients.get().transactions(), new ConsumerProtocolCodec());
     this.verticle = new LinkVerticle(environments);
     this.statuses = new LinkStatuses(images, mirrors, verticle::statuses, TimeSource.SYSTEM);
   }
@@ -114,7 +119,7 @@ final class LinkStep implements StartStep {
     return Future.fromCompletionStage(
             MirrorAcls.read(mirrors.source(link.name()), link, topics),
             loops.vertx().getOrCreateContext())
-        .compose(acls -> new OwnGroups(environments.get()).requireNoneIn(acls).map(acls))
+        .compose(acls -> ownGroups.get().requireNoneIn(acls).map(acls))
         .recover(
             failure ->
                 Future.failedFuture(

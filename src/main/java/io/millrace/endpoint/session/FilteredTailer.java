@@ -238,7 +238,8 @@ final class FilteredTailer {
           .onComplete(done -> goOn());
     } else {
       if (cause instanceof StreamException refusal && !refusal.code().retriable()) {
-        // Each stream that needs the record meets the refusal in its own scan, and tells its client.
+        // Each stream that needs the record meets the refusal in its own scan, and tells its
+        // client.
         dismiss(follower -> true, true);
       }
       loop.after(RETRY_MS, this::goOn);

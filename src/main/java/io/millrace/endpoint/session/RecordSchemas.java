@@ -220,7 +220,8 @@ public final class RecordSchemas {
 
     /**
      * A decoder for filters, which must skip no record for a reason that passes. It throws {@link
-     * UnknownSchemaException}, THROTTLED while there is no memory for schemas, and POLICY_VIOLATION for an id of another registry.
+     * UnknownSchemaException}, THROTTLED while there is no memory for schemas, and POLICY_VIOLATION
+     * for an id of another registry.
      *
      * @param isCurrent whether {@link #readToEnd} was done since the records were read: an unknown
      *     schema does not exist then

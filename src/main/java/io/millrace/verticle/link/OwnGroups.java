@@ -1,41 +1,87 @@
 package io.millrace.verticle.link;
 
+import io.millrace.bus.client.TransactionClient;
 import io.millrace.link.SourceException;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.InternalTopics;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
+import io.millrace.model.group.GroupReply.DescribedMember;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LagCause;
+import io.millrace.model.transaction.TransactionRequest;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The guard that keeps a source's ACLs off the groups and queues that read this cluster's own
- * topics.
+ * topics, and off the transactional ids that are in use here.
  *
  * <p>Threading: the environment's context.
  */
 public final class OwnGroups {
   private final LinkEnvironment node;
+  private final TransactionClient transactions;
+  private final SubscriptionCodec subscriptions;
 
-  public OwnGroups(LinkEnvironment node) {
+  public OwnGroups(
+      LinkEnvironment node, TransactionClient transactions, SubscriptionCodec subscriptions) {
     this.node = node;
+    this.transactions = transactions;
+    this.subscriptions = subscriptions;
   }
 
-  /** Fails with a SourceException if one of these ACLs names such a group. */
+  /** Fails with a SourceException if an ACL that this cluster lacks has such a name. */
   public Future<Void> requireNoneIn(List<Acl> acls) {
-    return node.inTurn(
-        acls.stream()
-            .map(Acl::pattern)
-            .filter(pattern -> pattern.type() == ResourceType.GROUP)
-            .map(ResourcePattern::name)
-            .distinct()
-            .iterator(),
-        this::check);
+    Set<Acl> present = node.image().access().acls();
+    List<Acl> added = acls.stream().filter(acl -> !present.contains(acl)).toList();
+    return node.inTurn(names(added, ResourceType.GROUP).iterator(), this::check)
+        .compose(
+            checked ->
+                node.inTurn(
+                    names(added, ResourceType.TRANSACTIONAL_ID).iterator(), this::checkProducer));
+  }
+
+  private static List<String> names(List<Acl> acls, ResourceType type) {
+    return acls.stream()
+        .map(Acl::pattern)
+        .filter(pattern -> pattern.type() == type)
+        .map(ResourcePattern::name)
+        .distinct()
+        .toList();
+  }
+
+  private Future<?> checkProducer(String id) {
+    if (node.image().topic(InternalTopics.TRANSACTIONS).isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return transactions
+        .ask(new TransactionRequest.Describe(id), node.deadlineNanos())
+        .compose(
+            reply ->
+                switch (reply.error()) {
+                  case TRANSACTIONAL_ID_NOT_FOUND -> Future.<Void>succeededFuture();
+                  case NONE ->
+                      Future.<Void>failedFuture(
+                          "a producer has used it; first add the source's ACLs of that id with 'millrace acl add', or remove them there");
+                  default -> Future.<Void>failedFuture(reply.reason());
+                })
+        .recover(failure -> refusal("transactional id", id, failure));
+  }
+
+  private static Future<Void> refusal(String kind, String name, Throwable failure) {
+    return Future.failedFuture(
+        new SourceException(
+            LagCause.REFUSED,
+            "no ACL is copied, because of %s '%s' here: %s"
+                .formatted(kind, name, failure.getMessage())));
   }
 
   private Future<?> check(String name) {
@@ -43,13 +89,34 @@ public final class OwnGroups {
         .findCoordinator(name)
         .compose(found -> ifExists(checkGroup(name)))
         .compose(checked -> ifExists(checkQueue(name)))
-        .recover(
-            failure ->
-                Future.failedFuture(
-                    new SourceException(
-                        LagCause.REFUSED,
-                        "no ACL is copied, because of group '%s' here: %s"
-                            .formatted(name, failure.getMessage()))));
+        .compose(checked -> ifExists(checkMembers(name)))
+        .recover(failure -> refusal("group", name, failure));
+  }
+
+  private Future<Void> checkMembers(String name) {
+    return node.askGroup(new GroupRequest.Describe(name))
+        .map(
+            group -> {
+              group.members().forEach(this::checkMember);
+              return null;
+            });
+  }
+
+  private void checkMember(DescribedMember member) {
+    List<String> topics =
+        subscriptions
+            .subscription(member.metadata())
+            .map(SubscriptionCodec.Subscription::topics)
+            .orElse(member.subscribedTopicNames());
+    if (topics.isEmpty() && member.assignment().isEmpty()) {
+      throw new StreamException(
+          ErrorCode.POLICY_VIOLATION,
+          "it has a member whose topics are not known; try again, or leave it out with --groups-exclude");
+    }
+    topics.stream()
+        .filter(TopicName::isValid)
+        .forEach(topic -> requireCopy(node.image().topic(new TopicName(topic))));
+    member.assignment().forEach(each -> requireCopy(node.image().topic(each.topicId())));
   }
 
   private Future<Void> checkGroup(String name) {

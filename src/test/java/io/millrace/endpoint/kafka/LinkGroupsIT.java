@@ -5,16 +5,21 @@ import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,9 +99,59 @@ class LinkGroupsIT {
     }
   }
 
+  @Test
+  void shouldCopyNoAclOfANameInUseHereUntilItIsAddedByHand() {
+    try (KafkaBroker source = broker("east");
+        KafkaBroker target = broker("west");
+        LinkSite east = site(source);
+        LinkSite west = site(target);
+        KafkaProducer<String, String> producer = west.producer(Map.of("transactional.id", "pay"));
+        KafkaConsumer<String, String> member = memberWithoutCommits(west)) {
+      // given
+      east.create("jobs", 1, Map.of());
+      east.write("jobs", "a");
+      east.command("acl add ann read jobs");
+      east.command("acl add ann read group:audit");
+      east.command("acl add ann write transactional-id:pay");
+      west.create("payroll", 1, Map.of());
+      west.write("payroll", "a");
+      producer.initTransactions();
+      member.subscribe(List.of("payroll"));
+      until("the member reads", () -> !member.poll(Duration.ofMillis(50)).isEmpty());
+      west.link("old", east, "--topics jobs");
+      west.awaitValues("jobs", "a");
+
+      // when // then
+      assertThat(west.tryCommand("link copy-acls old").err())
+          .contains("group 'audit' here: it reads a topic");
+      west.command("acl add ann read group:audit");
+      until(
+          "the transactional id is refused",
+          () -> west.tryCommand("link copy-acls old").err().contains("transactional id 'pay'"));
+      assertThat(west.command("acl list")).doesNotContain("jobs", "pay");
+      west.command("acl add ann write transactional-id:pay");
+      until("the rest is copied", () -> west.tryCommand("link copy-acls old").exitCode() == 0);
+    }
+  }
+
+  private static KafkaConsumer<String, String> memberWithoutCommits(LinkSite site) {
+    Properties all = new Properties();
+    all.putAll(site.client());
+    all.put("group.id", "audit");
+    all.put("enable.auto.commit", "false");
+    all.put("auto.offset.reset", "earliest");
+    return new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+  }
+
   private KafkaBroker broker(String name) {
     return new KafkaBroker(
-        folder.resolve(name), "tcp.port", "0", "offsets.topic.num.partitions", "1");
+        folder.resolve(name),
+        "tcp.port",
+        "0",
+        "offsets.topic.num.partitions",
+        "1",
+        "group.initial.rebalance.delay.ms",
+        "0");
   }
 
   private static LinkSite site(KafkaBroker broker) {
