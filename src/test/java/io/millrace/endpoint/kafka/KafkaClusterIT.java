@@ -700,7 +700,7 @@ class KafkaClusterIT {
     // given
     TopicPartition partition = new TopicPartition("tiered", 0);
     createOn("tiered", 1, 2);
-    assertThat(write(1, "tiered", 1)).isZero();
+    assertThat(write(cluster.partition("tiered").leaderId(), "tiered", 1)).isZero();
     assertThat(setTiered(true)).contains("topicId");
     KafkaCluster.until("it is uploaded", () -> offset(partition, OffsetSpec.latestTiered()) == 0);
     reassign(partition, List.of(1, 2, 3));
