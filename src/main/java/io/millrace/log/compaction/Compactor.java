@@ -54,7 +54,7 @@ public final class Compactor {
   private boolean idle;
 
   /** A run in progress. */
-  private record Running(PartitionId id, CompactionRun run, long beganNanos) {}
+  private record Running(PartitionId id, CompactableLog log, CompactionRun run, long beganNanos) {}
 
   /**
    * @param limits the offset below which a partition's records are committed, and recorded as
@@ -189,7 +189,7 @@ public final class Compactor {
       return null;
     }
     OffsetMap map = node.newMap(most.dirtyRecordsAtMost());
-    return new Running(dirtiest, new CompactionRun(log, most, map, stepBytes), nowNanos);
+    return new Running(dirtiest, log, new CompactionRun(log, most, map, stepBytes), nowNanos);
   }
 
   private @Nullable CompactionCandidate candidate(PartitionId id, CompactableLog log) {
@@ -217,6 +217,7 @@ public final class Compactor {
     if (current == null) {
       return () -> () -> {};
     }
+    current.log.pinSegments();
     try {
       LogTask<Runnable> next = current.run.next();
       return next == null ? () -> this::complete : next;
@@ -251,10 +252,11 @@ public final class Compactor {
   public Optional<LogTask<?>> done(Runnable result, long nowNanos) {
     out = false;
     Running current = running;
-    result.run();
     if (current == null) {
       return Optional.empty();
     }
+    current.log.unpinSegments();
+    result.run();
     charge(current.run.takeLastStepBytes(), nowNanos);
     Running ended = completed;
     completed = null;
@@ -301,6 +303,7 @@ public final class Compactor {
     if (current == null) {
       return Optional.empty();
     }
+    current.log.unpinSegments();
     CompactableLog log = logs.get(current.id);
     if (log != null && cause instanceof TransientDiskException) {
       LOG.warn(

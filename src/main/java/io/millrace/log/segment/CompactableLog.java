@@ -174,6 +174,20 @@ public final class CompactableLog {
     return state.aborted().remove(markerOffsets);
   }
 
+  /**
+   * Keeps all segments in the log while a step reads or replaces them on the pool. Followers,
+   * mirrors and tiers may raise the log start meanwhile; the next retention removes the segments
+   * below it.
+   */
+  public void pinSegments() {
+    state.setSegmentsPinned(true);
+  }
+
+  /** Ends {@link #pinSegments}, right before the result of the step is applied. */
+  public void unpinSegments() {
+    state.setSegmentsPinned(false);
+  }
+
   /** Whether these are still consecutive segments of the log. */
   public boolean has(List<ClosedSegment> segments) {
     return !isUnavailable() && state.segments().hasClosed(segmentsOf(segments));

@@ -28,6 +28,7 @@ final class LogState {
   private long startOffset;
   private long lastMarkerOffset = -1;
   private CompactionCheckpoint compacted;
+  private boolean segmentsPinned;
 
   LogState(OpenRequest request, Opened opened, CompactionCheckpoint compacted) {
     this.compacted = compacted;
@@ -158,6 +159,15 @@ final class LogState {
 
   void setCompacted(CompactionCheckpoint next) {
     compacted = next;
+  }
+
+  void setSegmentsPinned(boolean pinned) {
+    segmentsPinned = pinned;
+  }
+
+  /** The offset up to which whole segments may leave the log now. */
+  long deletableEnd() {
+    return segmentsPinned ? segments.first().baseOffset() : pending.deletableEnd();
   }
 
   long endOffset() {

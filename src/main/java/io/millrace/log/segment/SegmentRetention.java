@@ -49,7 +49,7 @@ final class SegmentRetention {
     state.setStartOffset(Math.max(state.startOffset(), offset));
     int count = 0;
     SegmentList segments = state.segments();
-    long deletable = Math.min(state.startOffset(), state.pending().deletableEnd());
+    long deletable = Math.min(state.startOffset(), state.deletableEnd());
     while (count < segments.size() - 1 && segments.get(count).nextOffset() <= deletable) {
       count++;
     }
@@ -141,7 +141,7 @@ final class SegmentRetention {
                     neededOffset)
                 : NO_LIMITS,
             state.startOffset(),
-            Math.min(lastStableOffset, state.pending().deletableEnd()),
+            Math.min(lastStableOffset, state.deletableEnd()),
             state.retentionClock().nowMs());
     if (decision.rollFirst()) {
       roll();

@@ -63,14 +63,20 @@ public final class CompactionDriver {
 
   /** Does one step; false if there is nothing to do. */
   public boolean step() {
+    return step(() -> {});
+  }
+
+  /** The same, with an event of the log's owner while the step waits for the pool. */
+  boolean step(Runnable meanwhile) {
     compactor.onChanged(ID);
     if (compactor.due(nowNanos).isEmpty()) {
       return false;
     }
     Optional<LogTask<?>> rest;
     try {
-      Runnable result = compactor.step().run();
-      rest = compactor.done(result, nowNanos);
+      LogTask<Runnable> step = compactor.step();
+      meanwhile.run();
+      rest = compactor.done(step.run(), nowNanos);
     } catch (IOException e) {
       rest = compactor.failed(e, nowNanos);
     }

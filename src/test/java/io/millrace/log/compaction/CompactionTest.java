@@ -15,6 +15,7 @@ import io.millrace.log.TestDisks;
 import io.millrace.log.inspect.Entry;
 import io.millrace.log.inspect.LogInspector;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Removal.Trim;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.BrokenCodec;
 import io.millrace.record.CompressionType;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @AlsoAsWindows
 final class CompactionTest {
@@ -362,6 +364,75 @@ final class CompactionTest {
       assertThat(lines.all()).noneMatch(line -> line.contains(directory.toString()));
     }
     assertThat(log.readFrom(0)).containsExactly("39:a=39");
+  }
+
+  /** Followers, mirrors and tiers raise the start while a step is on the pool. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void shouldKeepLaterRecordsAndGoOnIfTheStartRisesDuringAStep(int step) {
+    // given
+    KeyedLog log = log();
+    log.append("a=1");
+    log.roll();
+    log.append("b=1", "b=2");
+    log.roll();
+    log.reopen();
+    long start = log.log().segments().get(1).baseOffset();
+    List<String> expected = log.readFrom(start).subList(1, 2);
+    CompactionDriver driver =
+        new CompactionDriver(
+            log.log(), log.log().endOffset(), 1 << 20, 1 << 20, time.monotonicNanos());
+    for (int i = 0; i < step; i++) {
+      assertThat(driver.step()).isTrue();
+    }
+    List<LogTask<?>> deletions = new ArrayList<>();
+
+    // when
+    driver.step(() -> deletions.add(log.log().deleteRecordsBefore(start, Trim.LEADER_START)));
+    Batches.run(deletions.get(0));
+
+    // then
+    assertThat(driver.whyNot()).isEmpty();
+    log.compact();
+    log.reopen();
+    assertThat(log.readFrom(start)).isEqualTo(expected);
+  }
+
+  @Test
+  void shouldKeepLaterRecordsIfTheStartRisesBetweenASwapAndItsResult() throws IOException {
+    // given
+    KeyedLog log = log();
+    log.append("a=1");
+    log.roll();
+    log.append("b=1");
+    log.roll();
+    log.reopen();
+    long start = log.log().segments().get(1).baseOffset();
+    List<String> expected = log.readFrom(start);
+    Path second = directory.resolve("%020d.log".formatted(start));
+    long now = time.monotonicNanos();
+    Compactor compactor =
+        new CompactionDriver(log.log(), log.log().endOffset(), 1 << 20, 1 << 20, now).compactor();
+    Runnable result = null;
+    while (Files.exists(second)) {
+      if (result != null) {
+        compactor.done(result, now);
+      }
+      assertThat(compactor.due(now)).isPresent();
+      result = compactor.step().run();
+    }
+
+    // when
+    LogTask<?> deletion = log.log().deleteRecordsBefore(start, Trim.LEADER_START);
+    compactor.done(result, now);
+    deletion.run();
+
+    // then
+    while (compactor.due(now).isPresent()) {
+      compactor.done(compactor.step().run(), now);
+    }
+    log.reopen();
+    assertThat(log.readFrom(start)).isNotEmpty().isEqualTo(expected);
   }
 
   @Test
