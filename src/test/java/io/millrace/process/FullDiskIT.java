@@ -1,6 +1,7 @@
 package io.millrace.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.CommandResult;
@@ -195,9 +196,18 @@ final class FullDiskIT {
     return response.body();
   }
 
+  /** Writes until the disk refuses, since the broker may take some of the free space meanwhile. */
   private void fillTheDisk() throws IOException {
-    byte[] rest = new byte[Math.toIntExact(Files.getFileStore(disk).getUsableSpace())];
-    Files.write(disk.resolve("filler"), rest, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    byte[] more = new byte[Math.toIntExact(Files.getFileStore(disk).getTotalSpace()) + 1];
+    assertThatIOException()
+        .isThrownBy(
+            () ->
+                Files.write(
+                    disk.resolve("filler"),
+                    more,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND))
+        .withMessageContaining("No space left");
   }
 
   private static int exitCode(String... command) throws Exception {
