@@ -180,7 +180,8 @@ final class Endpoints {
             KafkaGroupRecords::new,
             logLevels::all,
             () -> loops.vertx().executeBlocking(this::diskSpace, false),
-            this::nodeId),
+            this::nodeId,
+            state::isReady),
         listener);
   }
 

@@ -261,6 +261,10 @@ public final class KafkaLoop {
     return services.nodeId().getAsInt();
   }
 
+  boolean isNodeReady() {
+    return services.isReady().getAsBoolean();
+  }
+
   public long wallClockMs() {
     return services.listener().time().wallClockMs();
   }

@@ -13,6 +13,7 @@ import io.millrace.model.image.ClusterImage;
 import io.vertx.core.Future;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param loggers returns the loggers of this node with their levels
  * @param disk measures the file system of the data directory
  * @param nodeId this node's number
+ * @param isReady whether the node's start has ended, with its cluster file applied
  */
 public record KafkaServices(
     ListenerServices listener,
@@ -44,7 +46,8 @@ public record KafkaServices(
     Function<ClusterImage, RecordConverter> offsetsFormat,
     Supplier<Map<String, LoggerSettings.LogLevel>> loggers,
     Supplier<Future<DiskSpace>> disk,
-    IntSupplier nodeId) {
+    IntSupplier nodeId,
+    BooleanSupplier isReady) {
   /** The size of a file system, and what can still be written to it. */
   public record DiskSpace(long totalBytes, long usableBytes) {}
 }

@@ -54,6 +54,11 @@ public final class TopicCreation {
 
   /** The same for a topic that is to have these partitions and settings. */
   public Future<TopicImage> findOrCreate(CreateTopic command, ClientAccess access) {
+    if (!loop.isNodeReady()) {
+      // The file of "serve --apply" may be about to create it, with other partitions and settings.
+      return Future.failedFuture(
+          new StreamException(ErrorCode.LEADER_NOT_AVAILABLE, "the node is still starting"));
+    }
     TopicName name = command.name();
     Future<TopicImage> shared = underWay.get(name);
     if (shared != null) {

@@ -14,6 +14,7 @@ import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -22,6 +23,7 @@ final class KafkaFixture extends EndpointFixture {
   final ScriptedShares shares = new ScriptedShares();
   final ScriptedGroups groups = new ScriptedGroups();
   final ScriptedTransactions transactions = new ScriptedTransactions();
+  final AtomicBoolean isReady = new AtomicBoolean(true);
   final TopicImage topic;
   final FetchSessionSlots fetchSessions;
   private final KafkaServices services;
@@ -47,7 +49,8 @@ final class KafkaFixture extends EndpointFixture {
             KafkaGroupRecords::new,
             Map::of,
             () -> Future.succeededFuture(new KafkaServices.DiskSpace(2, 1)),
-            () -> 0);
+            () -> 0,
+            isReady::get);
     endpoint = new KafkaEndpoint(services, KafkaListeners.first(services.listener().settings()));
     deploy(endpoint);
     topic = await(metadata.createTopic(new TopicName("t"), 3, Map.of(), false));

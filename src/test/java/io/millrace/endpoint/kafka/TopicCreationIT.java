@@ -107,6 +107,25 @@ class TopicCreationIT {
   }
 
   @Test
+  void shouldCreateNoTopicBeforeTheNodeIsReady() throws Exception {
+    try (KafkaFixture broker = new KafkaFixture();
+        RawKafkaClient client = broker.connect()) {
+      // given
+      broker.isReady.set(false);
+
+      // when
+      ask(client, List.of("new", "t"));
+
+      // then
+      assertThat(errors(client))
+          .isEqualTo(Map.of("new", Errors.LEADER_NOT_AVAILABLE, "t", Errors.NONE));
+      broker.isReady.set(true);
+      ask(client, List.of("new"));
+      assertThat(errors(client)).isEqualTo(Map.of("new", Errors.NONE));
+    }
+  }
+
+  @Test
   void shouldLetAProducerGoOnWhoseTopicIsMadeAnew(@TempDir Path data) throws Exception {
     try (KafkaBroker broker = new KafkaBroker(data);
         Admin admin = broker.admin()) {
