@@ -174,6 +174,23 @@ class ApplyIT {
   }
 
   @Test
+  void shouldNotPruneWhatTheServerSetsForQueues() throws IOException {
+    // given
+    apply(
+            broker,
+            "settings: {queue.auto.retention.ms: 0}\ntopics: {jobs: {settings: {queue.retention.ms: 3888000000}}}")
+        .succeeded();
+
+    // when
+    CommandResult pruned = apply(broker, "settings: {}\ntopics: {jobs: }", "--prune", "--dry-run");
+
+    // then
+    assertThat(pruned.out()).doesNotContain("queue.");
+    assertThat(apply(broker, "topics: {jobs: {settings: {queue.retention.ms: ''}}}").out())
+        .contains("queue.retention.ms: 3888000000 -> (not set)", "! topic jobs deletes");
+  }
+
+  @Test
   void shouldStoreAPasswordOnlyIfItIsAnother() throws IOException {
     // given
     apply(broker, "users: {dee: {password-file: ann}}").succeeded();

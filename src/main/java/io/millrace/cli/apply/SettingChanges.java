@@ -1,8 +1,11 @@
 package io.millrace.cli.apply;
 
+import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,11 +19,17 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
   private static final Pattern DELETING =
       Pattern.compile("retention\\.(ms|bytes)|cleanup|compaction|remote\\.(storage|log)");
 
+  /** Settings that the server stores by itself, so their absence from a file is no wish. */
+  private static final Set<String> NEVER_PRUNED =
+      Set.of(TopicSettings.QUEUE_RETENTION_MS.name(), LogSettings.QUEUE_AUTO_RETENTION_MS.name());
+
   static SettingChanges between(
       Map<String, String> before, Map<String, String> wanted, boolean prunes) {
     Map<String, String> changes = new TreeMap<>(wanted);
     if (prunes) {
-      before.keySet().forEach(name -> changes.putIfAbsent(name, ""));
+      before.keySet().stream()
+          .filter(name -> !NEVER_PRUNED.contains(name))
+          .forEach(name -> changes.putIfAbsent(name, ""));
     }
     changes
         .entrySet()
