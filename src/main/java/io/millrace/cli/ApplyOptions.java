@@ -95,7 +95,7 @@ final class ApplyOptions {
 
     @Override
     public Optional<String> variable(String name) {
-      return Optional.ofNullable(System.getenv(name));
+      return Optional.ofNullable(System.getenv(name)).map(text -> UserText.decoded(text, name));
     }
 
     @Override

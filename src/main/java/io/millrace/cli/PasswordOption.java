@@ -35,7 +35,9 @@ final class PasswordOption {
       }
     }
     String given = System.getenv(VARIABLE);
-    return given == null ? ask() : given;
+    return given == null
+        ? UserText.decoded(ask(), "the password")
+        : UserText.decoded(given, VARIABLE);
   }
 
   private static String ask() {

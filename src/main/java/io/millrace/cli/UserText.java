@@ -1,6 +1,8 @@
 package io.millrace.cli;
 
 import io.millrace.cli.input.TextEncoding;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -37,6 +39,22 @@ final class UserText {
       }
       return text.flip().toString();
     }
+  }
+
+  /**
+   * A secret from the environment or the terminal, which Java has decoded by the locale.
+   *
+   * @param source where it came from, for the message
+   * @throws StreamException if Java has replaced characters in it
+   */
+  static String decoded(String secret, String source) {
+    if (secret.contains("\uFFFD")) {
+      throw new StreamException(
+          ErrorCode.INVALID_CONFIG,
+          source
+              + " has characters that the locale's encoding lacks; run the command with LC_ALL=C.UTF-8");
+    }
+    return secret;
   }
 
   /** The failure to decode a text, whose message names the line. */

@@ -64,6 +64,7 @@ final class KafkaLogins {
     }
     Optional<Given> list = listeners.given();
     if (list.isEmpty()) {
+      Optional.ofNullable(kafka.get("ssl.client.auth")).ifPresent(this::implyTls);
       return passwords;
     }
     if (hasLogins) {
@@ -72,16 +73,27 @@ final class KafkaLogins {
     } else {
       take(name -> name.matches(".*\\bsasl\\b.*|client\\.(users|passwords)")).forEach(own::ignore);
     }
-    if (protocols.stream().noneMatch(protocol -> protocol.endsWith("SSL"))) {
+    if (protocols.stream().noneMatch(KafkaLogins::hasTls)) {
       take(name -> name.matches(".*\\b(ssl|tls)\\b.*")).forEach(own::ignore);
-    } else if (listeners.reachableProtocols().stream().allMatch(name -> name.endsWith("SSL"))) {
-      own.imply(ListenerSettings.TCP_TLS_ENABLE.name(), "true", list.get());
-      own.imply(ListenerSettings.HTTP_TLS_ENABLE.name(), "true", list.get());
     }
+    implyTls(list.get());
     if (listeners.reachableProtocols().isEmpty()) {
       keepOnLoopback(list.get());
     }
     return passwords;
+  }
+
+  /** Gives TLS to HTTP and TCP if each listener that is bound to every address has it. */
+  private void implyTls(Given cause) {
+    if (listeners.protocols().stream().anyMatch(KafkaLogins::hasTls)
+        && listeners.reachableProtocols().stream().allMatch(KafkaLogins::hasTls)) {
+      own.imply(ListenerSettings.TCP_TLS_ENABLE.name(), "true", cause);
+      own.imply(ListenerSettings.HTTP_TLS_ENABLE.name(), "true", cause);
+    }
+  }
+
+  private static boolean hasTls(String protocol) {
+    return protocol.endsWith("SSL");
   }
 
   /** Takes back the image's open addresses, which matter in the network of the host. */
@@ -177,6 +189,11 @@ final class KafkaLogins {
       own.refuse(source, "no user can have the name '" + name + "'");
     } else if (password.isEmpty() || password.matches("\\$\\{.*:.*}")) {
       own.refuse(source, "the password of '" + name + "' is empty or a placeholder; write it out");
+    } else if (password.contains("\uFFFD")) {
+      own.refuse(
+          source,
+          "the password of '%s' has characters that the locale lacks; set LC_ALL=C.UTF-8"
+              .formatted(name));
     } else if (!passwords.computeIfAbsent(name, same -> password).equals(password)) {
       own.refuse(source, "'" + name + "' has two passwords; a user has one for all listeners");
     }

@@ -111,6 +111,14 @@ class MillraceCommandTest {
   }
 
   @Test
+  void shouldRefuseAPasswordThatTheLocaleHasDamaged() {
+    assertThat(UserText.decoded("Grüße", "PW")).isEqualTo("Grüße");
+    assertThatThrownBy(() -> UserText.decoded("Gr\uFFFD\uFFFDe", "PW"))
+        .hasMessageContainingAll("PW", "LC_ALL=C.UTF-8")
+        .hasMessageNotContaining("Gr");
+  }
+
+  @Test
   void shouldDeleteByNoBareAge() {
     assertThatThrownBy(
             () ->
