@@ -21,7 +21,9 @@ async function askShop(path) {
 const customer = await askShop('/name');
 const millrace = new Millrace('http://127.0.0.1:8080', {
   ticket: () => askShop('/ticket'),
-  onDisconnected: (error) => say(`Reconnecting: ${error.message}`),
+  onDisconnected: (error) => {
+    if (error.name !== 'CREDENTIAL_EXPIRED') say(`Reconnecting: ${error.message}`);
+  },
 });
 
 form.addEventListener('submit', (event) => {
