@@ -282,6 +282,20 @@ await should('answer for handlers, and finish them at a stop', async (test) => {
   assert.deepEqual([await exchange(), await exchange(), stopped, errors], [['accept 1'], ['leaveQueue'], ['done'], ['RangeError']]);
 });
 
+await should('release a job whose handler has not awaited a refused answer, and round a delay up', async (test) => {
+  const { runs, errors } = handling(test.client, { concurrency: 2 });
+  const { deliver, exchange } = queueOf(test);
+  deliver([0, 1]);
+  const refused = states(runs[0].job.postpone('30000'));
+  states(runs[1].job.postpone(1000.5));
+  runs.forEach((run) => run.resolve());
+  await turn();
+  const items = test.sent.flatMap((message) => message.items ?? []);
+  assert.deepEqual([items.map(({ type }) => type).sort(), refused, errors], [['release', 'return'], ['RangeError'], ['RangeError']]);
+  assert.equal(items.find(({ type }) => type === 'return').delayMs, 1001);
+  await exchange();
+});
+
 await should('take no job for a handler that has run out of time', async (test) => {
   const { runs } = handling(test.client, { jobTimeoutMs: 300 });
   const { deliver, exchange } = queueOf(test);

@@ -31,6 +31,7 @@ const MAX_DELAY_MS = 3_650 * 86_400_000;
  * @property {number} askedMs the same, but also for a renewal without an answer
  * @property {number} neededMs the time from which the program is owed a whole lock; Infinity while a handler runs
  * @property {boolean} [isSettled]
+ * @property {RangeError} [mistake] in an answer that was not sent
  * @property {() => void} [onLost]
  */
 
@@ -276,8 +277,9 @@ export class QueueStream {
 
   /** @type {(lock: Lock, type: string, delayMs?: number, reason?: unknown) => Promise<void>} */
   #answer = async (lock, type, delayMs, reason) => {
-    if (delayMs !== undefined && !(Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS)) {
-      throw new RangeError(`delayMs is ${delayMs}, expected a whole number from 0 to ten years`);
+    if (delayMs !== undefined && !(Number.isFinite(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS)) {
+      lock.mistake = new RangeError(`delayMs is ${delayMs}, expected a number from 0 to ten years`);
+      throw lock.mistake;
     }
     if (this.isEnded) throw new MillraceError('CLOSED', 'the worker has ended, and its records were released');
     if (lock.isSettled) throw new MillraceError('INVALID_RECORD_STATE', 'the record was accepted, released or rejected before');
@@ -286,7 +288,7 @@ export class QueueStream {
       return this.#renew(lock);
     }
     this.#settle(lock);
-    return this.#add({ ...lock.delivery, type, delayMs }, reasonText(reason));
+    return this.#add({ ...lock.delivery, type, delayMs: delayMs && Math.ceil(delayMs) }, reasonText(reason));
   };
 
   /** @param {Lock} lock */

@@ -125,7 +125,7 @@ export class JobWorker {
   }
 
   /**
-   * A handler that returns after its signal may have left the job unfinished.
+   * A handler that returns after its signal, or after a refused answer, may have left the job unfinished.
    * @param {Run} run
    */
   async #run(run) {
@@ -138,7 +138,7 @@ export class JobWorker {
     lock.neededMs = Infinity;
     lock.onLost = () => cancel(new MillraceError('INVALID_RECORD_STATE', 'the job has lost its lock'));
     run.timer = setTimeout(() => cancel(new MillraceError('JOB_TIMED_OUT', `the job has run for jobTimeoutMs, ${jobTimeoutMs} ms`)), jobTimeoutMs);
-    const thrown = await this.#call(job, abort.signal);
+    const thrown = (await this.#call(job, abort.signal)) ?? (lock.isSettled ? null : lock.mistake);
     const failure = abort.signal.reason ?? thrown;
     clearTimeout(run.timer);
     this.#running.delete(run);
