@@ -7,6 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,13 @@ final class JobRunner implements WorkerStream.Taker {
 
   @Override
   public void onTick(long nowNanos) {
+    if (isFinishing) {
+      // Such a handler waits for the shutdown hook, which may wait for this worker.
+      running.values().stream()
+          .filter(Job::isEndingTheProcess)
+          .toList()
+          .forEach(job -> onReturned(job, new IllegalStateException("System.exit was called")));
+    }
     for (Job job : running.values()) {
       if (TimeUnit.NANOSECONDS.toMillis(nowNanos - job.begunNanos) >= timeoutMs) {
         job.cancel("the job has run for job.timeout.ms, " + timeoutMs + " ms");
@@ -257,6 +265,12 @@ final class JobRunner implements WorkerStream.Taker {
 
     private synchronized void exit() {
       thread = null;
+    }
+
+    synchronized boolean isEndingTheProcess() {
+      return thread != null
+          && Arrays.stream(thread.getStackTrace())
+              .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
     synchronized void cancel(String reason) {

@@ -97,7 +97,8 @@ public final class JobWorker implements AutoCloseable {
 
   /**
    * Takes no more jobs, and waits until the running ones are finished and acknowledged. It gives up
-   * on a handler one lock after its interrupt. In a handler, this call does not wait.
+   * on a handler one lock after its interrupt. In a handler, this call does not wait. A handler
+   * that is in {@link System#exit} has failed.
    */
   @Override
   public void close() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.client.BlockingQueueWorker;
+import io.millrace.client.JobWorker;
 import io.millrace.client.QueueRecord;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.ErrorCode;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -662,5 +664,67 @@ class QueueWorkersIT {
 
     // then
     assertThat(take("zstd", "'waitMs':20000")).containsExactly("a1");
+  }
+
+  @Test
+  void shouldReleaseTheJobOfAHandlerThatEndsItsProcess(@TempDir Path folder) throws Exception {
+    // given
+    topic("exits", 1, "a");
+    Path output = folder.resolve("output");
+
+    // when
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ExitingWorker.class.getName(),
+                broker.address(Listener.TCP),
+                login("admin", broker.password()))
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+
+    // then
+    try {
+      assertThat(process.waitFor(1, TimeUnit.MINUTES)).as(Files.readString(output)).isTrue();
+      assertThat(process.exitValue()).as(Files.readString(output)).isEqualTo(7);
+    } finally {
+      process.destroyForcibly();
+    }
+    try (BlockingQueueWorker next = worker(broker, "exits")) {
+      assertThat(next.poll(Duration.ofSeconds(20)))
+          .extracting(QueueRecord::deliveryCount)
+          .containsExactly(2);
+    }
+  }
+
+  /** A worker with the usual shutdown hook, whose handler ends the process. */
+  static final class ExitingWorker {
+    private ExitingWorker() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+      CountDownLatch hooked = new CountDownLatch(1);
+      JobWorker worker =
+          JobWorker.start(
+              Map.of(
+                  "bootstrap.servers",
+                  arguments[0],
+                  "sasl.jaas.config",
+                  arguments[1],
+                  "group.id",
+                  "exits",
+                  "auto.offset.reset",
+                  "earliest"),
+              List.of("exits"),
+              1,
+              job -> {
+                hooked.await();
+                System.exit(7);
+              });
+      Runtime.getRuntime().addShutdownHook(new Thread(worker::close));
+      hooked.countDown();
+    }
   }
 }
