@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * records, so a record is never both DEAD and unfinished.
  *
  * <pre>
- * DEAD --redeliver, purge--> SETTLED --dies again--> DEAD --claim--> REQUEUED --unclaim--> DEAD
+ * DEAD --redeliver, purge--> SETTLED --dies again, is removed unfinished--> DEAD
+ * DEAD --claim--> REQUEUED --unclaim--> DEAD
  * </pre>
  *
  * <p>A record that is delivered again goes on counting, so that a late answer to an earlier

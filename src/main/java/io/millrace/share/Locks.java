@@ -25,6 +25,7 @@ final class Locks {
    * @param isSpared whether its records are delivered again if it ends unanswered, even at the
    *     limit
    * @param isRunning false until the records are sent, which is when it begins
+   * @param durationMs as its worker was told, who renews it by that
    */
   record Lock(
       long firstOffset,
@@ -33,13 +34,15 @@ final class Locks {
       boolean isSpared,
       @Nullable Worker owner,
       boolean isRunning,
+      int durationMs,
       long deadlineNanos) {
     Lock of(long first, long last) {
-      return new Lock(first, last, deliveryCount, isSpared, owner, isRunning, deadlineNanos);
+      return new Lock(
+          first, last, deliveryCount, isSpared, owner, isRunning, durationMs, deadlineNanos);
     }
 
-    Lock until(long nanos) {
-      return new Lock(firstOffset, lastOffset, deliveryCount, isSpared, owner, true, nanos);
+    Lock until(long nanos, int toldMs) {
+      return new Lock(firstOffset, lastOffset, deliveryCount, isSpared, owner, true, toldMs, nanos);
     }
 
     long length() {

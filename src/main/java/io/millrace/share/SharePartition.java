@@ -104,6 +104,7 @@ final class SharePartition {
               isSpared,
               null,
               true,
+              longestLockMs,
               deadlineNanos));
     }
   }
@@ -146,9 +147,27 @@ final class SharePartition {
     letters.onLogStart(offset);
     if (backlog.start() < offset) {
       long unread = Math.max(0, offset - backlog.end());
+      restoreLetters(backlog.start(), offset - 1, ONLY_GIVEN);
       onRemoved(unread + backlog.finishExcept(0, offset - 1, ONLY_GIVEN));
       backlog.extendTo(offset);
       backlog.onKeysKnown(offset);
+    }
+  }
+
+  /**
+   * Makes dead letters again of the unfinished redelivered records that the log has removed, so
+   * that their copies can still be requeued. The caller finishes them.
+   *
+   * @param kept the states of the records that stay unfinished
+   */
+  void restoreLetters(long first, long last, Set<RecordState> kept) {
+    for (Run settled : letters.find(RecordState.SETTLED, first, last)) {
+      for (Run run :
+          backlog.runs().find(null, settled.firstOffset(), settled.lastOffset(), Long.MAX_VALUE)) {
+        if (!kept.contains(run.state())) {
+          letters.put(settled.of(run.firstOffset(), run.lastOffset()).in(RecordState.DEAD));
+        }
+      }
     }
   }
 
@@ -184,7 +203,7 @@ final class SharePartition {
             RunCodec.MAX_DELIVERY_COUNT);
     longestLockMs = locks.size() == 0 ? config.lockMs() : Math.max(longestLockMs, config.lockMs());
     backlog.runs().put(new Run(run.firstOffset(), last, RecordState.GIVEN, count));
-    locks.put(new Lock(run.firstOffset(), last, count, isSpared, demand.worker(), false, 0));
+    locks.put(new Lock(run.firstOffset(), last, count, isSpared, demand.worker(), false, 0, 0));
     return new AcquiredRecords(run.firstOffset(), last, count);
   }
 
@@ -194,7 +213,7 @@ final class SharePartition {
     for (AcquiredRecords range : records) {
       locks
           .find(range.firstOffset(), range.lastOffset())
-          .forEach(lock -> locks.put(lock.until(deadlineNanos)));
+          .forEach(lock -> locks.put(lock.until(deadlineNanos, lockMs)));
       meters.add(Event.DELIVERED, range.count());
     }
   }
@@ -252,8 +271,11 @@ final class SharePartition {
       case RENEW -> {
         longestLockMs = Math.max(longestLockMs, config.lockMs());
         // Never shorter: the worker may miss the answer, and rely on the time that it was told.
-        long deadlineNanos = inMs(config.lockMs());
-        locks.put(deadlineNanos - lock.deadlineNanos() > 0 ? lock.until(deadlineNanos) : lock);
+        long deadlineNanos = inMs(Math.max(lock.durationMs(), config.lockMs()));
+        locks.put(
+            deadlineNanos - lock.deadlineNanos() > 0
+                ? lock.until(deadlineNanos, lock.durationMs())
+                : lock);
       }
       case UNDELIVERED, UNSENT -> retry(lock, lock.deliveryCount() - 1, Math.max(0, by.delayMs()));
     }
@@ -358,6 +380,7 @@ final class SharePartition {
   /** Finishes dead letters that the log no longer has. */
   void onDeleted(Run run) {
     reasons.remove(run);
+    restoreLetters(run.firstOffset(), run.lastOffset(), Set.of());
     onRemoved(run.length());
     backlog.finish(run.firstOffset(), run.lastOffset());
   }

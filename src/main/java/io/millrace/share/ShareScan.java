@@ -99,14 +99,14 @@ final class ShareScan {
   }
 
   /**
-   * The highest offset that may be given out now. The key of a scheduled record is not known, so in
-   * key order all that are due are looked at before any later record leaves.
+   * The highest offset that may be given out now. The key of a redelivered or scheduled record is
+   * not known, so in key order all that are due are looked at before any later record leaves.
    */
   long lastToGive() {
-    if (!ordersDueRecords()) {
+    if (!partition.config().isByKey()) {
       return Runs.NONE;
     }
-    return due.offerAll() ? backlog.firstUnread() - 1 : Long.MIN_VALUE;
+    return !ordersDueRecords() || due.offerAll() ? backlog.firstUnread() - 1 : Long.MIN_VALUE;
   }
 
   private boolean ordersDueRecords() {
@@ -115,7 +115,7 @@ final class ShareScan {
 
   /** Whether available records wait until an earlier one is looked at. */
   private boolean holdsUpAvailable() {
-    return ordersDueRecords()
+    return partition.config().isByKey()
         && runs.first(RecordState.AVAILABLE, backlog.firstUnread()) != Runs.NONE;
   }
 
@@ -221,6 +221,7 @@ final class ShareScan {
     if (first <= last) {
       long unread = scans ? Math.max(0, last + 1 - Math.max(first, backlog.end())) : 0;
       long unfinished = runs.count();
+      partition.restoreLetters(first, last, SharePartition.IN_HAND);
       skip(first, last, scans);
       partition.onRemoved(unread + unfinished - runs.count());
     }

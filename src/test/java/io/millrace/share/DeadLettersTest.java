@@ -214,6 +214,46 @@ class DeadLettersTest {
   }
 
   @Test
+  void shouldRedeliverALetterBeforeLaterJobsOfItsKeyThatFillTheWindow() {
+    // given
+    cluster.configure(Map.of("share.order", "key", "share.key.window", "20"));
+    JobLog.Job ofOtherKey = new JobLog.Job("other", null, 1);
+    produce(1, ofOtherKey);
+    produce(1, OF_KEY);
+    drain(REJECT);
+    produce(1, ofOtherKey);
+    assertThat(take()).hasSize(1);
+    produce(30, OF_KEY);
+    List<AcquiredRecords> running = take();
+
+    // when
+    order(REDELIVER);
+    answer(running, ACCEPT);
+
+    // then
+    assertThat(drain(ACCEPT))
+        .extracting(AcquiredRecords::firstOffset)
+        .startsWith(1L, 4L)
+        .hasSize(30)
+        .isSorted();
+  }
+
+  @Test
+  void shouldGrantAClaimOnALetterThatTheLogRemovedAfterItsRedelivery() {
+    // given
+    produce(1, JobLog.Job.PLAIN);
+    drain(REJECT);
+    order(REDELIVER);
+
+    // when
+    log.deleteBefore(1);
+
+    // then
+    assertThat(drain(ACCEPT)).isEmpty();
+    assertThat(claim(7)).isEqualTo(RecordState.REQUEUED);
+  }
+
+  @Test
   void shouldRedeliverKeysThatMayHaveMovedOnlyByForce() {
     // given
     cluster.configure(Map.of("share.order", "key"));

@@ -44,8 +44,8 @@ class QueueMutationSimulationTest {
           new Mutant(
               "a record becomes available during its write",
               "share/SharePartition",
-              "demand.worker(), false, 0)",
-              "demand.worker(), true, inMs(0))"),
+              "demand.worker(), false, 0, 0)",
+              "demand.worker(), true, 0, inMs(0))"),
           new Mutant(
               "a read without records finishes offsets",
               "share/Dispatcher",

@@ -454,8 +454,10 @@ class ShareLeaderTest {
     cluster.configure(Map.of("share.record.lock.duration.ms", "100"));
 
     // when
-    acknowledge(held, RENEW);
-    cluster.time.pass(LOCK_MS / 2);
+    for (int i = 0; i < 4; i++) {
+      assertThat(acknowledge(held, RENEW).refused()).isEmpty();
+      cluster.time.pass(LOCK_MS / 2);
+    }
 
     // then
     assertThat(take(1)).isEmpty();
