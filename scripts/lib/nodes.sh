@@ -32,11 +32,14 @@ seeds_of() {
 
 # node_pid I: the pid of node I if it runs, else nothing.
 node_pid() {
-  local pid
+  local pid command data
   [[ -f $NODES_DIR/$1.pid ]] || return 0
   pid=$(<"$NODES_DIR/$1.pid")
+  command=$(command_of "$pid")
+  data=$(node_data "$1")
   # The pid may have been given to somebody else since; or it ends while this looks, and cannot be read any more.
-  if [[ $(command_of "$pid") == *"serve --data $(node_data "$1") "* ]]; then
+  # The lock names the process also if its folder was spelt another way at the start.
+  if [[ $command == *"serve --data $data "* || ($command == *"serve --data "* && -r $data/.lock && $(<"$data/.lock") == "$pid") ]]; then
     echo "$pid"
   fi
 }

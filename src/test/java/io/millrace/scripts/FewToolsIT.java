@@ -42,6 +42,26 @@ class FewToolsIT {
   }
 
   @Test
+  void shouldFindANodeWhoseFolderIsSpeltAnotherWay() throws IOException {
+    // when
+    String printed =
+        run(
+            """
+            source scripts/lib/nodes.sh
+            command_of() { echo 'java serve --data other/spelling --set node.id=1 '; }
+            NODES_DIR=$1
+            node_data() { echo "$NODES_DIR/data-$1"; }
+            mkdir "$1/data-1" "$1/data-2"
+            echo 41 >"$1/1.pid"; echo 41 >"$1/data-1/.lock"
+            echo 42 >"$1/2.pid"; echo 43 >"$1/data-2/.lock"
+            echo "[$(node_pid 1)] [$(node_pid 2)]"
+            """);
+
+    // then
+    assertThat(printed).isEqualTo("[41] []\n");
+  }
+
+  @Test
   void shouldFindAndStopANodeWithoutProcAndSetsid() throws IOException {
     Tools.require("ps");
     // when
