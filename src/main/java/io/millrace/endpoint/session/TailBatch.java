@@ -109,8 +109,11 @@ final class TailBatch {
     try (JsonRecords json =
         new JsonRecords(
             batches, fromOffset, slice.nextOffset(), loop.decompressionBudgetBytes(), decoder)) {
+      int messageMaxBytes = loop.limits().messageMaxBytes();
+      // A message ends with the record that passes its limit; a larger one lets the body grow.
+      int expectedBytes = (int) Math.min(2L * batches.remaining(), messageMaxBytes * 9L / 8);
       while (json.hasMore()) {
-        ByteBuf body = newBody(HEADER_BYTES + 2 * batches.remaining());
+        ByteBuf body = newBody(HEADER_BYTES + expectedBytes);
         RecordsRange range =
             json.writeBody(
                 follower.topic.value(),
@@ -118,7 +121,7 @@ final class TailBatch {
                 follower.partition.partition(),
                 leaderEpoch,
                 Long.MAX_VALUE,
-                loop.limits().messageMaxBytes(),
+                messageMaxBytes,
                 body);
         records += range.creditRecords();
         sizeBytes += range.creditBytes();

@@ -25,6 +25,9 @@ final class FakeTransport implements SessionTransport {
   /** The addresses of buffers that several clients may share. */
   final Set<Long> sharedBodies = new HashSet<>();
 
+  long sharedBytes;
+  long sharedCapacityBytes;
+
   boolean writable = true;
   boolean lasting = true;
   boolean overfull;
@@ -58,6 +61,8 @@ final class FakeTransport implements SessionTransport {
   @Override
   public void write(ByteBuf head, ByteBuf body) {
     sharedBodies.add(body.memoryAddress());
+    sharedCapacityBytes += body.capacity();
+    sharedBytes += body.readableBytes();
     head.writeBytes(body);
     body.release();
     write(head);

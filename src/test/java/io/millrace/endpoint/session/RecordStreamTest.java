@@ -25,6 +25,7 @@ import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.avro.specific.SpecificRecord;
 import org.junit.jupiter.api.AutoClose;
@@ -321,6 +322,24 @@ final class RecordStreamTest {
     assertThat(messages).hasSize(10).allMatch(Records.class::isInstance);
     assertThat(broker.fetches.get() - before).isEqualTo(1);
     assertThat(broker.waiting()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldTakeLittleMoreMemoryForALargeBatchThanItsJsonHas() {
+    try (SessionFixture json = SessionFixture.greeted(WireFormat.JSON)) {
+      // given
+      TopicImage large = json.broker.topic("large", 1);
+      json.send(SessionFixture.subscribe(1, "large", "latest"));
+      json.send(new Credit(1, MUCH, MUCH));
+
+      // when
+      json.broker.append(
+          large, 0, Collections.nCopies(450, "x".repeat(2_000)).toArray(String[]::new));
+
+      // then
+      assertThat(json.transport.sharedBytes).isGreaterThan(900_000);
+      assertThat(json.transport.sharedCapacityBytes).isLessThan(2 * json.transport.sharedBytes);
+    }
   }
 
   @Test
