@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Writes of keys that another writer has hashed or encoded in its own way. */
@@ -290,8 +291,150 @@ class KeyPartitionsIT {
     assertThatThrownBy(() -> broker.post(write, "{\"key\":\"42\",\"value\":null}"))
         .hasMessageContaining("BDQy");
     assertThat(broker.get(read).getMap()).containsEntry("keyJson", "42");
+    assertThat(lookUpDecoded("tagged", "%0442")).contains("\"keyJson\":\"42\"");
     broker.post(write, stored.putNull("value").encode());
     assertThat(broker.send("GET", read, "").statusCode()).isEqualTo(404);
+  }
+
+  /** Creates a topic with Avro ints as keys, and stores 25 by a header: its byte is the text 2. */
+  private static void createWithTagged25(String topic) throws Exception {
+    create(topic);
+    register(topic + "-value", "\"int\"");
+    byte[] id = SchemaPrefix.write(register(topic + "-key", "\"int\""), new byte[0]);
+    JsonObject header =
+        JsonObject.of(
+            "name", SchemaPrefix.KEY_HEADER, "valueBase64", Base64.getEncoder().encodeToString(id));
+    broker.post(
+        "/v1/topics/" + topic + "/records",
+        JsonObject.of("key", "2", "value", "v", "headers", JsonArray.of(header)).encode());
+  }
+
+  private static int writeEncoded(String topic, String query, String record) throws Exception {
+    String path = "/v1/topics/" + topic + "/records?encode=schema" + query;
+    return broker.send("POST", path, record.replace('\'', '"')).statusCode();
+  }
+
+  private static String lookUpDecoded(String topic, String key) throws Exception {
+    return broker.send("GET", "/v1/topics/" + topic + "/keys/" + key + "?decode=schema", "").body();
+  }
+
+  @Test
+  void shouldNotAnswerWithAKeyWhoseEncodedBytesAreTheGivenText() throws Exception {
+    // given
+    createWithTagged25("asked");
+
+    // then
+    assertThat(lookUpDecoded("asked", "2")).contains("NOT_FOUND");
+    assertThat(lookUpDecoded("asked", "25")).contains("\"keyJson\":25");
+    assertThat(broker.get("/v1/topics/asked/keys/Mg?decode=schema&encoding=base64").getMap())
+        .containsEntry("keyJson", 25);
+  }
+
+  @Test
+  void shouldNotReplaceAKeyWhoseEncodedBytesAreTheGivenText() throws Exception {
+    // given
+    createWithTagged25("hit");
+
+    // when
+    int deleted = writeEncoded("hit", "", "{'keyJson':2,'value':null}");
+    int created = writeEncoded("hit", "&ifKeyOffset=-1", "{'keyJson':2,'valueJson':7}");
+
+    // then
+    assertThat(lookUpDecoded("hit", "25")).contains("\"keyJson\":25", "\"value\":\"v\"");
+    assertThat(lookUpDecoded("hit", "2")).contains("\"keyJson\":2,", "\"valueJson\":7");
+    assertThat(List.of(deleted, created)).containsOnly(200);
+  }
+
+  @Test
+  void shouldWriteAKeyWhoseEncodedBytesAreAStoredText() throws Exception {
+    // given
+    create("digits");
+    register("digits-value", "\"int\"");
+    register("digits-key", "\"int\"");
+    broker.post("/v1/topics/digits/records", "{\"key\":\"2\",\"value\":\"v\"}");
+
+    // when
+    int written = writeEncoded("digits", "", "{'keyJson':25,'valueJson':7}");
+
+    // then
+    assertThat(written).isEqualTo(200);
+    assertThat(lookUpDecoded("digits", "2")).contains("\"value\":\"v\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"retired, /versions/1", "dropped, ''"})
+  void shouldKeepTheKeysOfADeletedSchemaAndGiveItNoNewOnes(String topic, String deleted)
+      throws Exception {
+    // given
+    create(topic);
+    register(topic + "-value", "\"int\"");
+    int id = register(topic + "-key", "\"string\"");
+    writeEncoded(topic, "", "{'key':'ann','valueJson':1}");
+    register(topic + "-key", "[\"null\",\"string\"]");
+
+    // when
+    String path = "/registry/subjects/" + topic + "-key" + deleted;
+    assertThat(broker.send("DELETE", path, "").statusCode()).isEqualTo(200);
+
+    // then
+    assertThat(lookUpDecoded(topic, "ann")).contains("\"valueJson\":1");
+    assertThat(writeEncoded(topic, "&ifKeyOffset=-1", "{'key':'ann','valueJson':2}"))
+        .isEqualTo(409);
+    writeEncoded(topic, "", "[{'key':'ann','value':null},{'key':'bob','valueJson':3}]");
+    assertThat(lookUpDecoded(topic, "ann")).contains("NOT_FOUND");
+    assertThat(new JsonObject(lookUpDecoded(topic, "bob")).getMap())
+        .containsEntry("valueJson", 3)
+        .doesNotContainEntry("keySchemaId", id);
+  }
+
+  @Test
+  void shouldWriteAKeyThatOnlyADeletedSchemaAllowsOnlyIfItIsStored() throws Exception {
+    // given
+    create("renumbered");
+    register("renumbered-value", "\"int\"");
+    register("renumbered-key", "\"string\"");
+    writeEncoded("renumbered", "", "{'key':'ann','valueJson':1}");
+    broker.send("DELETE", "/registry/subjects/renumbered-key", "");
+    register("renumbered-key", "\"int\"");
+
+    // then
+    assertThat(writeEncoded("renumbered", "", "{'key':'ann','valueJson':2}")).isEqualTo(200);
+    assertThat(lookUpDecoded("renumbered", "ann")).contains("\"valueJson\":2");
+    assertThat(writeEncoded("renumbered", "", "{'key':'bob','valueJson':2}")).isEqualTo(400);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"unquoted, key, keyJson", "quoted, keyJson, key"})
+  void shouldTakeATextWithoutASchemaForOneKeyWithOrWithoutQuotes(
+      String topic, String stored, String given) throws Exception {
+    // given
+    create(topic);
+    register(topic + "-value", "\"int\"");
+    register(topic + "-key", "\"string\"");
+    broker.post(
+        "/v1/topics/" + topic + "/records", JsonObject.of(stored, "ann", "value", "v").encode());
+    String key = "{'" + given + "':'ann',";
+
+    // then
+    assertThat(writeEncoded(topic, "&ifKeyOffset=-1", key + "'valueJson':1}")).isEqualTo(409);
+    assertThat(lookUpDecoded(topic, "ann")).contains("\"value\":\"v\"");
+    assertThat(lookUpDecoded(topic, "%22ann%22")).contains("\"value\":\"v\"");
+    writeEncoded(topic, "", key + "'value':null}");
+    assertThat(lookUpDecoded(topic, "ann")).contains("NOT_FOUND");
+  }
+
+  @Test
+  void shouldTellANumberFromItsTextIfTheSchemaAllowsBoth() throws Exception {
+    // given
+    create("mixed");
+    broker.post(
+        "/registry/subjects/mixed-key/versions",
+        JsonObject.of("schemaType", "JSON", "schema", "{}").encode());
+    broker.post("/v1/topics/mixed/records", "{\"keyJson\":42,\"value\":\"v\"}");
+
+    // then
+    assertThat(lookUpDecoded("mixed", "42")).contains("\"value\":\"v\"");
+    assertThat(lookUpDecoded("mixed", "%2242%22")).contains("NOT_FOUND");
   }
 
   @Test

@@ -60,9 +60,12 @@ final class KeyRoutes implements HttpRoutes {
     KeyLookup lookup =
         new KeyLookup(sessions, access, topic, request.getParam("select"), timeoutMs);
     RecordEncoder encoder = new RecordEncoder(sessions, access, topic);
-    ByteBuffer key = key(request.path(), request.getParam("encoding", "none"));
+    String encoding = request.getParam("encoding", "none");
+    ByteBuffer key = key(request.path(), encoding);
     Integer named = partition < 0 ? null : partition;
-    (decodes ? encoder.find(lookup, key, named) : lookup.find(key, named))
+    (decodes
+            ? encoder.find(lookup, key, encoding.equals("base64"), named)
+            : lookup.find(key, named))
         .map(found -> found.orElseThrow(() -> absent(topic, !decodes && encoder.encodesKeys())))
         .compose(
             found -> {

@@ -1,20 +1,17 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.endpoint.BoundedCalls;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.PlainRecord;
-import io.millrace.record.RecordHeader;
 import io.millrace.record.RecordReader;
-import io.millrace.schema.JsonSpellings;
-import io.millrace.schema.format.SchemaFormat;
 import io.millrace.schema.format.SchemaPrefix;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.json.Json;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,7 +21,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,16 +32,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The encoder of one request's keys and values, which are JSON, by the schemas of their topic.
  *
- * <p>A stored key begins with the id of its schema, so one key has a form for each version of the
- * subject {@code TOPIC-key}, and one without a schema. Lookups try the forms in turn. In a topic
- * with a key index, a write takes the form that is stored, so that it replaces that record. There
- * the orders of an object's members are forms too, and a new key gets the sorted one.
+ * <p>One key has several {@link KeyForms}. Lookups try them in turn. In a topic with a key index, a
+ * write takes the form that is stored, so that it replaces that record.
  *
  * <p>Threading: its loop's event loop. Buffers must not change until the futures complete.
  */
 public final class RecordEncoder {
   /** The most forms that the orders of members may add to one request. */
   private static final int MAX_REORDERED_FORMS = 100_000;
+
+  private static final int READS_AT_ONCE = 16;
 
   private final SessionLoop loop;
   private final RecordSchemas schemas;
@@ -61,21 +60,10 @@ public final class RecordEncoder {
     this.name = topic.name().value();
   }
 
-  /**
-   * A record with its value encoded.
-   *
-   * @param keyForms the preferred one first; none if the record has no key
-   * @param bareForms the key's other bytes if a header names its schema
-   * @param isSpelled whether the key is a JSON object or array that is stored as text
-   */
-  private record Encoded(
-      PlainRecord given,
-      List<ByteBuffer> keyForms,
-      List<ByteBuffer> bareForms,
-      boolean isSpelled,
-      @Nullable ByteBuffer value) {
+  /** A record with its value encoded. */
+  private record Encoded(PlainRecord given, KeyForms key, @Nullable ByteBuffer value) {
     long growthBytes(int forms) {
-      return keyForms.stream()
+      return key.usable().stream()
               .limit(forms)
               .mapToLong(form -> size(form) - size(given.getKey()))
               .sum()
@@ -87,13 +75,32 @@ public final class RecordEncoder {
       return bytes == null ? 0 : bytes.remaining();
     }
 
-    PlainRecord withKeyAmong(Set<ByteBuffer> stored) {
-      ByteBuffer key =
-          keyForms.isEmpty()
+    PlainRecord withKeyAmong(Stored stored) {
+      ByteBuffer form =
+          key.usable().isEmpty()
               ? null
-              : keyForms.stream().filter(stored::contains).findFirst().orElse(keyForms.get(0));
+              : stored.among(key, key.usable()).findFirst().orElse(key.usable().get(0));
       return new PlainRecord(
-          key, value, given.getHeaders(), given.getTimestampMs(), given.getPartition());
+          form, value, given.getHeaders(), given.getTimestampMs(), given.getPartition());
+    }
+  }
+
+  /**
+   * The forms that a key index has.
+   *
+   * @param tagged those whose record names the schema of its key in a header, where that matters
+   */
+  private record Stored(Set<ByteBuffer> all, Set<ByteBuffer> tagged) {
+    static final Stored NONE = new Stored(Set.of(), Set.of());
+
+    /** Those of some forms under which this key is stored, and no other. */
+    Stream<ByteBuffer> among(KeyForms key, List<ByteBuffer> forms) {
+      return forms.stream()
+          .filter(form -> all.contains(form) && key.matches(form, tagged.contains(form)));
+    }
+
+    boolean lacksSchemaId(KeyForms key, ByteBuffer form) {
+      return tagged.contains(form) && key.bare().contains(form);
     }
   }
 
@@ -117,7 +124,7 @@ public final class RecordEncoder {
         .compose(all -> storedForms(all, deadlineNanos).map(stored -> withStoredKeys(all, stored)));
   }
 
-  private List<PlainRecord> withStoredKeys(List<Encoded> all, Set<ByteBuffer> stored) {
+  private List<PlainRecord> withStoredKeys(List<Encoded> all, Stored stored) {
     List<PlainRecord> records = all.stream().map(one -> one.withKeyAmong(stored)).toList();
     Set<ByteBuffer> earlier = new HashSet<>();
     for (int index = 0; index < all.size(); index++) {
@@ -131,26 +138,28 @@ public final class RecordEncoder {
     return records;
   }
 
-  /** Why a record may leave a stored form of its key in place; otherwise null. */
-  private @Nullable String miss(Encoded one, Set<ByteBuffer> stored, boolean isRepeated) {
+  /** Why a record is not allowed, or may leave a stored form of its key; otherwise null. */
+  private @Nullable String miss(Encoded one, Stored stored, boolean isRepeated) {
+    KeyForms key = one.key();
     List<ByteBuffer> forms =
-        Stream.concat(one.keyForms().stream(), one.bareForms().stream())
-            .filter(stored::contains)
+        Stream.concat(stored.among(key, key.usable()), stored.among(key, key.bare()))
             .distinct()
             .toList();
-    if (one.value() == null && forms.size() > 1) {
+    if (forms.isEmpty() && key.refusal() != null) {
+      return key.refusal();
+    } else if (one.value() == null && forms.size() > 1) {
       return "the key is stored in several forms, and one deletion would leave the others; delete each without encode, by keyBase64: "
           + forms.stream().map(RecordEncoder::base64).collect(Collectors.joining(", "));
-    } else if (!forms.isEmpty() && one.bareForms().contains(forms.get(0))) {
+    } else if (!forms.isEmpty() && stored.lacksSchemaId(key, forms.get(0))) {
       return "the key is stored without the id of its schema; send the stored record's header %s, and keyBase64: %s"
           .formatted(SchemaPrefix.KEY_HEADER, base64(forms.get(0)));
     } else if (one.value() == null
         && forms.isEmpty()
-        && one.isSpelled()
+        && key.isSpelled()
         && !isRepeated
         && topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
       return "the key is absent, or stored with other spaces or another order of its members; give it as a read shows it, or write this deletion anyway by keyBase64: "
-          + base64(one.keyForms().get(0));
+          + base64(key.usable().get(0));
     }
     return null;
   }
@@ -161,7 +170,7 @@ public final class RecordEncoder {
 
   private List<Encoded> encodeNow(List<PlainRecord> records, int schemaId) {
     RecordSchemas.View view = schemas.view(access);
-    List<Integer> keyIds = schemas.keySchemaIds(topic.name());
+    KeyEncoder keys = new KeyEncoder(schemas, view, topic);
     List<Encoded> all = new ArrayList<>();
     long growthBytes = 0;
     int reorderedForms = 0;
@@ -169,17 +178,12 @@ public final class RecordEncoder {
       ByteBuffer key = record.getKey();
       ByteBuffer value = record.getValue();
       try {
-        List<ByteBuffer> forms =
-            key == null ? List.of() : forms(view, keyIds, key, PlainBatch.headers(record));
+        KeyForms forms = key == null ? KeyForms.NONE : keys.forms(key, PlainBatch.headers(record));
         Encoded one =
             new Encoded(
-                record,
-                forms,
-                bareForms(view, forms),
-                prefixes(forms).anyMatch(form -> isSpelled(view, form)),
-                value == null ? null : schemas.encode(view, name, schemaId, value));
-        growthBytes += one.growthBytes(keyIds.size());
-        reorderedForms += Math.max(0, forms.size() - keyIds.size() - 1);
+                record, forms, value == null ? null : schemas.encode(view, name, schemaId, value));
+        growthBytes += one.growthBytes(keys.versionCount());
+        reorderedForms += Math.max(0, forms.usable().size() - keys.versionCount() - 1);
         if (reorderedForms > MAX_REORDERED_FORMS) {
           throw new StreamException(
               ErrorCode.MESSAGE_TOO_LARGE,
@@ -198,17 +202,18 @@ public final class RecordEncoder {
     return all;
   }
 
-  private Future<Set<ByteBuffer>> storedForms(List<Encoded> records, long deadlineNanos) {
-    List<ByteBuffer> forms =
-        records.stream()
-            .filter(one -> one.keyForms().size() > 1)
-            .flatMap(one -> Stream.concat(one.keyForms().stream(), one.bareForms().stream()))
-            .toList();
-    if (forms.isEmpty() || !topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
-      return Future.succeededFuture(Set.of());
+  private Future<Stored> storedForms(List<Encoded> records, long deadlineNanos) {
+    List<KeyForms> keys =
+        records.stream().map(Encoded::key).filter(key -> key.usable().size() > 1).toList();
+    if (keys.isEmpty() || !topic.settings().get(TopicSettings.KEY_INDEX_ENABLE)) {
+      return Future.succeededFuture(Stored.NONE);
     }
+    List<ByteBuffer> forms =
+        keys.stream()
+            .flatMap(key -> Stream.concat(key.usable().stream(), key.bare().stream()))
+            .toList();
     return KeyHolders.find(loop, topic, forms, deadlineNanos)
-        .map(Map::keySet)
+        .compose(holders -> withTagged(keys, holders, deadlineNanos))
         .recover(
             cause ->
                 KeyPartitions.isIndexMissing(cause)
@@ -216,9 +221,37 @@ public final class RecordEncoder {
                     : Future.failedFuture(cause));
   }
 
-  private static Future<Set<ByteBuffer>> withoutIndex(StreamException cause) {
+  /** Reads the records of those stored forms that may be another key. */
+  private Future<Stored> withTagged(
+      List<KeyForms> keys, Map<ByteBuffer, List<Integer>> holders, long deadlineNanos) {
+    record Held(ByteBuffer form, int partition) {}
+    List<Held> doubtful =
+        keys.stream()
+            .flatMap(key -> Stream.concat(key.texts().stream(), key.bare().stream()))
+            .distinct()
+            .flatMap(
+                form ->
+                    holders.getOrDefault(form, List.of()).stream().map(at -> new Held(form, at)))
+            .toList();
+    Set<ByteBuffer> tagged = new HashSet<>();
+    return BoundedCalls.forEach(
+            doubtful,
+            READS_AT_ONCE,
+            one ->
+                loop.services()
+                    .keys()
+                    .latest(topic, OptionalInt.of(one.partition()), one.form(), deadlineNanos)
+                    .map(
+                        latest ->
+                            latest instanceof Found found
+                                && isTagged(found)
+                                && tagged.add(one.form())))
+        .map(read -> new Stored(holders.keySet(), tagged));
+  }
+
+  private static Future<Stored> withoutIndex(StreamException cause) {
     return cause.code() == ErrorCode.INVALID_REQUEST
-        ? Future.succeededFuture(Set.of())
+        ? Future.succeededFuture(Stored.NONE)
         : Future.failedFuture(
             new StreamException(
                 cause.code(),
@@ -227,151 +260,60 @@ public final class RecordEncoder {
                 cause));
   }
 
-  /** The parts of the forms that were encoded here; the last form never is. */
-  private static Stream<SchemaPrefix> prefixes(List<ByteBuffer> forms) {
-    return forms.stream()
-        .limit(Math.max(0, forms.size() - 1))
-        .flatMap(form -> SchemaPrefix.of(true, List.of(), form).stream());
-  }
-
-  private List<ByteBuffer> bareForms(RecordSchemas.View view, List<ByteBuffer> forms) {
-    return prefixes(forms)
-        .map(
-            form -> {
-              // The header also takes the index of Protobuf's first message, which is one byte.
-              int skipped =
-                  schemas.isKeyFormat(view, name, form.id(), SchemaFormat.PROTOBUF) ? 1 : 0;
-              return form.content().slice().position(skipped).slice();
-            })
-        .filter(bare -> !forms.contains(bare))
-        .distinct()
-        .toList();
-  }
-
-  private boolean isSpelled(RecordSchemas.View view, SchemaPrefix form) {
-    if (!schemas.isKeyFormat(view, name, form.id(), SchemaFormat.JSON)) {
-      return false;
-    }
-    String json = StandardCharsets.UTF_8.decode(form.content()).toString().strip();
-    return json.startsWith("{") || json.startsWith("[");
-  }
-
   /**
    * Looks up a key that is given as JSON or as a bare text.
    *
+   * @param mayBeStoredBytes whether a record with exactly these bytes counts, whichever key they
+   *     are by its header
    * @return as {@link KeyLookup#find}
    */
   public Future<Optional<Found>> find(
-      KeyLookup lookup, ByteBuffer key, @Nullable Integer partition) {
-    List<Integer> keyIds = schemas.keySchemaIds(topic.name());
-    return onceParsed(() -> forms(schemas.view(access), keyIds, key, List.of()))
+      KeyLookup lookup, ByteBuffer key, boolean mayBeStoredBytes, @Nullable Integer partition) {
+    return onceParsed(
+            () -> new KeyEncoder(schemas, schemas.view(access), topic).forms(key, List.of()))
         .recover(
             cause ->
                 StreamException.of(cause).code() == ErrorCode.INVALID_RECORD
-                    ? Future.succeededFuture(List.of(key))
+                    ? Future.succeededFuture(KeyForms.only(key))
                     : Future.failedFuture(cause))
         .compose(
             forms ->
-                first(lookup, forms.iterator(), partition)
-                    .compose(
-                        found ->
-                            found.isPresent()
-                                ? Future.succeededFuture(found)
-                                : findByHeader(lookup, forms, partition)));
+                first(
+                    lookup,
+                    Stream.concat(forms.usable().stream(), forms.bare().stream())
+                        .distinct()
+                        .iterator(),
+                    partition,
+                    (form, found) ->
+                        (mayBeStoredBytes && form.equals(key))
+                            || forms.matches(form, isTagged(found))));
   }
 
-  private Future<Optional<Found>> findByHeader(
-      KeyLookup lookup, List<ByteBuffer> forms, @Nullable Integer partition) {
-    List<ByteBuffer> bare = bareForms(schemas.view(access), forms);
-    return bare.isEmpty()
-        ? Future.succeededFuture(Optional.empty())
-        : first(lookup, bare.iterator(), partition)
-            .map(found -> found.filter(RecordEncoder::hasKeyHeader));
-  }
-
-  private static boolean hasKeyHeader(Found found) {
+  private static boolean isTagged(Found found) {
     try (RecordReader record = KeyLookup.read(found)) {
       return record.headers().stream().anyMatch(one -> one.key().equals(SchemaPrefix.KEY_HEADER));
     }
   }
 
   private static Future<Optional<Found>> first(
-      KeyLookup lookup, Iterator<ByteBuffer> forms, @Nullable Integer partition) {
+      KeyLookup lookup,
+      Iterator<ByteBuffer> forms,
+      @Nullable Integer partition,
+      BiPredicate<ByteBuffer, Found> counts) {
+    ByteBuffer form = forms.next();
     return lookup
-        .find(forms.next(), partition)
+        .find(form, partition)
+        .map(found -> found.filter(one -> counts.test(form, one)))
         .compose(
             found ->
                 found.isEmpty() && forms.hasNext()
-                    ? first(lookup, forms, partition)
+                    ? first(lookup, forms, partition, counts)
                     : Future.succeededFuture(found));
   }
 
-  /** Whether the topic's keys have a schema. */
+  /** Whether the topic's keys have a schema that is not deleted. */
   public boolean encodesKeys() {
-    return !schemas.keySchemaIds(topic.name()).isEmpty();
-  }
-
-  /** The key by each schema that allows it, then as it is; INVALID_RECORD if none does. */
-  private List<ByteBuffer> forms(
-      RecordSchemas.View view, List<Integer> ids, ByteBuffer key, List<RecordHeader> headers) {
-    if (ids.isEmpty() || SchemaPrefix.of(true, headers, key).isPresent()) {
-      return List.of(key);
-    }
-    List<ByteBuffer> forms = new ArrayList<>();
-    StreamException refusal = null;
-    List<ByteBuffer> readings = readings(key);
-    List<ByteBuffer> spellings =
-        topic.settings().get(TopicSettings.KEY_INDEX_ENABLE) ? JsonSpellings.of(key) : List.of();
-    List<ByteBuffer> unencoded = List.of();
-    for (int id : ids) {
-      for (ByteBuffer json : readings) {
-        try {
-          ByteBuffer asGiven = schemas.encodeKey(view, name, id, json.duplicate());
-          if (!spellings.isEmpty() && json.equals(key)) {
-            forms.addAll(encodeSpellings(view, id, spellings));
-            unencoded = spellings;
-          }
-          forms.add(asGiven);
-          break;
-        } catch (StreamException e) {
-          if (e.code() != ErrorCode.INVALID_RECORD) {
-            throw e;
-          }
-          refusal = refusal == null ? e : refusal;
-        }
-      }
-    }
-    if (forms.isEmpty() && refusal != null) {
-      throw new StreamException(
-          ErrorCode.INVALID_RECORD,
-          "the schema of '%s-key' does not allow the key: %s".formatted(name, refusal.getMessage()),
-          refusal);
-    }
-    forms.addAll(unencoded);
-    forms.add(key);
-    return forms.stream().distinct().toList();
-  }
-
-  /** Only JSON is stored as text; in other formats the schema orders the fields. */
-  private List<ByteBuffer> encodeSpellings(
-      RecordSchemas.View view, int id, List<ByteBuffer> spellings) {
-    return schemas.isKeyFormat(view, name, id, SchemaFormat.JSON)
-        ? spellings.stream().map(text -> prefixed(id, text)).toList()
-        : List.of(schemas.encodeKey(view, name, id, spellings.get(0).duplicate()));
-  }
-
-  private static ByteBuffer prefixed(int id, ByteBuffer text) {
-    byte[] bytes = new byte[text.remaining()];
-    text.duplicate().get(bytes);
-    return ByteBuffer.wrap(SchemaPrefix.write(id, bytes));
-  }
-
-  /** The key as JSON and, if it is UTF-8, as the content of a JSON string. */
-  private static List<ByteBuffer> readings(ByteBuffer key) {
-    String text = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
-    return StandardCharsets.UTF_8.encode(text).equals(key)
-        ? List.of(key, ByteBuffer.wrap(Json.encodeToBuffer(text).getBytes()))
-        : List.of(key);
+    return schemas.keyVersions(topic.name()).stream().anyMatch(version -> !version.deleted());
   }
 
   static <T> Future<T> onceParsed(Supplier<T> work) {

@@ -175,11 +175,10 @@ public final class RecordSchemas {
     return !latest.get().idsOf(topic.value() + "-key").isEmpty();
   }
 
-  /** The ids of the schemas of a topic's keys that are not deleted, the latest first. */
-  List<Integer> keySchemaIds(TopicName topic) {
-    return latest.get().liveVersions(topic.value() + "-key").stream()
+  /** The versions of a topic's keys, the latest first; those that are deleted are among them. */
+  List<SchemaVersion> keyVersions(TopicName topic) {
+    return latest.get().versions(topic.value() + "-key").stream()
         .sorted(Comparator.comparingInt(SchemaVersion::version).reversed())
-        .map(SchemaVersion::id)
         .toList();
   }
 

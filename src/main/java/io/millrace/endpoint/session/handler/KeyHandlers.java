@@ -92,7 +92,7 @@ final class KeyHandlers {
     frame.retain();
     request.answer(
         encoder
-            .find(lookup, message.getKey(), message.getPartition())
+            .find(lookup, message.getKey(), /* mayBeStoredBytes= */ false, message.getPartition())
             .compose(
                 found ->
                     found.isEmpty()
