@@ -176,6 +176,21 @@ for (const doubt of [(tell) => tell('gap', { ...place, fromOffset: '6', toOffset
   client.close();
 }
 
+{ // The rows are also forgotten if the new table is empty.
+  const { client, tell } = await scripted();
+  const events = [];
+  const next = client.subscribe({ topics: ['t'], start: 'table', onReset: () => events.push('reset') })[Symbol.asyncIterator]().next();
+  tell('subscribed', at(0));
+  tell('gap', { ...place, fromOffset: '0', toOffset: '9', cause: 'retention' });
+  tell('unsubscribed');
+  tell('subscribed', at(9));
+  tell('caughtUp');
+  await turn();
+  assert.deepEqual(events, ['reset']);
+  client.close();
+  await next;
+}
+
 { // A new table would meet a damaged batch again.
   const { client, tell } = await scripted();
   const events = [];

@@ -340,7 +340,8 @@ class Reader {
         this.#progress(message);
         break;
       case 'caughtUp':
-        if (this.#options.onCaughtUp) this.#enqueue([{ type: 'caughtUp' }], (waiting) => waiting.type === 'caughtUp');
+        // An empty table has no other message that makes the loop call onReset.
+        if (this.#options.onCaughtUp || this.#isReset) this.#enqueue([{ type: 'caughtUp' }], (waiting) => waiting.type === 'caughtUp');
         break;
       case 'unsubscribed': // such as by the end of the topic: what came before it is still read
         this.#stream.forget();
@@ -486,7 +487,7 @@ class Reader {
           return;
         }
         if (message.type === 'gap') this.#skip(message);
-        else if (message.type === 'caughtUp') this.#options.onCaughtUp();
+        else if (message.type === 'caughtUp') this.#options.onCaughtUp?.();
         else yield* this.#records(message);
       }
     } finally {
