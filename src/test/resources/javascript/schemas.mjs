@@ -105,4 +105,18 @@ await millrace.send('posts', [large], { encode });
 await millrace.send('posts', [await loopOf(millrace.subscribe({ topics: ['posts'], start: 'earliest', decode }))()], { encode });
 const copy = await millrace.latest('posts', large.key, { decode });
 assert.deepEqual([copy.offset, copy.key, copy.value], [1n, large.key, large.value]);
+
+// A key keeps the spelling of its writer, so a record that is sent on replaces the one that was received.
+await post('/v1/topics/spelled', { partitions: 1, settings: { 'key.index.enable': 'true' } });
+const { id: anyId } = await post('/registry/subjects/spelled-key/versions', { schemaType: 'JSON', schema: '{}' });
+await post('/registry/subjects/spelled-value/versions', { schemaType: 'JSON', schema: '{}' });
+const spellings = ['{"id": 1}', String.raw`"M\u00fcller"`, '2.0', '{"b":[{"keyJson":"},"}],"1":0}'];
+await millrace.send('spelled', spellings.map((text) => ({ key: Uint8Array.of(0, 0, 0, 0, anyId, ...Buffer.from(text)), value: '"old"' })));
+const received = loopOf(millrace.subscribe({ topics: ['spelled'], start: 'earliest', decode }));
+for (const text of spellings) {
+  const [{ offset }] = await millrace.send('spelled', [await received()], { encode });
+  const replaced = await millrace.latest('spelled', text, { decode });
+  assert.deepEqual([replaced.offset, replaced.key], [offset, text]);
+}
+
 millrace.close();

@@ -11,33 +11,50 @@ const RECORDS = listOf('records', OBJECT.fits);
 const HEADERS = listOf('headers', (header) => TEXT.fits(header?.name));
 const DECODED_MEMBERS = 'keyJson keySchemaId keySchemaError keyMessageType keyUnknownFields valueJson schemaId schemaError messageType unknownFields'.split(' ');
 
-/** The escapes and quotes of a JSON text, and its numbers that may have more digits than JavaScript keeps. */
-const LONG_NUMBERS = /\\.|"|-?\d[\d.eE+-]{15,}/g;
+/** The escapes, quotes and punctuation of a JSON text. */
+const SIGNS = /\\.|["{}[\],]/g;
 
 /**
- * A message or a record from its JSON. If it has long numbers, its decoded keys and values get their texts here, with all digits: two keys could
- * become one by rounding.
+ * The texts of the members with a name, in the objects at a depth of a JSON text.
+ * @type {(json: string, name: string, atDepth: number) => string[]}
+ */
+function memberTexts(json, name, atDepth) {
+  const head = `"${name}":`;
+  const texts = [];
+  let [depth, start, isInText] = [0, -1, false];
+  for (const { 0: sign, index } of json.matchAll(SIGNS)) {
+    if (sign === '"') {
+      if (!isInText && depth === atDepth && json.startsWith(head, index)) start = index + head.length;
+      isInText = !isInText;
+    } else if (isInText) {
+      continue;
+    } else if (sign === '{' || sign === '[') {
+      depth++;
+    } else {
+      if (depth === atDepth && start >= 0) {
+        texts.push(json.slice(start, index));
+        start = -1;
+      }
+      if (sign !== ',') depth--;
+    }
+  }
+  return texts;
+}
+
+/**
+ * A message or a record from its JSON. Its decoded keys and values get their texts here, as they were written: with rounded numbers, other spaces
+ * or other escapes, a key would be another one when it is sent on.
  * @type {(json: string) => any}
  */
 export function parseExactly(json) {
   const message = JSON.parse(json);
-  /** @type {(of: Fields | null) => Fields[]} */
-  const decodedOf = (of) => [of?.records ?? of].flat().filter((fields) => fields?.keyJson !== undefined || fields?.valueJson !== undefined);
-  const records = decodedOf(message);
-  if (!records.length) return message;
-  const mark = crypto.getRandomValues(new Uint32Array(4)).join('x');
-  let isInText = false;
-  const marked = json.replace(LONG_NUMBERS, (token) => {
-    if (token === '"') isInText = !isInText;
-    return isInText || token === '"' ? token : `"${mark}${token}"`;
-  });
-  if (marked === json) return message;
-  const numbers = new RegExp(`"${mark}([^"]*)"`, 'g');
-  decodedOf(JSON.parse(marked)).forEach((exact, at) => {
-    for (const name of ['key', 'value']) {
-      if (exact[`${name}Json`] !== undefined) records[at][name] = JSON.stringify(exact[`${name}Json`]).replace(numbers, '$1');
-    }
-  });
+  /** @type {(Fields | null)[]} */
+  const records = [message?.records ?? message].flat();
+  for (const name of ['key', 'value']) {
+    const form = `${name}Json`;
+    const decoded = /** @type {Fields[]} */ (records.filter((fields) => fields?.[form] !== undefined));
+    if (decoded.length) memberTexts(json, form, message.records ? 3 : 1).forEach((text, at) => (decoded[at][name] = text));
+  }
   return message;
 }
 
