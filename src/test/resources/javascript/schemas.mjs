@@ -119,4 +119,10 @@ for (const text of spellings) {
   assert.deepEqual([replaced.offset, replaced.key], [offset, text]);
 }
 
+// A deletion finds the key of an earlier call that is not awaited.
+const deletion = (id) => [{ keyJson: { id }, value: null }];
+const create = (id) => millrace.send('posts', [{ keyJson: { id }, valueJson: {} }], { encode });
+await Promise.all([create(1), millrace.send('posts', deletion(1), { encode }), create(2), millrace.sendTransaction({ posts: deletion(2) }, { encode })]);
+for (const id of [1, 2]) assert.equal(await millrace.latest('posts', { id }, { decode }), null);
+await assert.rejects(millrace.send('posts', deletion(1), { encode }), { name: 'INVALID_RECORD', message: /absent/ });
 millrace.close();

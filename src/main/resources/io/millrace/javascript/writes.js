@@ -27,6 +27,12 @@ export class Writes {
    */
   #lastTurn = null;
 
+  /**
+   * Resolves when all sends so far have ended.
+   * @type {Promise<unknown>}
+   */
+  #sendsEnded = Promise.resolve();
+
   /** @param {import('./requests.js').Requests} requests */
   constructor(requests) {
     this.#requests = requests;
@@ -41,7 +47,9 @@ export class Writes {
     const { condition, schemaId } = sendOptions(options);
     const given = toTopicRecords(topic, records, schemaId !== null);
     const head = { type: Object.keys(condition).length ? 'produceIf' : 'produceRecords', ...condition };
-    const reply = await (schemaId === null && !this.#lastTurn ? this.#requests.add({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId));
+    const sent = schemaId === null && !this.#lastTurn ? this.#requests.add({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId);
+    this.#sendsEnded = Promise.allSettled([this.#sendsEnded, sent]).then(() => {});
+    const reply = await sent;
     if (reply.type === 'conditionFailed') {
       throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
     }
@@ -60,7 +68,7 @@ export class Writes {
   async #sendInTurn(head, given, schemaId) {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
-    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs), this.#lastTurn?.then(() => {})]);
+    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#sendsEnded), this.#lastTurn?.then(() => {})]);
     this.#lastTurn = turn;
     const [encoded] = await turn;
     if (this.#lastTurn === turn) this.#lastTurn = null;
@@ -70,12 +78,18 @@ export class Writes {
   }
 
   /**
+   * The server refuses to delete some keys unless they are stored, and an earlier send may be about to store one. A refusal counts only behind it.
    * @param {TopicRecords} given
    * @param {number} schemaId
    * @param {number} sinceMs
+   * @param {Promise<unknown>} earlierSends
    */
-  async #encode(given, schemaId, sinceMs) {
-    const { records } = await this.#requests.add({ type: 'encodeRecords', ...given, schemaId }, sinceMs);
+  async #encode(given, schemaId, sinceMs, earlierSends) {
+    const ask = () => this.#requests.add({ type: 'encodeRecords', ...given, schemaId }, sinceMs);
+    const { records } = await ask().catch((error) => {
+      if (error.name !== 'INVALID_RECORD' || !given.records.some(({ value }) => value === null)) throw error;
+      return earlierSends.then(ask);
+    });
     return { topic: given.topic, records };
   }
 
@@ -88,8 +102,9 @@ export class Writes {
     const isEncoded = encodesTransaction(options);
     requireKind('the records by topic', recordsByTopic, OBJECT);
     const given = Object.entries(recordsByTopic).map(([topic, records]) => toTopicRecords(topic, records, isEncoded));
+    const earlierSends = this.#sendsEnded;
     const committed = Promise.all([this.#lastCommit, this.#lastTurn]).then(async () =>
-      this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs))) : given, sinceMs),
+      this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlierSends))) : given, sinceMs),
     );
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.
     return committed;
