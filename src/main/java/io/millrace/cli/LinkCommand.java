@@ -6,6 +6,7 @@ import io.millrace.model.StreamException;
 import io.millrace.model.access.Acl;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.link.LinkComparison;
+import io.millrace.model.link.LinkComparison.Kind;
 import io.millrace.model.link.LinkComparison.Verdict;
 import io.millrace.model.link.LinkDescription;
 import io.millrace.model.link.LinkDescription.Mirror;
@@ -288,13 +289,22 @@ final class LinkCommand implements Runnable {
                 print(
                     "note: before that, the records were compared over %s offsets"
                         .formatted(made.totalOffsets())));
-    printSwitch(session, link);
+    printSwitch(session, link, last.map(LinkCommand::equalReaders).orElse(link.status().groups()));
     return last.map(LinkCommand::exitCode).orElse(hasGaps ? ExitCode.UNHEALTHY : ExitCode.OK);
   }
 
   private void print(String outcome, LinkComparison comparison) {
     print(outcome + "; " + ComparisonText.summary(comparison));
     ComparisonText.lines(comparison).forEach(this::print);
+  }
+
+  /** The link's own count is of all mirrors that still copy, not of the promoted ones. */
+  private static int equalReaders(LinkComparison comparison) {
+    return comparison.counts().stream()
+        .filter(each -> each.kind() == Kind.GROUP || each.kind() == Kind.QUEUE)
+        .filter(each -> each.verdict() == Verdict.SAME)
+        .mapToInt(LinkComparison.Count::count)
+        .sum();
   }
 
   private static int exitCode(LinkComparison comparison) {
@@ -321,16 +331,17 @@ final class LinkCommand implements Runnable {
       print("failed over " + target);
       LinkText.mirrors(target.mirrors(link)).forEach(this::print);
       LinkText.notes(link).forEach(this::print);
-      printSwitch(session, link);
+      printSwitch(session, link, link.status().groups());
     }
     return ExitCode.OK;
   }
 
-  private void printSwitch(AdminSession session, LinkDescription link) throws InterruptedException {
+  private void printSwitch(AdminSession session, LinkDescription link, int groups)
+      throws InterruptedException {
     if (link.status().syncedMs() >= 0) {
       print(
-          link.status().groups() > 0
-              ? "the offsets of %s groups were copied".formatted(link.status().groups())
+          groups > 0
+              ? "the offsets of %s groups were copied".formatted(groups)
               : "no group's offsets were copied; a source hides those that the link's user may not describe");
     }
     String addresses = session.kafkaAddresses();

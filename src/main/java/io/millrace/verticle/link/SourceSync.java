@@ -144,11 +144,19 @@ final class SourceSync {
                   .findFirst()
                   .ifPresent(obstacle -> round.pending = obstacle);
               return promotes && round.problem.isEmpty() && round.pending.isEmpty()
-                  ? promotion.proceed(before.result(), reasons(round.notes))
+                  ? promote(round, before.result())
                   : Future.succeededFuture(promotes ? round.pending : "");
             })
         .onSuccess(waitsFor -> round.waitsFor = waitsFor)
         .mapEmpty();
+  }
+
+  /** Publishes the round first, since whoever sees the switch takes the status for its result. */
+  private Future<String> promote(Round round, Map<PartitionId, MirrorStatus> statuses) {
+    round.waitsFor = status.waitsFor();
+    return publish(round, status.stillWritten())
+        .compose(published -> promotion.proceed(statuses, reasons(round.notes)))
+        .onFailure(failure -> round.waitsFor = "");
   }
 
   private Future<Void> followTopics(LinkImage link, Round round) {

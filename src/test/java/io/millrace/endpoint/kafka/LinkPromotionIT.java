@@ -42,7 +42,13 @@ class LinkPromotionIT {
 
   private static KafkaBroker broker(String name) {
     return new KafkaBroker(
-        folder.resolve(name), "tcp.port", "0", "offsets.topic.num.partitions", "2");
+        folder.resolve(name),
+        "tcp.port",
+        "0",
+        "offsets.topic.num.partitions",
+        "2",
+        "log.cleaner.backoff.ms",
+        "100");
   }
 
   @AfterAll
@@ -89,6 +95,22 @@ class LinkPromotionIT {
     member.close();
     assertThat(promoted.get()).contains("the offsets of 1 groups were copied");
     west.awaitCommitted("both", "held", 2);
+  }
+
+  @Test
+  void shouldCountOnlyTheGroupsOfThePromotedTopics() {
+    // given
+    east.create("first", 1, Map.of());
+    east.create("second", 1, Map.of());
+    east.commit("of-second", "second", 0);
+    west.link("staged", east, "--topics first,second");
+    west.awaitDescription("staged", "offsets of 1 groups");
+
+    // when
+    String promoted = west.command("link promote staged --topic first");
+
+    // then
+    assertThat(promoted).contains("no group's offsets were copied");
   }
 
   @Test
