@@ -3,6 +3,7 @@ package io.millrace.link;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.PatternType;
+import io.millrace.model.access.Permission;
 import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,22 +65,23 @@ public final class MirrorAcls {
                 topics,
                 name -> link.mirrorName(new TopicName(name)).value()));
     Set<Principal> principals = copies.stream().map(Acl::principal).collect(Collectors.toSet());
-    List<Acl> ofClients =
-        source.stream()
-            .filter(
-                acl ->
-                    principals.contains(acl.principal())
-                        || principals.contains(Principal.EVERYONE)
-                        || (acl.principal().equals(Principal.EVERYONE) && !principals.isEmpty()))
-            .toList();
+    Predicate<Acl> isOfClient =
+        acl ->
+            principals.contains(acl.principal())
+                || principals.contains(Principal.EVERYONE)
+                || (acl.principal().equals(Principal.EVERYONE) && !principals.isEmpty());
+    List<Acl> ofClients = source.stream().filter(isOfClient).toList();
+    // Anyone's denial may limit what is allowed to everyone, to a group of users, or to its member.
+    List<Acl> withDenials =
+        source.stream().filter(isOfClient.or(acl -> acl.permission() == Permission.DENY)).toList();
     List<String> wanted =
         Stream.concat(groups.stream(), named(ofClients, ResourceType.GROUP).stream())
             .filter(new MirrorGroups(link)::isWanted)
             .toList();
-    copies.addAll(narrowed(ofClients, ResourceType.GROUP, wanted, name -> name));
+    copies.addAll(narrowed(withDenials, ResourceType.GROUP, wanted, name -> name));
     copies.addAll(
         narrowed(
-            ofClients,
+            withDenials,
             ResourceType.TRANSACTIONAL_ID,
             named(ofClients, ResourceType.TRANSACTIONAL_ID),
             name -> name));

@@ -41,6 +41,37 @@ class MirrorAclsTest {
             allow(ResourceType.GROUP, PatternType.LITERAL, "office"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"GROUP, *, bob", "GROUP, ann, Group:guests", "TRANSACTIONAL_ID, *, bob"})
+  void shouldKeepADenialOfAPrincipalWithoutAclsOnTheMirrors(
+      ResourceType type, String allowed, String denied) {
+    // given
+    LinkImage link = new LinkImage("old", MirrorState.COPYING, LinkSettings.of(Map.of()), Map.of());
+    List<Acl> needed =
+        List.of(
+            acl(ResourceType.TOPIC, "orders", "ann", Permission.ALLOW),
+            acl(type, "office", allowed, Permission.ALLOW),
+            acl(type, "office", denied, Permission.DENY));
+    List<Acl> source =
+        Stream.concat(needed.stream(), Stream.of(acl(type, "other", denied, Permission.DENY)))
+            .toList();
+
+    // when
+    List<Acl> copies = MirrorAcls.of(source, link, List.of("orders"), List.of());
+
+    // then
+    assertThat(copies).isEqualTo(needed);
+  }
+
+  private static Acl acl(ResourceType type, String name, String principal, Permission permission) {
+    return new Acl(
+        new ResourcePattern(type, PatternType.LITERAL, name),
+        new Principal(principal),
+        "*",
+        Operation.ALL,
+        permission);
+  }
+
   private static Acl allow(ResourceType type, PatternType kind, String name) {
     return new Acl(
         new ResourcePattern(type, kind, name),
