@@ -12,6 +12,7 @@ import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorImage;
+import io.millrace.model.link.MirrorState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -159,15 +160,25 @@ public final class MirrorTopics {
         .filter(mirror -> !hasSchemasOf(image, image.requireLink(mirror.link())));
   }
 
-  /** Whether the schemas here were copied by this link, or by another one with its source. */
+  /**
+   * Whether the schemas here are a copy from this link's source. Once their mirror has ended or
+   * stopped, the two sides may give one id to different schemas.
+   */
   private static boolean hasSchemasOf(ClusterImage image, LinkImage link) {
-    List<String> source = link.settings().get(LinkSettings.BOOTSTRAP_SERVERS);
     return image
         .topic(InternalTopics.SCHEMAS)
-        .flatMap(TopicImage::mirror)
-        .map(schemas -> image.links().get(schemas.link()))
-        .map(copier -> copier.settings().get(LinkSettings.BOOTSTRAP_SERVERS))
-        .filter(addresses -> !Collections.disjoint(addresses, source))
+        .flatMap(TopicImage::readOnlyMirror)
+        .filter(schemas -> schemas.state() != MirrorState.STOPPED)
+        .filter(schemas -> isFromSourceOf(image, link, schemas))
         .isPresent();
+  }
+
+  /** Whether a topic was copied by this link, or by another one with its source. */
+  public static boolean isFromSourceOf(ClusterImage image, LinkImage link, MirrorImage mirror) {
+    LinkImage copier = image.links().get(mirror.link());
+    return copier != null
+        && !Collections.disjoint(
+            copier.settings().get(LinkSettings.BOOTSTRAP_SERVERS),
+            link.settings().get(LinkSettings.BOOTSTRAP_SERVERS));
   }
 }

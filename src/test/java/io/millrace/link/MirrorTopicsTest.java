@@ -62,6 +62,23 @@ class MirrorTopicsTest {
     assertThat(MirrorTopics.withoutSchemas(image, orders).isPresent()).isEqualTo(isForeign);
   }
 
+  @ParameterizedTest
+  @CsvSource({"PAUSED, false", "STOPPED, true", "PROMOTED, true", "FAILED_OVER, true"})
+  void shouldTrustSchemasOnlyWhileTheyCannotDifferFromTheSources(
+      MirrorState state, boolean isForeign) {
+    // given
+    TopicName orders = new TopicName("orders");
+    TopicImage schemas = mirror(2, InternalTopics.SCHEMAS, "east");
+    ClusterImage image =
+        ClusterImage.empty()
+            .withLink("east", link("east", "east.example:9092"))
+            .withTopic(mirror(1, orders, "east"))
+            .withTopic(schemas.withMirror(schemas.mirror().orElseThrow().in(state, "")));
+
+    // when // then
+    assertThat(MirrorTopics.withoutSchemas(image, orders).isPresent()).isEqualTo(isForeign);
+  }
+
   private static LinkImage link(String name, String source) {
     return new LinkImage(
         name, MirrorState.COPYING, LinkSettings.of(Map.of("bootstrap.servers", source)), Map.of());
