@@ -119,7 +119,7 @@ final class LinkStep implements StartStep {
     return Future.fromCompletionStage(
             MirrorAcls.read(mirrors.source(link.name()), link, topics),
             loops.vertx().getOrCreateContext())
-        .compose(acls -> ownGroups.get().requireNoneIn(acls).map(acls))
+        .compose(acls -> ownGroups.get().requireNoneIn(link, acls).map(acls))
         .recover(
             failure ->
                 Future.failedFuture(

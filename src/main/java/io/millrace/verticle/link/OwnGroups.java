@@ -1,6 +1,7 @@
 package io.millrace.verticle.link;
 
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.link.MirrorTopics;
 import io.millrace.link.SourceException;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
@@ -14,6 +15,7 @@ import io.millrace.model.group.GroupRequest;
 import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LagCause;
+import io.millrace.model.link.LinkImage;
 import io.millrace.model.transaction.TransactionRequest;
 import io.vertx.core.Future;
 import java.util.List;
@@ -21,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The guard that keeps a source's ACLs off the groups and queues that read this cluster's own
- * topics, and off the transactional ids that are in use here.
+ * The guard that keeps a source's ACLs off the groups and queues that read topics which are not
+ * from that source, and off the transactional ids that are in use here.
  *
  * <p>Threading: the environment's context.
  */
@@ -39,10 +41,10 @@ public final class OwnGroups {
   }
 
   /** Fails with a SourceException if an ACL that this cluster lacks has such a name. */
-  public Future<Void> requireNoneIn(List<Acl> acls) {
+  public Future<Void> requireNoneIn(LinkImage link, List<Acl> acls) {
     Set<Acl> present = node.image().access().acls();
     List<Acl> added = acls.stream().filter(acl -> !present.contains(acl)).toList();
-    return node.inTurn(names(added, ResourceType.GROUP).iterator(), this::check)
+    return node.inTurn(names(added, ResourceType.GROUP).iterator(), name -> check(link, name))
         .compose(
             checked ->
                 node.inTurn(
@@ -84,25 +86,25 @@ public final class OwnGroups {
                 .formatted(kind, name, failure.getMessage())));
   }
 
-  private Future<?> check(String name) {
+  private Future<?> check(LinkImage link, String name) {
     return node.groups()
         .findCoordinator(name)
-        .compose(found -> ifExists(checkGroup(name)))
-        .compose(checked -> ifExists(checkQueue(name)))
-        .compose(checked -> ifExists(checkMembers(name)))
+        .compose(found -> ifExists(checkGroup(link, name)))
+        .compose(checked -> ifExists(checkQueue(link, name)))
+        .compose(checked -> ifExists(checkMembers(link, name)))
         .recover(failure -> refusal("group", name, failure));
   }
 
-  private Future<Void> checkMembers(String name) {
+  private Future<Void> checkMembers(LinkImage link, String name) {
     return node.askGroup(new GroupRequest.Describe(name))
         .map(
             group -> {
-              group.members().forEach(this::checkMember);
+              group.members().forEach(member -> checkMember(link, member));
               return null;
             });
   }
 
-  private void checkMember(DescribedMember member) {
+  private void checkMember(LinkImage link, DescribedMember member) {
     List<String> topics =
         subscriptions
             .subscription(member.metadata())
@@ -115,38 +117,44 @@ public final class OwnGroups {
     }
     topics.stream()
         .filter(TopicName::isValid)
-        .forEach(topic -> requireCopy(node.image().topic(new TopicName(topic))));
-    member.assignment().forEach(each -> requireCopy(node.image().topic(each.topicId())));
+        .forEach(topic -> requireCopy(link, node.image().topic(new TopicName(topic))));
+    member.assignment().forEach(each -> requireCopy(link, node.image().topic(each.topicId())));
   }
 
-  private Future<Void> checkGroup(String name) {
+  private Future<Void> checkGroup(LinkImage link, String name) {
     return node.askGroup(
             new GroupRequest.FetchOffsets(name, null, GroupRequest.NO_GENERATION, null, false))
         .map(
             reply -> {
               reply
                   .offsets()
-                  .forEach(each -> requireCopy(node.image().topic(each.partition().topic())));
+                  .forEach(each -> requireCopy(link, node.image().topic(each.partition().topic())));
               return null;
             });
   }
 
-  private Future<Void> checkQueue(String name) {
+  private Future<Void> checkQueue(LinkImage link, String name) {
     return node.askGroup(new GroupRequest.DescribeShareOffsets(name))
         .map(
             reply -> {
               reply
                   .offsets()
-                  .forEach(each -> requireCopy(node.image().topic(each.partition().topicId())));
+                  .forEach(
+                      each -> requireCopy(link, node.image().topic(each.partition().topicId())));
               return null;
             });
   }
 
-  private static void requireCopy(Optional<TopicImage> topic) {
-    if (topic.isPresent() && topic.get().mirror().isEmpty()) {
+  private void requireCopy(LinkImage link, Optional<TopicImage> topic) {
+    if (topic.isPresent()
+        && topic
+            .get()
+            .mirror()
+            .filter(of -> MirrorTopics.isFromSourceOf(node.image(), link, of))
+            .isEmpty()) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
-          "it reads a topic that no link has copied; leave it out with --groups-exclude, and give it ACLs with 'millrace acl add'");
+          "it reads a topic that is not from the link's source; leave it out with --groups-exclude, and give it ACLs with 'millrace acl add'");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.verticle.link;
 
 import io.millrace.link.MirrorGroups;
+import io.millrace.link.MirrorTopics;
 import io.millrace.link.Source;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -55,6 +56,7 @@ final class QueueCopier {
                     .compose(
                         moved ->
                             configure(
+                                link,
                                 name,
                                 MirrorGroups.settingsHere(link, queue),
                                 present.offsets(),
@@ -89,14 +91,18 @@ final class QueueCopier {
   }
 
   private Future<Void> configure(
-      String name, Map<String, String> theirs, List<ShareOffset> present, boolean isWhole) {
+      LinkImage link,
+      String name,
+      Map<String, String> theirs,
+      List<ShareOffset> present,
+      boolean isWhole) {
     Set<String> names = copied.computeIfAbsent(name, first -> new HashSet<>());
     Map<String, String> wanted = new HashMap<>(theirs);
     if (isWhole) {
       names.forEach(setting -> wanted.putIfAbsent(setting, ""));
     }
     Map<String, String> changes = node.image().group(name).settings().effective(wanted);
-    if (!changes.isEmpty() && present.stream().anyMatch(this::isInOwnTopic)) {
+    if (!changes.isEmpty() && present.stream().anyMatch(offset -> isInOtherTopic(link, offset))) {
       throw new StreamException(
           ErrorCode.POLICY_VIOLATION,
           "a queue of this name reads other topics here, with other settings; give it %s, or leave it out with --groups-exclude"
@@ -113,10 +119,16 @@ final class QueueCopier {
         });
   }
 
-  private boolean isInOwnTopic(ShareOffset offset) {
+  /** A promoted topic counts too, since its workers run here. */
+  private boolean isInOtherTopic(LinkImage link, ShareOffset offset) {
     return node.image()
         .topic(offset.partition().topicId())
-        .filter(topic -> topic.mirror().isEmpty())
+        .filter(
+            topic ->
+                topic
+                    .readOnlyMirror()
+                    .filter(of -> MirrorTopics.isFromSourceOf(node.image(), link, of))
+                    .isEmpty())
         .isPresent();
   }
 }

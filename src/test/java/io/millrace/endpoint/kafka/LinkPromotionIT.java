@@ -184,6 +184,31 @@ class LinkPromotionIT {
   }
 
   @Test
+  void shouldKeepAnotherLinkOffTheQueuesAndGroupsOfPromotedTopics() {
+    // given
+    east.create("moved", 1, Map.of());
+    east.commit("audit", "moved", 0);
+    startQueue(east, "workers", "moved", 0);
+    west.link("moved", east, "--topics moved");
+    west.command("link promote moved");
+    west.command("link delete moved");
+    east.create("next", 1, Map.of());
+    east.command("acl add ann read next");
+    east.command("acl add ann read group:audit");
+    east.command("queue set workers share.delivery.count.limit=2");
+    startQueue(east, "workers", "next", 0);
+
+    // when
+    west.link("next", east, "--topics next --groups audit");
+
+    // then
+    assertThat(west.tryCommand("link copy-acls next").err())
+        .contains("group 'audit' here: it reads a topic");
+    west.tryCommand("link alter next --groups workers");
+    west.awaitDescription("next", "a queue of this name reads other topics here");
+  }
+
+  @Test
   void shouldTakeAListOfTopicsAndNameThoseThatTheSourceDoesNotShow() {
     // given
     east.create("listed", 1, Map.of());
@@ -256,6 +281,13 @@ class LinkPromotionIT {
     refused.assertFailed(1, "'millrace link failover two --topic goes'");
     west.command("link failover two --topic goes");
     assertThat(west.command("link promote two")).startsWith("promoted stays; ");
+  }
+
+  private static void startQueue(LinkSite site, String queue, String topic, long offset) {
+    await(
+        site.admin()
+            .alterShareGroupOffsets(queue, Map.of(new TopicPartition(topic, 0), offset))
+            .all());
   }
 
   private static CompletableFuture<String> promote(String link) {
