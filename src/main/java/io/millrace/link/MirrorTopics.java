@@ -97,11 +97,35 @@ public final class MirrorTopics {
   }
 
   /**
+   * The time from which a new mirror is behind. A topic that is reused has been so since the
+   * source's was promoted. If the source does not tell when that was, any deletion in a compacted
+   * topic may have expired.
+   */
+  public long behindSinceMs(ClusterImage image, Source.Topic topic, long nowMs) {
+    String promotedFrom = topic.settings().getOrDefault(MirrorImage.SOURCE_ID_SETTING, "");
+    boolean isReused =
+        TopicName.isValid(link.settings().get(LinkSettings.PREFIX) + topic.name())
+            && image
+                .topic(link.mirrorName(topic.name()))
+                .filter(here -> here.id().toString().equals(promotedFrom))
+                .isPresent();
+    String endedMs = topic.settings().getOrDefault(MirrorImage.END_TIME_SETTING, "");
+    if (!isReused) {
+      return nowMs;
+    } else if (endedMs.matches("[0-9]{1,18}")) {
+      return Math.min(nowMs, Long.parseLong(endedMs));
+    }
+    String policy = topic.settings().getOrDefault(TopicSettings.CLEANUP_POLICY.name(), "");
+    return policy.contains("compact") ? 0 : nowMs;
+  }
+
+  /**
    * The change by which a mirror is created or follows its source.
    *
    * @param leftOut receives the source's settings whose values no topic here can have
    */
-  public LinkChange.FollowSource follow(Source.Topic topic, long nowMs, List<String> leftOut) {
+  public LinkChange.FollowSource follow(
+      Source.Topic topic, long behindSinceMs, List<String> leftOut) {
     Map<String, String> settings = new TreeMap<>();
     for (Setting<?> setting : TopicSettings.all()) {
       String name = setting.name();
@@ -122,7 +146,7 @@ public final class MirrorTopics {
         topic.settings().getOrDefault(MirrorImage.SOURCE_ID_SETTING, ""),
         topic.leaderEpochs(),
         settings,
-        nowMs);
+        behindSinceMs);
   }
 
   private String accepted(Setting<?> setting, String text) {

@@ -79,6 +79,38 @@ class MirrorTopicsTest {
     assertThat(MirrorTopics.withoutSchemas(image, orders).isPresent()).isEqualTo(isForeign);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, compact, 400, 400",
+    "true, compact, 2000, 1000",
+    "true, compact, '', 0",
+    "true, compact, soon, 0",
+    "true, delete, '', 1000",
+    "false, compact, 400, 1000"
+  })
+  void shouldCountAReusedTopicAsBehindSinceThePromotion(
+      boolean isReused, String policy, String endedMs, long expectedMs) {
+    // given
+    TopicImage old = mirror(1, new TopicName("orders"), "");
+    ClusterImage image = isReused ? ClusterImage.empty().withTopic(old) : ClusterImage.empty();
+    Source.Topic theirs =
+        new Source.Topic(
+            old.name(),
+            "id",
+            List.of(0),
+            Map.of(
+                "mirror.source.topic.id", old.id().toString(),
+                "mirror.end.time.ms", endedMs,
+                "cleanup.policy", policy));
+
+    // when
+    long sinceMs =
+        new MirrorTopics(link("back", "west.example:9092"), 1).behindSinceMs(image, theirs, 1_000);
+
+    // then
+    assertThat(sinceMs).isEqualTo(expectedMs);
+  }
+
   private static LinkImage link(String name, String source) {
     return new LinkImage(
         name, MirrorState.COPYING, LinkSettings.of(Map.of("bootstrap.servers", source)), Map.of());

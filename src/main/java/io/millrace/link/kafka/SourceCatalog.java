@@ -59,7 +59,10 @@ final class SourceCatalog {
   private static final List<String> NAMES =
       Stream.concat(
               LinkImage.FOLLOWED_SETTINGS.stream(),
-              Stream.of(MirrorImage.LINK_SETTING, MirrorImage.SOURCE_ID_SETTING))
+              Stream.of(
+                  MirrorImage.LINK_SETTING,
+                  MirrorImage.SOURCE_ID_SETTING,
+                  MirrorImage.END_TIME_SETTING))
           .toList();
 
   private final SourceNetwork network;

@@ -43,6 +43,9 @@ public record MirrorImage(
    */
   public static final String FIRST_EPOCH_SETTING = "mirror.first.own.epoch";
 
+  /** The setting that tells a site which goes back since when it may have missed deletions. */
+  public static final String END_TIME_SETTING = "mirror.end.time.ms";
+
   public MirrorImage {
     overridden = Set.copyOf(overridden);
     gaps = List.copyOf(gaps);

@@ -231,7 +231,8 @@ final class SourceSync {
       return Future.succeededFuture();
     }
     List<String> leftOut = new ArrayList<>();
-    LinkChange.FollowSource change = choice.follow(topic, node.time().wallClockMs(), leftOut);
+    long sinceMs = choice.behindSinceMs(node.image(), topic, node.time().wallClockMs());
+    LinkChange.FollowSource change = choice.follow(topic, sinceMs, leftOut);
     if (!leftOut.isEmpty()) {
       round.note(topic.name().value(), "a setting is not copied: " + String.join("; ", leftOut));
     }

@@ -209,6 +209,37 @@ class LinkPromotionIT {
   }
 
   @Test
+  void shouldStopGoingBackIfADeletionHasExpiredSinceThePromotion() {
+    // given
+    east.create(
+        "users",
+        1,
+        Map.of(
+            "cleanup.policy", "compact",
+            "segment.ms", "100",
+            "min.cleanable.dirty.ratio", "0",
+            "delete.retention.ms", "1500"));
+    east.write("users", "ann");
+    west.link("users", east, "--topics users");
+    west.command("link promote users");
+    try (KafkaProducer<String, String> producer = west.producer(Map.of())) {
+      await(producer.send(new ProducerRecord<>("users", "ann", null)));
+      until(
+          "the deletion has expired",
+          () -> {
+            await(producer.send(new ProducerRecord<>("users", "bob", "bob")));
+            return west.read("users").stream().noneMatch(record -> record.contains("ann="));
+          });
+    }
+
+    // when
+    east.link("users", west, "--topics users --reuse");
+
+    // then
+    east.awaitDescription("users", "longer than delete.retention.ms");
+  }
+
+  @Test
   void shouldTakeAListOfTopicsAndNameThoseThatTheSourceDoesNotShow() {
     // given
     east.create("listed", 1, Map.of());

@@ -58,6 +58,11 @@ final class TopicConfigs {
               MirrorImage.FIRST_EPOCH_SETTING,
               mirror.ending().map(ending -> String.valueOf(ending.firstEpoch())).orElse(""),
               "The leader epoch in which it stopped being a mirror."));
+      all.add(
+          ofOrigin(
+              MirrorImage.END_TIME_SETTING,
+              mirror.ending().map(ending -> String.valueOf(ending.timeMs())).orElse(""),
+              "The time at which it stopped being a mirror, in ms since 1970."));
     }
     return all;
   }
