@@ -24,6 +24,11 @@ public record MirrorStatus(
   /** A source that has no news is still heard about every second. */
   private static final long SILENT_MS = 3_000;
 
+  /** Whether the leader has checked its epochs at the source, and has found no other history. */
+  public boolean agreesWithSource() {
+    return end.sourceEndOffset() >= 0 && cause != LagCause.STOPPED;
+  }
+
   /** The age of the oldest write at the source that may be missing here. */
   public long behindMs(long nowMs) {
     boolean isCurrent = end.lag() == 0 && nowMs - end.heardMs() < SILENT_MS;

@@ -31,8 +31,13 @@ final class CopyRound {
   private final Map<String, String> notCopied = new TreeMap<>();
   private String problem = "";
 
-  /** The end of a mirror's partition; -1 if its leader does not tell it. */
-  record End(TopicPartition partition, PartitionId id, long offset) {}
+  /**
+   * The end of a mirror's partition.
+   *
+   * @param offset -1 if its leader does not tell it
+   * @param isOfSource whether the records below it are known to be the source's
+   */
+  record End(TopicPartition partition, PartitionId id, long offset, boolean isOfSource) {}
 
   /**
    * @param ends by the partitions of the source
@@ -48,8 +53,11 @@ final class CopyRound {
       notCopied.put(group, "offsets not copied while " + ofSource + " has no mirror");
     } else if (end.offset() < 0) {
       onFailed(group, "the leader of " + end.partition() + " here does not answer");
+    } else if (!end.isOfSource()) {
+      notCopied.put(
+          group, "offsets not copied until " + end.partition() + " agrees with the source's log");
     }
-    return Optional.ofNullable(end).filter(known -> known.offset() >= 0);
+    return Optional.ofNullable(end).filter(known -> known.offset() >= 0 && known.isOfSource());
   }
 
   void onAhead(String group, TopicPartition partition, long here, long theirs) {

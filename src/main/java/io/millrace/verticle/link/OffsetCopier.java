@@ -4,11 +4,13 @@ import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.link.MirrorGroups;
 import io.millrace.link.Source;
 import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkImage;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.MirrorStatus;
 import io.millrace.verticle.link.CopyRound.End;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -96,12 +98,12 @@ final class OffsetCopier {
     Future<Source.Queues> queues =
         node.ask(link.name(), source -> source.queues(choice::isWanted, topics));
     return Future.join(groups, queues)
-        .compose(told -> ends(mirrors))
+        .compose(told -> ends(link, mirrors))
         .compose(ends -> store(new CopyRound(ends), link, groups.result(), queues.result()));
   }
 
   /** The ends here, by the partitions of the source. */
-  private Future<Map<TopicPartition, End>> ends(List<TopicImage> mirrors) {
+  private Future<Map<TopicPartition, End>> ends(LinkImage link, List<TopicImage> mirrors) {
     List<OffsetsRequest.Entry> entries = new ArrayList<>();
     mirrors.forEach(
         topic ->
@@ -114,22 +116,32 @@ final class OffsetCopier {
                                 topic.partitionId(each.partition()), OffsetsRequest.LATEST))));
     return node.partitions()
         .offsets(new OffsetsRequest(entries, node.image().version(), node.deadlineNanos()))
-        .map(
-            reply -> {
-              Iterator<OffsetResult> results = reply.results().iterator();
-              Map<TopicPartition, End> ends = new HashMap<>();
-              for (TopicImage topic : mirrors) {
-                for (int i = 0; i < topic.partitions().size(); i++) {
-                  ends.put(
-                      new TopicPartition(topic.mirror().orElseThrow().source(), i),
-                      new End(
-                          new TopicPartition(topic.name(), i),
-                          topic.partitionId(i),
-                          results.next().offset()));
-                }
-              }
-              return ends;
-            });
+        .compose(
+            reply ->
+                node.statuses(link.name())
+                    .map(statuses -> ends(mirrors, reply.results().iterator(), statuses)));
+  }
+
+  private static Map<TopicPartition, End> ends(
+      List<TopicImage> mirrors,
+      Iterator<OffsetResult> results,
+      Map<PartitionId, MirrorStatus> statuses) {
+    Map<TopicPartition, End> ends = new HashMap<>();
+    for (TopicImage topic : mirrors) {
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        PartitionId id = topic.partitionId(i);
+        long offset = results.next().offset();
+        MirrorStatus status = statuses.get(id);
+        ends.put(
+            new TopicPartition(topic.mirror().orElseThrow().source(), i),
+            new End(
+                new TopicPartition(topic.name(), i),
+                id,
+                offset,
+                offset == 0 || (status != null && status.agreesWithSource())));
+      }
+    }
+    return ends;
   }
 
   private Future<Result> store(

@@ -240,6 +240,27 @@ class LinkPromotionIT {
   }
 
   @Test
+  void shouldMoveNoReaderPastRecordsThatOnlyTheOldSiteHas() {
+    // given
+    east.create("forked", 1, Map.of());
+    east.write("forked", "both");
+    west.link("forked", east, "--topics forked");
+    west.awaitValues("forked", "both");
+    west.command("link failover forked");
+    east.write("forked", "old");
+    east.commit("billing", "forked", 1);
+    west.write("forked", "new", "newer");
+    west.commit("billing", "forked", 3);
+
+    // when
+    east.link("forked", west, "--topics forked --reuse");
+
+    // then
+    east.awaitDescription("forked", "offsets 1 to 1 here are not in the source's log");
+    east.awaitCommitted("billing", "forked", 1);
+  }
+
+  @Test
   void shouldTakeAListOfTopicsAndNameThoseThatTheSourceDoesNotShow() {
     // given
     east.create("listed", 1, Map.of());
