@@ -11,7 +11,9 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupReply.Listed;
 import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupType;
 import io.millrace.model.group.ShareOffset;
 import io.millrace.model.group.ShareProgress;
 import io.millrace.model.link.LagCause;
@@ -19,10 +21,12 @@ import io.millrace.model.link.LinkComparison.Kind;
 import io.millrace.model.link.LinkComparison.Verdict;
 import io.millrace.model.link.LinkImage;
 import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,7 @@ final class ComparedReaders {
   private final Map<PartitionId, TopicPartition> byIdHere = new HashMap<>();
   private final Map<String, Map<TopicPartition, Long>> offsetsHere = new HashMap<>();
   private final Set<String> haveReadHere = new HashSet<>();
+  private final Set<String> shownBySource = new HashSet<>();
 
   ComparedReaders(
       LinkEnvironment node,
@@ -69,7 +74,47 @@ final class ComparedReaders {
   }
 
   Future<Void> compare() {
-    return groups().compose(compared -> queues());
+    // Listed first, so that the copy of a new group is not taken for that of a deleted one.
+    return node.groups()
+        .list(Set.of(), Set.of(), node.deadlineNanos())
+        .compose(here -> groups().compose(done -> queues()).compose(done -> leftBehind(here)));
+  }
+
+  /**
+   * Names the copies of what the source has deleted: a new reader of that name would go on at their
+   * offsets. Those that have read here are this cluster's own.
+   */
+  private Future<Void> leftBehind(List<Listed> here) {
+    return node.sideBySide(
+        here.stream()
+            .filter(each -> each.type() == GroupType.SHARE || each.protocolType().isEmpty())
+            .filter(
+                each -> choice.isWanted(each.groupId()) && !shownBySource.contains(each.groupId()))
+            .sorted(Comparator.comparing(Listed::groupId))
+            .iterator(),
+        AT_A_TIME,
+        each ->
+            each.type() == GroupType.SHARE
+                ? leftBehind(Kind.QUEUE, each.groupId(), this::queueHere)
+                : leftBehind(Kind.GROUP, each.groupId(), this::groupHere));
+  }
+
+  private Future<Void> leftBehind(Kind kind, String name, Function<String, Future<Void>> reader) {
+    return readHere(name, reader)
+        .map(
+            read -> {
+              Map<TopicPartition, Long> offsets = offsetsHere.getOrDefault(name, Map.of());
+              boolean skips =
+                  offsets.entrySet().stream()
+                      .anyMatch(
+                          each ->
+                              each.getValue()
+                                  > Objects.requireNonNull(pairs.get(each.getKey())).sourceStart());
+              if (skips && !haveReadHere.contains(name)) {
+                add(kind, name, Map.of(), Set.of());
+              }
+              return null;
+            });
   }
 
   private Future<Void> groups() {
@@ -81,6 +126,7 @@ final class ComparedReaders {
         .map(
             groups -> {
               requireWhole(groups.problem());
+              shownBySource.addAll(shown.all());
               for (String name : shown.all()) {
                 Map<TopicPartition, Long> theirs = new HashMap<>();
                 groups
@@ -102,6 +148,7 @@ final class ComparedReaders {
         .map(
             queues -> {
               requireWhole(queues.problem());
+              shownBySource.addAll(shown.all());
               for (String name : shown.all()) {
                 Source.Queue theirs =
                     queues.queues().getOrDefault(name, new Source.Queue(Map.of(), Map.of(), false));
@@ -125,15 +172,18 @@ final class ComparedReaders {
     return node.sideBySide(
         names.all().stream().filter(choice::isWanted).iterator(),
         AT_A_TIME,
-        name ->
-            node.groups()
-                .findCoordinator(name)
-                .compose(found -> reader.apply(name))
-                .recover(
-                    failure ->
-                        StreamException.of(failure).code() == ErrorCode.GROUP_ID_NOT_FOUND
-                            ? Future.succeededFuture()
-                            : Future.failedFuture(failure)));
+        name -> readHere(name, reader));
+  }
+
+  private Future<Void> readHere(String name, Function<String, Future<Void>> reader) {
+    return node.groups()
+        .findCoordinator(name)
+        .compose(found -> reader.apply(name))
+        .recover(
+            failure ->
+                StreamException.of(failure).code() == ErrorCode.GROUP_ID_NOT_FOUND
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(failure));
   }
 
   private Future<Void> groupHere(String name) {

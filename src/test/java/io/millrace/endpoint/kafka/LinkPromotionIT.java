@@ -184,6 +184,31 @@ class LinkPromotionIT {
   }
 
   @Test
+  void shouldNameTheCopiesOfAGroupAndAQueueThatAreDeletedAtTheSource() {
+    // given
+    east.create("events", 1, Map.of());
+    east.write("events", "a", "b");
+    east.commit("report", "events", 1);
+    startQueue(east, "mail", "events", 1);
+    west.link("events", east, "--topics events");
+    west.awaitDescription("events", "offsets of 2 groups");
+    try (KafkaConsumer<String, String> member = member(west, "own", "events")) {
+      member.commitSync(Map.of(new TopicPartition("events", 0), new OffsetAndMetadata(2)));
+    }
+
+    // when
+    await(east.admin().deleteConsumerGroups(List.of("report")).all());
+    await(east.admin().deleteShareGroups(List.of("mail")).all());
+
+    // then
+    assertThat(west.tryCommand("link promote events --dry-run").out())
+        .contains("different: group report: it would skip", "different: queue mail: it would skip")
+        .doesNotContain("group own");
+    assertThat(west.command("link promote events --accept group:report --accept queue:mail"))
+        .startsWith("promoted events");
+  }
+
+  @Test
   void shouldKeepAnotherLinkOffTheQueuesAndGroupsOfPromotedTopics() {
     // given
     east.create("moved", 1, Map.of());
