@@ -81,6 +81,12 @@ public record PartitionPair(
     }
   }
 
+  /** Whether the source had deleted offsets before the first record was copied. */
+  public boolean lacksFirstOffsets() {
+    return mirror.mirror().orElseThrow().gaps().stream()
+        .anyMatch(gap -> gap.partition() == name.partition() && gap.fromOffset() == 0);
+  }
+
   /** Offsets that the source had deleted before the first record was copied are no gap. */
   private String gaps(MirrorImage origin) {
     return origin.gaps().stream()

@@ -89,6 +89,7 @@ final class Comparison {
         .compose(catalog -> pair(topics.compare(shown.all(), catalog)))
         .compose(paired -> new ComparedReaders(node, link, pairs, notes, findings).compare())
         .andThen(compared -> noteDeadLetters())
+        .andThen(compared -> noteFirstOffsets())
         .compose(compared -> unusedQueues())
         .compose(compared -> partitions())
         .map(compared -> LinkComparison.of(request.id(), totalOffsets, findings.all(), caveats))
@@ -169,6 +170,21 @@ final class Comparison {
         .anyMatch(each -> each.kind() == Kind.QUEUE && each.verdict() != Verdict.LEFT_OUT)) {
       caveats.add(
           "the dead letters that a queue remembers are neither compared nor copied; redeliver them at the source before the switch");
+    }
+  }
+
+  /** The metadata does not tell whether the source still had them when the mirror began. */
+  private void noteFirstOffsets() {
+    long topics =
+        pairs.values().stream()
+            .filter(PartitionPair::lacksFirstOffsets)
+            .map(pair -> pair.name().topic())
+            .distinct()
+            .count();
+    if (topics > 0) {
+      caveats.add(
+          "%s topics lack their first offsets, which the source deleted before or since the link began; 'millrace link describe %s' names them"
+              .formatted(topics, link.name()));
     }
   }
 

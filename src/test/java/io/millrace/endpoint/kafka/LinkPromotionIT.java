@@ -184,6 +184,25 @@ class LinkPromotionIT {
   }
 
   @Test
+  void shouldNoteThatTheFirstRecordsWereDeletedBeforeTheyWereCopied() {
+    // given
+    east.create("head", 1, Map.of());
+    west.link("head", east, "--topics head");
+    west.command("link pause head");
+    east.write("head", "a", "b");
+    await(
+        east.admin()
+            .deleteRecords(Map.of(new TopicPartition("head", 0), RecordsToDelete.beforeOffset(1)))
+            .all());
+
+    // when
+    String promoted = west.command("link promote head");
+
+    // then
+    assertThat(promoted).contains("note: 1 topics lack their first offsets");
+  }
+
+  @Test
   void shouldNameTheCopiesOfAGroupAndAQueueThatAreDeletedAtTheSource() {
     // given
     east.create("events", 1, Map.of());
