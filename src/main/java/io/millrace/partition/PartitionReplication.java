@@ -54,8 +54,11 @@ public final class PartitionReplication {
         && image.inSyncReplicas().containsAll(image.replicas());
   }
 
-  /** The followers that are in sync, or proposed for that; empty unless this replica leads. */
-  public Optional<List<NodeId>> inSyncFollowers() {
+  /**
+   * The followers that are in sync, proposed for that, or eligible leader replicas; empty unless
+   * this replica leads.
+   */
+  public Optional<List<NodeId>> electableFollowers() {
     PartitionImage image = partition.image();
     LeaderRole leading = partition.leading();
     if (image == null || leading == null) {
@@ -63,7 +66,10 @@ public final class PartitionReplication {
     }
     return Optional.of(
         image.replicas().stream()
-            .filter(leading.replica()::mayBeInSync)
+            .filter(
+                node ->
+                    leading.replica().mayBeInSync(node)
+                        || image.eligibleLeaderReplicas().contains(node))
             .filter(node -> !image.leader().equals(Optional.of(node)))
             .toList());
   }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The deletions of records that the leader has made, and that wait for its in-sync followers. A
+ * The deletions of records that the leader has made, and that wait for its electable followers. A
  * follower that became leader without the new log start offset would serve the records again.
  *
  * <p>Fetches do not name the follower's start. A partition is in one fetch at a time, so the fetch
@@ -46,7 +46,7 @@ final class PendingDeletions {
     this.time = time;
   }
 
-  /** Answers the request once all in-sync followers have this log start offset. */
+  /** Answers the request once all electable followers have this log start offset. */
   void add(ShardRequest.DeleteRecords request, long start) {
     Deletion deletion = new Deletion(request, start, new HashSet<>(), new HashSet<>());
     if (!tryAnswer(deletion)) {
@@ -109,14 +109,15 @@ final class PendingDeletions {
     List<NodeId> followers =
         partitions
             .get(request.partition())
-            .flatMap(hosted -> hosted.partition().replication().inSyncFollowers())
+            .flatMap(hosted -> hosted.partition().replication().electableFollowers())
             .orElse(null);
     if (followers == null) {
       answer(request, ErrorCode.NOT_LEADER_OR_FOLLOWER, "the leader has changed meanwhile", -1);
     } else if (deletion.confirmed().containsAll(followers)) {
       answer(request, ErrorCode.NONE, "", deletion.start());
     } else if (time.monotonicNanos() - request.deadlineNanos() >= 0) {
-      String reason = "the leader has deleted the records, but not yet all in-sync replicas; retry";
+      String reason =
+          "the leader has deleted the records, but not yet all replicas that may follow it as leader; retry";
       answer(request, ErrorCode.REQUEST_TIMED_OUT, reason, -1);
     } else {
       return false;

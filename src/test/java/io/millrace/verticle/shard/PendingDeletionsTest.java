@@ -112,6 +112,23 @@ class PendingDeletionsTest {
     }
   }
 
+  @Test
+  void shouldTimeOutIfAnEligibleFollowerDoesNotFetch() {
+    // given
+    shards.makeFollowerEligible();
+
+    // when
+    shards.deleteRecords(0, 7, TIMEOUT_MS);
+    for (long ms = 0; ms < TIMEOUT_MS; ms += ShardPair.TICK_MS) {
+      shards.tick();
+    }
+
+    // then
+    assertThat(shards.deleted)
+        .map(RecordsDeleted::error)
+        .containsExactly(ErrorCode.REQUEST_TIMED_OUT);
+  }
+
   private static ShardPair withCaughtUpFollower() {
     ShardPair pair = new ShardPair(1, Map.of("topic.defaults.min.insync.replicas", "1"), false);
     pair.produce(0, 10);

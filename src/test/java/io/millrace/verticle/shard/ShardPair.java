@@ -82,12 +82,12 @@ final class ShardPair implements AutoCloseable {
   }
 
   ShardPair(int partitions, Map<String, String> brokerSettings, boolean isFollowerInSync) {
-    this(brokerSettings, image(partitions, isFollowerInSync, List.of()));
+    this(brokerSettings, image(partitions, isFollowerInSync, List.of(), List.of()));
   }
 
   /** A pair with one partition, which is being moved to the follower. */
   static ShardPair moving(Map<String, String> brokerSettings) {
-    return new ShardPair(brokerSettings, image(1, false, List.of(FOLLOWER)));
+    return new ShardPair(brokerSettings, image(1, false, List.of(FOLLOWER), List.of()));
   }
 
   private ShardPair(Map<String, String> brokerSettings, ClusterImage image) {
@@ -141,8 +141,10 @@ final class ShardPair implements AutoCloseable {
         messages::add);
   }
 
-  private static ClusterImage image(int count, boolean isFollowerInSync, List<NodeId> adding) {
+  private static ClusterImage image(
+      int count, boolean isFollowerInSync, List<NodeId> adding, List<NodeId> eligible) {
     List<NodeId> both = List.of(LEADER, FOLLOWER);
+    int version = eligible.isEmpty() ? 1 : 2;
     List<PartitionImage> partitions =
         IntStream.range(0, count)
             .mapToObj(
@@ -151,17 +153,17 @@ final class ShardPair implements AutoCloseable {
                         number,
                         Optional.of(LEADER),
                         1,
-                        1,
+                        version,
                         both,
                         isFollowerInSync ? both : List.of(LEADER),
                         adding,
                         List.of(),
                         List.of(),
                         false,
-                        List.of()))
+                        eligible))
             .toList();
     return TestImage.of(
-        1,
+        version,
         "c",
         both.stream().map(node -> TestImage.broker(node, ReplicaNode.BROKER_EPOCH, false)).toList(),
         List.of(
@@ -210,6 +212,12 @@ final class ShardPair implements AutoCloseable {
         new ShardRequest.Append(
             0, Addresses.loop(0), Acks.LEADER, List.of(entry), 1, time.monotonicNanos());
     leader.run(() -> leader.onRequest(append));
+  }
+
+  /** Tells the leader of one partition that its follower is out of sync, but may be elected. */
+  void makeFollowerEligible() {
+    ClusterImage next = image(1, false, List.of(), List.of(FOLLOWER));
+    leader.run(() -> leader.onImage(new ImageUpdate(0, Addresses.loop(0), next)));
   }
 
   /** Deletes records on the leader, which does all its own work for that at once. */
