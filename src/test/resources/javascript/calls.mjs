@@ -68,6 +68,18 @@ await should('end calls that get no reply', async ({ client, welcome }) => {
   assert.deepEqual(calls, ['UNKNOWN_OUTCOME', 'REQUEST_TIMED_OUT', 'UNKNOWN_OUTCOME', 'REQUEST_TIMED_OUT']);
 });
 
+await should('encode a write only once an earlier deletion has ended, which may change the form of its key', async ({ client, sent, welcome, answer }) => {
+  welcome();
+  const send = (value) => client.send('t', [{ key: 'k', value }], { encode: 'schema' });
+  const next = async () => (await turn(), sent.map(({ type }) => type));
+  states(send(null), send('v'));
+  assert.deepEqual(await next(), ['encodeRecords']);
+  answer(sent.shift(), { type: 'encodedRecords', records: [{ key: 'k', value: null }] });
+  assert.deepEqual(await next(), ['produceRecords']);
+  answer(sent.shift(), { type: 'produced', results: [] });
+  assert.deepEqual(await next(), ['encodeRecords']);
+});
+
 await should('end calls whose connection stays lost, and never send them later', async ({ client, sent, welcome, cut }) => {
   welcome();
   const calls = everyCall(client);
@@ -187,9 +199,9 @@ function queueOf({ sent, welcome, answer, tell }, features = ['queues', 'queueAt
     items?.map((item) => [item.type, item.first === item.last ? item.first : `${item.first}-${item.last}`, reason].join(' ').trim()) ?? `${type} ${records ?? ''}`.trim();
   return {
     creditRecords,
-    deliver(offsets, deliveryCount = 1) {
+    deliver(offsets, deliveryCount = 1, lockMs = LOCK_MS) {
       const records = offsets.map((offset) => ({ offset, timestampMs: 0, value: 'v', deliveryCount }));
-      tell({ type: 'queueRecords', streamId, topic: 't', topicId: 'id', partition: 0, lockMs: LOCK_MS, records });
+      tell({ type: 'queueRecords', streamId, topic: 't', topicId: 'id', partition: 0, lockMs, records });
     },
     async exchange(afterMs = 0, refusal = undefined) {
       await pass(afterMs);
@@ -295,6 +307,15 @@ await should('release a job whose handler has not awaited a refused answer, and 
   assert.equal(items.find(({ type }) => type === 'return').delayMs, 1001);
   await exchange();
 });
+
+for (const locks of [[LOCK_MS, 100 * LOCK_MS], [100 * LOCK_MS, LOCK_MS]]) {
+  await should(`renew the shorter of locks of ${locks.join(' and ')} ms in time`, async (test) => {
+    handling(test.client, { concurrency: 2 });
+    const { deliver, exchange } = queueOf(test);
+    locks.forEach((lockMs, offset) => deliver([offset], 1, lockMs));
+    for (let round = 0; round < 3; round++) assert.deepEqual(await exchange(400), [`renew ${locks.indexOf(LOCK_MS)}`]);
+  });
+}
 
 await should('take no job for a handler that has run out of time', async (test) => {
   const { runs } = handling(test.client, { jobTimeoutMs: 300 });

@@ -125,4 +125,6 @@ const create = (id) => millrace.send('posts', [{ keyJson: { id }, valueJson: {} 
 await Promise.all([create(1), millrace.send('posts', deletion(1), { encode }), create(2), millrace.sendTransaction({ posts: deletion(2) }, { encode })]);
 for (const id of [1, 2]) assert.equal(await millrace.latest('posts', { id }, { decode }), null);
 await assert.rejects(millrace.send('posts', deletion(1), { encode }), { name: 'INVALID_RECORD', message: /absent/ });
+await Promise.all([millrace.sendTransaction({ posts: [{ keyJson: { id: 3 }, valueJson: {} }] }, { encode }), millrace.send('posts', deletion(3), { encode })]);
+assert.equal(await millrace.latest('posts', { id: 3 }, { decode }), null);
 millrace.close();

@@ -167,8 +167,7 @@ export class QueueStream {
       for (const fields of message.records) this.#waiting.add(this.#toLock(message, fields));
       if (this.#isDraining) return this.#returnWaiting();
       if (this.#limit === 0) this.returnSurplus();
-      this.#tickMs = message.lockMs / TICKS_PER_LOCK;
-      this.#tick ??= setTimeout(() => this.#onTick(), this.#tickMs);
+      this.#tickWithin(message.lockMs);
       this.onChange();
     } else if (message.type === 'unsubscribed') {
       this.#isRequested = false;
@@ -248,8 +247,21 @@ export class QueueStream {
       if (isKept && age >= 1 / 3 && this.#isRequested) this.#keep(lock);
       else if (age >= 2 && !isNeeded(lock)) this.#given.delete(lock);
     }
-    this.#tick = this.#waiting.size || this.#given.size ? setTimeout(() => this.#onTick(), this.#tickMs) : undefined;
+    this.#tick = undefined;
+    for (const { record } of [...this.#waiting, ...this.#given]) this.#tickWithin(record.lockMs);
     this.onChange();
+  }
+
+  /**
+   * Has the next tick come soon enough for a lock. Locks differ if their queue's setting has changed.
+   * @param {number} lockMs
+   */
+  #tickWithin(lockMs) {
+    const tickMs = lockMs / TICKS_PER_LOCK;
+    if (this.#tick !== undefined && this.#tickMs <= tickMs) return;
+    clearTimeout(this.#tick);
+    this.#tickMs = tickMs;
+    this.#tick = setTimeout(() => this.#onTick(), tickMs);
   }
 
   /**

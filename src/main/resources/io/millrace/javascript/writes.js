@@ -6,13 +6,22 @@ import { OBJECT, encodesTransaction, requireKind, sendOptions } from './argument
 import { MillraceError } from './errors.js';
 import { toTopicRecords } from './records.js';
 
-/** @typedef {ReturnType<typeof toTopicRecords>} TopicRecords */
+/**
+ * @typedef {ReturnType<typeof toTopicRecords>} TopicRecords
+ * @typedef {{writes: Promise<void>, deletions: Promise<void> | null}} Earlier
+ */
 
 export function randomId() {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 const newTransactions = () => ({ transactionalId: randomId(), previousCommitId: '' });
+
+/** @type {(given: TopicRecords) => boolean} */
+const deletes = (given) => given.records.some(({ value }) => value === null);
+
+/** @type {(...calls: unknown[]) => Promise<void>} */
+const allEnded = (...calls) => Promise.allSettled(calls).then(() => {});
 
 export class Writes {
   #requests;
@@ -28,10 +37,10 @@ export class Writes {
   #lastTurn = null;
 
   /**
-   * Resolves when all sends so far have ended.
-   * @type {Promise<unknown>}
+   * The ends of all writes so far, and of the deletions among them; null if those have ended.
+   * @type {Earlier}
    */
-  #sendsEnded = Promise.resolve();
+  #earlier = { writes: Promise.resolve(), deletions: null };
 
   /** @param {import('./requests.js').Requests} requests */
   constructor(requests) {
@@ -48,7 +57,7 @@ export class Writes {
     const given = toTopicRecords(topic, records, schemaId !== null);
     const head = { type: Object.keys(condition).length ? 'produceIf' : 'produceRecords', ...condition };
     const sent = schemaId === null && !this.#lastTurn ? this.#requests.add({ ...head, ...given }) : this.#sendInTurn(head, given, schemaId);
-    this.#sendsEnded = Promise.allSettled([this.#sendsEnded, sent]).then(() => {});
+    this.#note(sent, [given]);
     const reply = await sent;
     if (reply.type === 'conditionFailed') {
       throw Object.assign(new MillraceError('APPEND_CONDITION_FAILED', reply.message), { partition: reply.partition, actualOffset: BigInt(reply.actualOffset) });
@@ -61,6 +70,19 @@ export class Writes {
   }
 
   /**
+   * @param {Promise<unknown>} write
+   * @param {TopicRecords[]} topics
+   */
+  #note(write, topics) {
+    this.#earlier = { ...this.#earlier, writes: allEnded(this.#earlier.writes, write) };
+    if (!topics.some(deletes)) return;
+    const deletions = allEnded(this.#earlier.deletions, write).then(() => {
+      if (this.#earlier.deletions === deletions) this.#earlier = { ...this.#earlier, deletions: null };
+    });
+    this.#earlier = { ...this.#earlier, deletions };
+  }
+
+  /**
    * @param {object} head the message without its records
    * @param {TopicRecords} given
    * @param {number | null} schemaId
@@ -68,7 +90,7 @@ export class Writes {
   async #sendInTurn(head, given, schemaId) {
     const sinceMs = performance.now();
     const release = this.#requests.hold(given);
-    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#sendsEnded), this.#lastTurn?.then(() => {})]);
+    const turn = Promise.allSettled([schemaId === null ? given : this.#encode(given, schemaId, sinceMs, this.#earlier), this.#lastTurn?.then(() => {})]);
     this.#lastTurn = turn;
     const [encoded] = await turn;
     if (this.#lastTurn === turn) this.#lastTurn = null;
@@ -78,17 +100,19 @@ export class Writes {
   }
 
   /**
-   * The server refuses to delete some keys unless they are stored, and an earlier send may be about to store one. A refusal counts only behind it.
+   * The server gives a key the form in which it is stored, so earlier deletions end first. It refuses to delete some keys unless they are stored,
+   * and an earlier write may be about to store one. A refusal counts only behind it.
    * @param {TopicRecords} given
    * @param {number} schemaId
    * @param {number} sinceMs
-   * @param {Promise<unknown>} earlierSends
+   * @param {Earlier} earlier
    */
-  async #encode(given, schemaId, sinceMs, earlierSends) {
+  async #encode(given, schemaId, sinceMs, earlier) {
+    if (earlier.deletions) await earlier.deletions;
     const ask = () => this.#requests.add({ type: 'encodeRecords', ...given, schemaId }, sinceMs);
     const { records } = await ask().catch((error) => {
-      if (error.name !== 'INVALID_RECORD' || !given.records.some(({ value }) => value === null)) throw error;
-      return earlierSends.then(ask);
+      if (error.name !== 'INVALID_RECORD' || !deletes(given)) throw error;
+      return earlier.writes.then(ask);
     });
     return { topic: given.topic, records };
   }
@@ -102,11 +126,12 @@ export class Writes {
     const isEncoded = encodesTransaction(options);
     requireKind('the records by topic', recordsByTopic, OBJECT);
     const given = Object.entries(recordsByTopic).map(([topic, records]) => toTopicRecords(topic, records, isEncoded));
-    const earlierSends = this.#sendsEnded;
+    const earlier = this.#earlier;
     const committed = Promise.all([this.#lastCommit, this.#lastTurn]).then(async () =>
-      this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlierSends))) : given, sinceMs),
+      this.#commit(isEncoded ? await Promise.all(given.map((each) => this.#encode(each, 0, sinceMs, earlier))) : given, sinceMs),
     );
     this.#lastCommit = committed.catch(() => {}); // The error is for the caller of this one, not for the next.
+    this.#note(committed, given);
     return committed;
   }
 
