@@ -102,12 +102,31 @@ final class OperatedStore {
   void claim() {
     world.note("operator: cluster claim-store");
     right = mounted;
+    claim(false);
+  }
+
+  /** Takes the store back from the owner that an earlier, unfinished recovery has left in it. */
+  void claimIfLeftByRecovery() {
+    String next = "owners/" + (world.image().tiers().owner().number() + 1);
+    if (mounted == right
+        && world.elapsedMs() >= downUntilMs
+        && right.objects().containsKey(next)
+        && right.objects().entrySet().stream()
+            .filter(object -> object.getKey().startsWith("owners/"))
+            .map(object -> new String(object.getValue(), StandardCharsets.UTF_8))
+            .noneMatch(owner -> owner.contains(world.image().clusterId()))) {
+      world.note("operator: cluster claim-store --force");
+      claim(true);
+    }
+  }
+
+  private void claim(boolean isForced) {
     try {
       StoreClaim.run(
           right,
           world::image,
           change -> world.operator().command(new ControllerCommand.ChangeTier(change)),
-          false);
+          isForced);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

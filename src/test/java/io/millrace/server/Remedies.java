@@ -63,6 +63,7 @@ final class Remedies {
     }
     takeOverNewerStore();
     replaceForgottenStore();
+    takeStoreBack();
     world.partitions().forEach(this::acceptLoss);
     world.link().ifPresent(OperatedLink::repair);
   }
@@ -95,6 +96,15 @@ final class Remedies {
         && world.store().hasAnotherOwner()) {
       world.store().replace(Map.of());
       world.store().claim();
+    }
+  }
+
+  /** Takes back a store that refuses a recovered cluster, as {@code why} says. */
+  private void takeStoreBack() {
+    if (world.image().awaitsStoreTakeover()
+        && world.image().tiers().owner().isBehind()
+        && operator.serving().size() == world.nodes().size()) {
+      world.store().claimIfLeftByRecovery();
     }
   }
 
