@@ -3,6 +3,7 @@ package io.millrace.endpoint.session;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.ReadResult;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -13,6 +14,16 @@ import java.util.function.Consumer;
 final class ReadFailureHandler {
   /** After this many consecutive failures the client is told. */
   private static final int TOLD_AFTER = 5;
+
+  /** The same while a partition changes its leader: about 26 s, which outlasts a failover. */
+  private static final int LEADER_TOLD_AFTER = 10;
+
+  private static final Set<ErrorCode> OF_LEADER_CHANGE =
+      Set.of(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          ErrorCode.LEADER_NOT_AVAILABLE,
+          ErrorCode.FENCED_LEADER_EPOCH,
+          ErrorCode.UNKNOWN_LEADER_EPOCH);
 
   private final RecordStream stream;
   private final StreamCursor cursor;
@@ -29,7 +40,10 @@ final class ReadFailureHandler {
       cursor.fenced =
           result.error() == ErrorCode.FENCED_LEADER_EPOCH
               || result.error() == ErrorCode.UNKNOWN_LEADER_EPOCH;
-      if (cursor.failures == TOLD_AFTER) {
+      int limit = OF_LEADER_CHANGE.contains(result.error()) ? LEADER_TOLD_AFTER : TOLD_AFTER;
+      cursor.isFailureTold &= cursor.failures > 0;
+      if (cursor.failures >= limit && !cursor.isFailureTold) {
+        cursor.isFailureTold = true;
         tell(result.error(), result.reason());
       }
       retryLater.accept(cursor);

@@ -52,6 +52,9 @@ final class StreamCursor {
   /** The number of consecutive failed reads. */
   int failures;
 
+  /** Whether the client has heard of those failures. */
+  boolean isFailureTold;
+
   /** The tailer of a filtered cursor, whose position counts if it is larger than this one. */
   @Nullable FilteredTailer tailer;
 

@@ -468,6 +468,32 @@ final class RecordStreamTest {
   }
 
   @Test
+  void shouldReportAChangeOfTheLeaderOnlyIfItOutlastsAFailover() {
+    // given
+    broker.append(topic, 0, "a");
+    fixture.send(SessionFixture.subscribe(1, "t", "earliest"));
+    take();
+    broker.log(topic, 0).leaderEpoch++;
+    credit(1, MUCH, MUCH);
+
+    // when
+    List<SpecificRecord> early = takeAfterSeconds(20);
+    List<SpecificRecord> late = takeAfterSeconds(60);
+
+    // then
+    assertThat(early).isEmpty();
+    assertThat(late).hasSize(1);
+    error(late.get(0), ErrorCode.FENCED_LEADER_EPOCH, "another epoch");
+  }
+
+  private List<SpecificRecord> takeAfterSeconds(int seconds) {
+    for (int i = 0; i < seconds * 10; i++) {
+      fixture.pass(100);
+    }
+    return take();
+  }
+
+  @Test
   void shouldSayHowFarPausedPartitionsAreBehind() {
     // given
     TopicImage two = broker.topic("two", 2);
