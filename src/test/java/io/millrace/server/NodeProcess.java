@@ -10,6 +10,7 @@ import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.NoGroups;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.request.Addresses;
@@ -571,7 +572,7 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                     settings,
                     metadata,
                     BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
-                    null,
+                    new NoGroups(),
                     new BusNodeReportClient(calls, node.id(), latest::get),
                     mirrors,
                     node));
