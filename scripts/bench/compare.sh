@@ -2,21 +2,26 @@
 # Compares two builds, or Apache Kafka 4.4.0 and a build, as warm brokers under a paced load: Kafka's Java clients, records of 1 KiB with
 # keys, idempotent, acks=all, read by one group. Writes tables of the brokers' CPU time, latencies and memory, with SECOND divided by FIRST.
 #
-#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; the first four cases by default, about seven minutes for two jars
+#   scripts/bench/compare.sh FIRST SECOND [CASE...]     each is a jar or "kafka"; the first five cases by default, about nine minutes for two jars
 #
 # Cases:        12-partitions        20,000 records/s
-#               12-partitions-tls    the same with TLS
+#               12-partitions-tuned  the same with batches of 128 KiB and the system's socket buffers in the clients
+#               12-partitions-tls    the first with TLS
 #               1000-partitions      5,000 records/s
 #               3-replicas           5,000 records/s to 12 partitions on three nodes
+#               8-loops              5,000 records/s to 200 partitions; FIRST has one event loop, and SECOND eight. Name one jar twice
+#               fsync                5,000 records/s to 200 partitions; SECOND syncs before each acknowledgement. Name one jar twice
 #               5000-quiet           5,000 records/s to 10 partitions; of SECOND, the consumer also reads 5,000 partitions without
 #                                    records. Name one jar twice to see what they cost
 #               consume              one consumer reads one partition as fast as it can, again and again; 15 s of warm-up
 #               million              a million records of 100 B a second without keys to 2 partitions, in large batches; always in turn.
 #                                    A jar gets them from its own client (bench end-to-end)
-# Environment:  WARM_UP_SECONDS (40; 70 for three nodes, 20 for a million)   MEASURED_SECONDS (20; 60 for a million)   RATE (the case's records/s)
+# Environment:  WARM_UP_SECONDS (40; 70 for three nodes, 80 for 200 partitions, 20 for a million)   MEASURED_SECONDS (20; 60 for a million)   RATE (the case's records/s)
+#               LONGEST_WARM_UP_SECONDS (300 beside Kafka, else none): the warm-up goes on until the JIT compilers take under 5 % of the CPU time
 #               TOGETHER (yes: both run at the same time, so that the machine's noise falls on both; no, as always with Kafka: in turn)
 #               ROUNDS (1 together, 3 in turn; the tables show the median and the range)   RESULTS (target/compare/results.tsv)
 #
+# A side that is more than a second behind does not sustain the rate, and its round stays out of the tables: lower RATE then.
 # On a machine that is fully busy, clients send larger batches, which cost less: then use TOGETHER=no for figures that are to stand alone.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
@@ -29,20 +34,25 @@ work=$root/target/compare
 results=${RESULTS:-$work/results.tsv}
 sides=("$1" "$2")
 shift 2
-cases=${*:-12-partitions 12-partitions-tls 1000-partitions 3-replicas}
+cases=${*:-12-partitions 12-partitions-tuned 12-partitions-tls 1000-partitions 3-replicas}
 together=${TOGETHER:-yes}
-[[ ${sides[0]} != kafka && ${sides[1]} != kafka ]] || together=no
+longest_warm_up=${LONGEST_WARM_UP_SECONDS:-0}
+[[ ${sides[0]} != kafka && ${sides[1]} != kafka ]] || together=no longest_warm_up=${LONGEST_WARM_UP_SECONDS:-300}
 rounds=${ROUNDS:-$([[ $together = yes ]] && echo 1 || echo 3)}
 
 # choose_case CASE: sets what the brokers and the load read.
 choose_case() {
   nodes=1 partitions=12 quiet=0 rate=5000 size=1024 keys=100000 warm_up=40 seconds=20 tls=
+  loops_of=("${MILLRACE_EVENT_LOOPS:-0}" "${MILLRACE_EVENT_LOOPS:-0}") flush_of=(async async)
   export CLIENT_CONFIG=
   case $1 in
     12-partitions) rate=20000 ;;
+    12-partitions-tuned) rate=20000 CLIENT_CONFIG=$work/tuned.properties ;;
     12-partitions-tls) rate=20000 tls=$work CLIENT_CONFIG=$work/client.properties ;;
     1000-partitions) partitions=1000 ;;
     3-replicas) nodes=3 warm_up=70 ;;
+    8-loops) partitions=200 loops_of=(1 8) warm_up=80 ;;
+    fsync) partitions=200 flush_of=(async ack) warm_up=80 ;;
     5000-quiet) partitions=10 quiet=5000 ;;
     consume) partitions=1 warm_up=15 ;;
     million) partitions=2 rate=1000000 size=100 keys=0 warm_up=20 seconds=60 CLIENT_CONFIG=$work/million.properties ;;
@@ -51,6 +61,8 @@ choose_case() {
   rate=${RATE:-$rate}
   warm_up=${WARM_UP_SECONDS:-$warm_up}
   seconds=${MEASURED_SECONDS:-$seconds}
+  longest=$warm_up
+  [[ $1 = million || $1 = consume ]] || longest=$((longest_warm_up > warm_up ? longest_warm_up : warm_up))
 }
 for name in $cases; do choose_case "$name"; done
 
@@ -73,10 +85,13 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -su
   -keyout "$work/key.pem" -out "$work/certificate.pem" 2>"$work/err" || refuse "openssl made no certificate: $(<"$work/err")"
 printf '%s\n' security.protocol=SSL ssl.truststore.type=PEM "ssl.truststore.location=$work/certificate.pem" >"$work/client.properties"
 
+printf '%s\n' batch.size=131072 receive.buffer.bytes=-1 send.buffer.bytes=-1 >"$work/tuned.properties"
 printf '%s\n' batch.size=262144 linger.ms=10 max.poll.records=10000 receive.buffer.bytes=-1 send.buffer.bytes=-1 >"$work/million.properties"
 
 # start_side SIDE: its brokers and topics; sets pids and bootstrap.
 start_side() {
+  local flush=${flush_of[$1]}
+  local -x MILLRACE_EVENT_LOOPS=${loops_of[$1]}
   pids=()
   if [[ ${sides[$1]} = kafka ]]; then
     start_kafka
@@ -98,10 +113,14 @@ figures() {
 
 # report CASE LINE: the figures of the side in $side, whose brokers are in $pids, from its line of the load.
 report() {
-  local cpu without_compiler reached p50 p99 busy memory
-  read -r cpu without_compiler reached p50 p99 _ busy <<<"$2"
+  local cpu without_compiler reached p50 p99 busy warmed behind memory
+  read -r cpu without_compiler reached p50 p99 _ busy warmed behind <<<"$2"
+  if awk "BEGIN { exit !(${behind:-0} > 1) }"; then
+    echo "round $round, $1, ${names[side]}: $behind s behind at $reached records/s, so the rate was not sustained; $busy of the machine was busy"
+    return
+  fi
   memory=$(broker_mb)
-  figures "$1" "$cpu" "$without_compiler" "$p50" "$p99" "$memory" "$reached"
+  figures "$1" "$cpu" "$without_compiler" "$p50" "$p99" "$memory" "$reached" "${warmed:-$warm_up}"
   echo "round $round, $1, ${names[side]}: $cpu CPU s/GB ($without_compiler without the compiler), p50 $p50 ms, p99 $p99 ms, $memory MB, $reached records/s; $busy of the machine was busy"
 }
 
@@ -138,14 +157,14 @@ run_together() {
     clusters+=("$bootstrap=${brokers[side]// /,}")
   done
   [[ $quiet -eq 0 ]] || topics+=,quiet
-  heat "$(calculate "0.7 + $# * $nodes * $rate * $size * ($warm_up + $seconds) / 1e9")"
+  heat "$(calculate "0.7 + $# * $nodes * $rate * $size * ($longest + $seconds) / 1e9")"
   if [[ $name = million && ${sides[$1]} != kafka ]]; then
     measured own_client
   elif [[ $name = consume ]]; then
     measured consume_again "${clusters[@]}"
   else
     # shellcheck disable=SC2086  # a list of words
-    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
+    measured $client_java -Xmx3g "-Dsize=$size" "-Dkeys=$keys" "-Dwarm.up.max=$longest" Load paced "$topics" "$rate" "$warm_up" "$seconds" "${clusters[@]}"
   fi
   cool
   mapfile -t lines < <(result)
@@ -160,7 +179,7 @@ run_together() {
   rm -rf "$work"/millrace-[01]/data-*
 }
 
-printf 'figures\tbroker CPU s/GB\tthe same without the JIT compiler\tp50 ms\tp99 ms\tresident MB\trecords/s\n' >"$results"
+printf 'figures\tbroker CPU s/GB\tthe same without the JIT compiler\tp50 ms\tp99 ms\tresident MB\trecords/s\twarm-up s\n' >"$results"
 for ((round = 1; round <= rounds; round++)); do
   for name in $cases; do
     choose_case "$name"

@@ -36,6 +36,7 @@ final class Flow {
   private volatile boolean stopped;
   private volatile boolean writingStopped;
   private volatile int total;
+  private volatile int uncounted;
 
   /**
    * The records to send.
@@ -55,6 +56,7 @@ final class Flow {
     this.groups = groups;
     this.load = load;
     this.total = load.total();
+    this.uncounted = load.uncounted();
     this.ready = new CountDownLatch(groups);
   }
 
@@ -104,6 +106,11 @@ final class Flow {
     return total;
   }
 
+  /** Counts the latencies from this record on, which is due now. */
+  void countFrom(int record) {
+    uncounted = record;
+  }
+
   /** Leaves out the records that a writer which has fallen behind has not sent yet. */
   void stopWriting() {
     writingStopped = true;
@@ -141,7 +148,7 @@ final class Flow {
           ByteBuffer value = ByteBuffer.wrap(record.value());
           long due = value.getLong();
           mine++;
-          if (value.getInt() >= load.uncounted()) {
+          if (value.getInt() >= uncounted) {
             latencies.add(now - due);
           }
         }

@@ -14,6 +14,11 @@ import java.util.concurrent.TimeUnit;
 final class Paced {
   private static final int SIZE = Integer.getInteger("size", 1_024);
   private static final int KEYS = Integer.getInteger("keys", 100_000);
+  private static final int LONGEST_WARM_UP_SECONDS = Integer.getInteger("warm.up.max", 0);
+  private static final int WINDOW_SECONDS = 10;
+
+  /** The share of the brokers' CPU time up to which their compilers count as quiet. */
+  private static final double QUIET_SHARE = 0.05;
 
   private final Flow flow;
   private final String bootstrap;
@@ -21,7 +26,15 @@ final class Paced {
   private final List<Sample> samples = new ArrayList<>();
 
   /** The counters of a cluster at one time. */
-  private record Sample(long nanos, long records, long cpuNanos, long cpuNanosWithoutCompiler) {}
+  private record Sample(long nanos, long records, long cpuNanos, long cpuNanosWithoutCompiler) {
+    Sample since(Sample earlier) {
+      return new Sample(
+          nanos - earlier.nanos,
+          records - earlier.records,
+          cpuNanos - earlier.cpuNanos,
+          cpuNanosWithoutCompiler - earlier.cpuNanosWithoutCompiler);
+    }
+  }
 
   private Paced(String cluster, List<String> topics, Flow.Records load) {
     String[] parts = cluster.split("=");
@@ -32,9 +45,11 @@ final class Paced {
 
   /**
    * Prints for each cluster "RESULT CPU s/GB, the same without the JVM's compiler, records/s, p50
-   * p99 p99.9 ms, the share of the machine that was busy". Ends the process if a record is not
-   * received.
+   * p99 p99.9 ms, the share of the machine that was busy, seconds of warm-up, seconds by which the
+   * consumer was behind". Ends the process if a record is not received.
    *
+   * @param warmUpSeconds the shortest warm-up; up to {@code -Dwarm.up.max}, it lasts until the
+   *     compilers of all clusters are quiet
    * @param clusters each as BOOTSTRAP=PID,PID...
    */
   static void run(
@@ -46,8 +61,9 @@ final class Paced {
           System.err.println(thread.getName() + ": " + cause);
           System.exit(1);
         });
-    Flow.Records load =
-        new Flow.Records(rate, rate * (warmUpSeconds + seconds), rate * warmUpSeconds, SIZE, KEYS);
+    int longest = Math.max(warmUpSeconds, LONGEST_WARM_UP_SECONDS);
+    int total = Math.multiplyExact(rate, longest + seconds);
+    Flow.Records load = new Flow.Records(rate, total, total, SIZE, KEYS);
     List<Paced> all = clusters.stream().map(cluster -> new Paced(cluster, topics, load)).toList();
     all.forEach(each -> each.flow.startReaders());
     for (Paced each : all) {
@@ -55,12 +71,43 @@ final class Paced {
     }
     long begun = System.nanoTime();
     all.forEach(each -> new Thread(() -> each.flow.write(begun), each.bootstrap).start());
-    sampleAt(begun + TimeUnit.SECONDS.toNanos(warmUpSeconds), all);
-    double busy = sampleAt(begun + TimeUnit.SECONDS.toNanos(warmUpSeconds + seconds), all);
+    int warm = warmUpSeconds;
+    sampleAt(begun + TimeUnit.SECONDS.toNanos(Math.max(0, warm - WINDOW_SECONDS)), all);
+    sampleAt(begun + TimeUnit.SECONDS.toNanos(warm), all);
+    while (warm + WINDOW_SECONDS <= longest && !all.stream().allMatch(Paced::isCompilerQuiet)) {
+      warm += WINDOW_SECONDS;
+      sampleAt(begun + TimeUnit.SECONDS.toNanos(warm), all);
+    }
+    for (Paced each : all) {
+      each.flow.countFrom(rate * warm);
+    }
+    double busy = sampleAt(begun + TimeUnit.SECONDS.toNanos(warm + seconds), all);
     all.forEach(each -> each.flow.stopWriting());
     for (Paced each : all) {
-      each.print(busy);
+      each.print(busy, warm, each.secondsBehind(begun, rate));
     }
+  }
+
+  /** The last two samples. */
+  private List<Sample> lastWindow() {
+    return samples.subList(samples.size() - 2, samples.size());
+  }
+
+  private Sample inLastWindow() {
+    return lastWindow().get(1).since(lastWindow().get(0));
+  }
+
+  private boolean isCompilerQuiet() {
+    Sample window = inLastWindow();
+    return window.cpuNanos() - window.cpuNanosWithoutCompiler() <= QUIET_SHARE * window.cpuNanos();
+  }
+
+  /** The age of the oldest record that was due and not received, at either end of the window. */
+  private double secondsBehind(long begun, int rate) {
+    return lastWindow().stream()
+        .mapToDouble(at -> (at.nanos() - begun) / 1e9 - (double) at.records() / rate)
+        .max()
+        .orElseThrow();
   }
 
   /** Returns the share of the machine that was busy since the last call. */
@@ -85,26 +132,28 @@ final class Paced {
     samples.add(new Sample(System.nanoTime(), flow.received(), cpuNanos, withoutCompiler));
   }
 
-  private void print(double busy) throws InterruptedException {
+  private void print(double busy, int warmUpSeconds, double secondsBehind)
+      throws InterruptedException {
     Latencies latencies = flow.drain();
     if (flow.received() != flow.total()) {
       throw new IllegalStateException(
           bootstrap + " delivered " + flow.received() + " records of " + flow.total());
     }
-    Sample first = samples.get(0);
-    Sample last = samples.get(1);
-    double records = last.records() - first.records();
+    Sample measured = inLastWindow();
+    double records = measured.records();
     if (records == 0) {
       throw new IllegalStateException(
           bootstrap + " delivered nothing in the measured seconds; warm up for longer");
     }
     System.out.printf(
         Locale.ROOT,
-        "RESULT %.2f %.2f %.0f %s %.2f%n",
-        (last.cpuNanos() - first.cpuNanos()) / (records * SIZE),
-        (last.cpuNanosWithoutCompiler() - first.cpuNanosWithoutCompiler()) / (records * SIZE),
-        records / ((last.nanos() - first.nanos()) / 1e9),
+        "RESULT %.2f %.2f %.0f %s %.2f %d %.1f%n",
+        measured.cpuNanos() / (records * SIZE),
+        measured.cpuNanosWithoutCompiler() / (records * SIZE),
+        records / (measured.nanos() / 1e9),
         latencies.percentiles(),
-        busy);
+        busy,
+        warmUpSeconds,
+        secondsBehind);
   }
 }
