@@ -423,11 +423,14 @@ public final class MirrorPartition {
     long behindMs = time.wallClockMs() - progress.caughtUpMs(mirror);
     long keptMs = partition.settings().get(TopicSettings.DELETE_RETENTION_MS);
     if (partition.isCompacted() && behindMs > keptMs) {
-      throw MirrorWriter.stop(
-          ("it was behind for %s ms, longer than delete.retention.ms, so the source may have compacted deletions away that it has not seen;"
-                  + " to go on all the same, override that setting with a larger one and resume the topic")
-              .formatted(behindMs));
+      throw MirrorWriter.stop(missedDeletions(behindMs));
     }
+  }
+
+  static String missedDeletions(long behindMs) {
+    return ("it was behind for %s ms, longer than delete.retention.ms here, so the source may have compacted deletions away that it has not seen;"
+            + " delete the topic here to copy it anew; to go on all the same, override that setting with a larger one and resume the topic")
+        .formatted(behindMs);
   }
 
   /** The offset below which records are to be deleted now, as the source has deleted them. */

@@ -5,6 +5,8 @@ import io.millrace.model.StreamException;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.Setting;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.NamePattern;
 import io.millrace.model.image.ClusterImage;
@@ -26,6 +28,9 @@ public final class MirrorTopics {
   /** The topics in which brokers and MirrorMaker 2 keep their own state. */
   private static final NamePattern INTERNAL =
       NamePattern.of("__.*|_redpanda\\..*|mm2-.*\\.internal|.*\\.checkpoints\\.internal");
+
+  /** The time within which the metadata learns that a mirror has caught up. */
+  private static final long NOTED_WITHIN_MS = 10_000;
 
   private final LinkImage link;
   private final NamePattern names;
@@ -102,21 +107,46 @@ public final class MirrorTopics {
    * topic may have expired.
    */
   public long behindSinceMs(ClusterImage image, Source.Topic topic, long nowMs) {
-    String promotedFrom = topic.settings().getOrDefault(MirrorImage.SOURCE_ID_SETTING, "");
-    boolean isReused =
-        TopicName.isValid(link.settings().get(LinkSettings.PREFIX) + topic.name())
-            && image
-                .topic(link.mirrorName(topic.name()))
-                .filter(here -> here.id().toString().equals(promotedFrom))
-                .isPresent();
     String endedMs = topic.settings().getOrDefault(MirrorImage.END_TIME_SETTING, "");
-    if (!isReused) {
+    if (reused(image, topic).isEmpty()) {
       return nowMs;
     } else if (endedMs.matches("[0-9]{1,18}")) {
       return Math.min(nowMs, Long.parseLong(endedMs));
     }
     String policy = topic.settings().getOrDefault(TopicSettings.CLEANUP_POLICY.name(), "");
-    return policy.contains("compact") ? 0 : nowMs;
+    return policy.contains("compact")
+            || TieredTopics.isCompacted(reused(image, topic).orElseThrow().settings())
+        ? 0
+        : nowMs;
+  }
+
+  /** The topic here from which the source's was promoted. */
+  public Optional<TopicImage> reused(ClusterImage image, Source.Topic topic) {
+    String promotedFrom = topic.settings().getOrDefault(MirrorImage.SOURCE_ID_SETTING, "");
+    return TopicName.isValid(link.settings().get(LinkSettings.PREFIX) + topic.name())
+        ? image
+            .topic(link.mirrorName(topic.name()))
+            .filter(here -> here.id().toString().equals(promotedFrom))
+        : Optional.empty();
+  }
+
+  /**
+   * The reason why a compacted topic must not take its source's settings: by them, {@link
+   * MirrorPartition} would trust in deletions that the earlier ones have let expire.
+   */
+  public Optional<String> whyNotFollowed(
+      TopicImage here, LinkChange.FollowSource source, long nowMs) {
+    SettingValues before = here.settings().with(link.overridesOf(here.name()));
+    SettingValues after = before.with(link.settingChanges(here.name(), before, source.settings()));
+    long keptMs = before.get(TopicSettings.DELETE_RETENTION_MS);
+    MirrorImage mirror = here.readOnlyMirror().orElse(null);
+    long behindMs = nowMs - (mirror == null ? source.behindSinceMs() : mirror.caughtUpMs());
+    boolean hasExpired = behindMs > Math.max(keptMs, mirror == null ? 0 : NOTED_WITHIN_MS);
+    boolean isHidden =
+        !TieredTopics.isCompacted(after) || after.get(TopicSettings.DELETE_RETENTION_MS) > keptMs;
+    return TieredTopics.isCompacted(before) && hasExpired && isHidden
+        ? Optional.of(MirrorPartition.missedDeletions(behindMs))
+        : Optional.empty();
   }
 
   /**

@@ -130,7 +130,7 @@ final class MirrorRules {
             link.state(),
             "",
             link.overrides().keySet(),
-            source.nowMs(),
+            source.behindSinceMs(),
             List.of(),
             Optional.empty()));
   }

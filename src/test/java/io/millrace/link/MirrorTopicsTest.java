@@ -9,9 +9,13 @@ import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
+import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
+import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
+import io.millrace.testing.TestImage;
 import io.millrace.testing.TestLinks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -109,6 +113,46 @@ class MirrorTopicsTest {
 
     // then
     assertThat(sinceMs).isEqualTo(expectedMs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "compact, 60000, '', 20001, true",
+    "delete, 20000, '', 20001, true",
+    "compact, 60000, '', 20000, false",
+    "compact, 20000, '', 20001, false",
+    "delete, 60000, 30000, 20001, false"
+  })
+  void shouldNotFollowSettingsThatHideExpiredDeletions(
+      String policy, String keptMs, String overrideMs, long behindMs, boolean isRefused) {
+    // given
+    TopicImage old =
+        TestImage.topic(
+            new TopicId(1, 1),
+            "orders",
+            1,
+            Map.of("cleanup.policy", "compact", "delete.retention.ms", "20000"));
+    MirrorImage mirror = TestLinks.MIRROR.in(MirrorState.COPYING, "");
+    MirrorTopics choice =
+        new MirrorTopics(
+            new LinkImage(
+                "back",
+                MirrorState.COPYING,
+                link("back", "west.example:9092").settings(),
+                overrideMs.isEmpty() ? Map.of() : Map.of("delete.retention.ms", overrideMs)),
+            1);
+    Source.Topic theirs =
+        new Source.Topic(
+            old.name(),
+            "id",
+            List.of(0),
+            Map.of("cleanup.policy", policy, "delete.retention.ms", keptMs));
+    LinkChange.FollowSource change = choice.follow(theirs, mirror.caughtUpMs(), new ArrayList<>());
+
+    // when // then
+    assertThat(List.of(old, old.withMirror(mirror)))
+        .map(here -> choice.whyNotFollowed(here, change, mirror.caughtUpMs() + behindMs))
+        .allMatch(reason -> reason.isPresent() == isRefused);
   }
 
   private static LinkImage link(String name, String source) {

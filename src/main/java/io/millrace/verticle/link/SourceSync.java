@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -231,8 +232,22 @@ final class SourceSync {
       return Future.succeededFuture();
     }
     List<String> leftOut = new ArrayList<>();
-    long sinceMs = choice.behindSinceMs(node.image(), topic, node.time().wallClockMs());
-    LinkChange.FollowSource change = choice.follow(topic, sinceMs, leftOut);
+    long nowMs = node.time().wallClockMs();
+    LinkChange.FollowSource change =
+        choice.follow(topic, choice.behindSinceMs(node.image(), topic, nowMs), leftOut);
+    String refusal =
+        (mirror == null
+                ? choice.reused(node.image(), topic)
+                : Optional.of(mirror).filter(here -> here.mirror().orElseThrow().state().copies()))
+            .flatMap(here -> choice.whyNotFollowed(here, change, nowMs))
+            .orElse(null);
+    if (refusal != null && mirror == null) {
+      round.note(topic.name().value(), "not copied: " + refusal);
+      return Future.succeededFuture();
+    } else if (refusal != null && mirror != null) {
+      LOG.error("a mirror has stopped: link={} topic={} cause={}", name, mirror.name(), refusal);
+      return node.change(name, new LinkChange.NoteMirror(mirror.id(), refusal, 0, List.of()));
+    }
     if (!leftOut.isEmpty()) {
       round.note(topic.name().value(), "a setting is not copied: " + String.join("; ", leftOut));
     }
