@@ -148,7 +148,12 @@ final class Requeue {
       if (origin == null) {
         refuse(letter, ErrorCode.NOT_FOUND, "does not name its origin");
         return null;
-
+      } else if (claims.verdictOn(origin) == RequeueClaims.Verdict.UNFINISHED) {
+        refuse(
+            letter,
+            ErrorCode.NOT_FOUND,
+            "is of a redelivered job that is not done yet, and is needed if compaction or retention.bytes removes that job; run this command again once a worker has had it");
+        return null;
       } else if (claims.verdictOn(origin) == RequeueClaims.Verdict.SETTLED) {
         settled++;
         return null;

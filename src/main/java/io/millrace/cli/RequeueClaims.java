@@ -6,7 +6,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.QueueRange;
-import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.ShareObstacle;
@@ -40,7 +39,9 @@ final class RequeueClaims {
      * requeued.
      */
     SETTLED,
-    /** The queue no longer knows which of the two holds. */
+    /** The record is delivered again, but the topic may remove it before it is done. */
+    UNFINISHED,
+    /** The queue no longer knows which of these holds. */
     FORGOTTEN
   }
 
@@ -83,10 +84,12 @@ final class RequeueClaims {
   private static Verdict verdict(Origin origin, List<Run> remembered) {
     for (Run run : remembered) {
       if (run.firstOffset() <= origin.offset() && origin.offset() <= run.lastOffset()) {
-        if (run.state() == RecordState.UNREAD) {
-          return Verdict.FORGOTTEN;
-        }
-        return run.state() == RecordState.REQUEUED ? Verdict.WRITE : Verdict.SETTLED;
+        return switch (run.state()) {
+          case UNREAD -> Verdict.FORGOTTEN;
+          case AVAILABLE -> Verdict.UNFINISHED;
+          case REQUEUED -> Verdict.WRITE;
+          default -> Verdict.SETTLED;
+        };
       }
     }
     return Verdict.WRITE;

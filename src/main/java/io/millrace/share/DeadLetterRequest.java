@@ -1,5 +1,8 @@
 package io.millrace.share;
 
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
@@ -26,11 +29,24 @@ final class DeadLetterRequest {
   private final DeadLetters letters;
   private final ShareInspection asked;
   private final long claim;
+  private final boolean isCompacted;
+
+  /** Whether the topic removes records without waiting for its queues. */
+  private final boolean mayRemoveJobs;
+
   private long nextOffset;
   private long changed;
   private List<Run> listed = List.of();
 
-  DeadLetterRequest(SharePartition partition, ShareInspection asked) {
+  /**
+   * @param topic the topic's settings; empty if it is deleted
+   */
+  DeadLetterRequest(
+      SharePartition partition, ShareInspection asked, Optional<SettingValues> topic) {
+    this.isCompacted = topic.filter(TieredTopics::isCompacted).isPresent();
+    this.mayRemoveJobs =
+        isCompacted
+            || topic.filter(each -> each.get(TopicSettings.RETENTION_BYTES) >= 0).isPresent();
     this.partition = partition;
     this.letters = partition.letters();
     this.asked = asked;
@@ -131,9 +147,33 @@ final class DeadLetterRequest {
         .filter(this::isClaimed)
         .forEach(partition::onDead);
     move(letters.find(RecordState.DEAD, nextOffset, last), RecordState.REQUEUED);
-    listed = new ArrayList<>(letters.find(null, nextOffset, last));
-    listed.replaceAll(run -> isClaimed(run) ? run : run.in(RecordState.SETTLED));
+    listed = new ArrayList<>();
+    for (Run run : letters.find(null, nextOffset, last)) {
+      if (!isClaimed(run)) {
+        listed.add(run.in(RecordState.SETTLED));
+      } else if (run.state() == RecordState.SETTLED && mayRemoveJobs) {
+        listWithUnfinished(run);
+      } else {
+        listed.add(run);
+      }
+    }
     listed.addAll(letters.unknown(nextOffset, last));
+  }
+
+  /** Lists those records of a settled run as AVAILABLE whose copies may still be needed. */
+  private void listWithUnfinished(Run settled) {
+    long next = settled.firstOffset();
+    for (Run run :
+        partition.backlog().runs().find(null, next, settled.lastOffset(), Long.MAX_VALUE)) {
+      if (next < run.firstOffset()) {
+        listed.add(settled.of(next, run.firstOffset() - 1));
+      }
+      listed.add(settled.of(run.firstOffset(), run.lastOffset()).in(RecordState.AVAILABLE));
+      next = run.lastOffset() + 1;
+    }
+    if (next <= settled.lastOffset()) {
+      listed.add(settled.of(next, settled.lastOffset()));
+    }
   }
 
   private boolean isClaimed(Run run) {
@@ -165,6 +205,15 @@ final class DeadLetterRequest {
           ShareObstacle.GONE_DEAD_LETTERS,
           "dead letters that the topic no longer has or the queue does not remember: %s; if they have copies, 'millrace queue requeue' writes those to the topic"
               .formatted(gone));
+    }
+    if (isCompacted
+        && changed > 0
+        && (asked.letters() == DeadLetterAction.REDELIVER
+            || asked.letters() == DeadLetterAction.FORCE_REDELIVER)) {
+      notes.merge(
+          ShareObstacle.GONE_DEAD_LETTERS,
+          "the topic is compacted: a job that a later record of its key has replaced reaches no worker, and is a dead letter again",
+          (first, second) -> first + "; also, " + second);
     }
     if (hasMovedKey(asked.firstOffset())) {
       notes.put(ShareObstacle.MOVED_KEYS, MOVED_KEYS);

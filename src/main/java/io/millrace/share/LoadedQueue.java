@@ -202,7 +202,11 @@ final class LoadedQueue implements StateWriter.Listener {
     partition.expireLocks();
     followImage();
     if (inspection.isOfDeadLetters()) {
-      DeadLetterRequest request = new DeadLetterRequest(partition, inspection);
+      DeadLetterRequest request =
+          new DeadLetterRequest(
+              partition,
+              inspection,
+              context.image().get().topic(id.topicId()).map(context.settings()::ofTopic));
       request
           .refusal()
           .ifPresentOrElse(

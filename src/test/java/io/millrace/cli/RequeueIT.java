@@ -174,6 +174,22 @@ class RequeueIT {
   }
 
   @Test
+  void shouldKeepTheCopyOfARedeliveredJobThatTheTopicMayRemove() throws Exception {
+    // given
+    reject("small", "job");
+    done("topic alter small --config retention.bytes=100000000");
+    done("queue redeliver small --all");
+
+    // when
+    CommandResult refused = as("admin", "queue requeue small");
+    done("topic delete-records small --partition 0 --before 1");
+
+    // then
+    assertThat(refused.err()).contains("is not done yet");
+    assertThat(done("queue requeue small")).isEqualTo("requeued: 1\n");
+  }
+
+  @Test
   void shouldStopAtALetterOfAnotherTopicOfTheSameName() throws Exception {
     // given
     reject("anew", "job");

@@ -254,6 +254,23 @@ class DeadLettersTest {
   }
 
   @Test
+  void shouldSettleALetterOfACompactedTopicOnlyOnceItsJobIsDone() {
+    // given
+    alterTopic(1, Map.of("cleanup.policy", "compact"));
+    produce(1, OF_KEY);
+    drain(REJECT);
+
+    // when
+    ShareStatus redelivered = order(REDELIVER);
+
+    // then
+    assertThat(redelivered.obstacles().get(ShareObstacle.GONE_DEAD_LETTERS)).contains("compacted");
+    assertThat(claim(7)).isEqualTo(RecordState.AVAILABLE);
+    assertThat(drain(ACCEPT)).hasSize(1);
+    assertThat(claim(7)).isEqualTo(RecordState.SETTLED);
+  }
+
+  @Test
   void shouldRedeliverKeysThatMayHaveMovedOnlyByForce() {
     // given
     cluster.configure(Map.of("share.order", "key"));
