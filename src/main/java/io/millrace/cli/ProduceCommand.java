@@ -9,6 +9,7 @@ import io.millrace.client.BlockingProducer;
 import io.millrace.client.ProducerRecord;
 import io.millrace.client.ProducerSettings;
 import io.millrace.client.RecordMetadata;
+import io.millrace.client.TopicDetails;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.record.RecordHeader;
@@ -121,6 +122,12 @@ final class ProduceCommand implements Callable<Integer> {
   private int schemaId;
 
   @Option(
+      names = "--plain-keys",
+      description =
+          "With --encode, also send keys as they are to a compacted topic whose keys have a schema.")
+  private boolean plainKeys;
+
+  @Option(
       names = "--registry",
       paramLabel = "URL",
       description =
@@ -136,6 +143,7 @@ final class ProduceCommand implements Callable<Integer> {
 
   private final SendResults results = new SendResults();
   private @Nullable RegistrySchemas schemas;
+  private boolean needsEncodedKeys;
   private long sent;
 
   /** The last record of a conditional write, whose offset the next condition needs. */
@@ -158,10 +166,11 @@ final class ProduceCommand implements Callable<Integer> {
           spec.commandLine(), "--from-line and --from-record exclude each other");
     }
     try (AdminSession session = AdminSession.of(settings)) {
-      TopicNames.find(session.admin(), topic);
+      TopicDetails details = TopicNames.find(session.admin(), topic);
       if (encodes || schemaId > 0) {
         schemas = client.schemas(registry, settings, session.admin());
         schemaId = schemaId > 0 ? schemaId : schemas.latestId(topic);
+        needsEncodedKeys = !plainKeys && EncodedKeys.areStored(details, schemas, settings);
       }
     }
     long started = System.nanoTime();
@@ -311,11 +320,17 @@ final class ProduceCommand implements Callable<Integer> {
         cursor.pass(record);
         record = next(records);
       }
-      ByteBuffer value = record == null ? null : record.value();
-      if (schemas == null || record == null || value == null) {
+      if (schemas == null || record == null) {
         return record;
       }
       line = record.line();
+      if (needsEncodedKeys) {
+        EncodedKeys.require(topic, record);
+      }
+      ByteBuffer value = record.value();
+      if (value == null) {
+        return record;
+      }
       return record.withValue(
           format.form() == InputType.CSV
               ? schemas.encodedRow(topic, schemaId, value)

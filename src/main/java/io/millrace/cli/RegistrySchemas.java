@@ -110,6 +110,14 @@ final class RegistrySchemas {
         .getInteger("id");
   }
 
+  /** Whether the registry shows a schema for a topic's keys. */
+  boolean hasKeySchema(String topic) throws InterruptedException {
+    return new JsonArray(
+            registry.send(
+                "GET", "/subjects?subjectPrefix=" + RegistryOptions.segment(topic + "-key"), null))
+        .contains(topic + "-key");
+  }
+
   /** With the subject, the registry finds an id in whichever context has it. */
   private static String path(int schemaId, String subject) {
     return "/schemas/ids/" + schemaId + "?subject=" + RegistryOptions.segment(subject);

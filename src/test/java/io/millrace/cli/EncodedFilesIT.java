@@ -66,6 +66,27 @@ class EncodedFilesIT {
   }
 
   @Test
+  void shouldRefuseAPlainKeyBesideEncodedOnes() throws Exception {
+    // given
+    register("seats-value", file("seats.avsc", "'int'"), "").succeeded();
+    register("seats-key", file("guest.avsc", "'string'"), "").succeeded();
+    broker.done("topic", "create", "seats", "--partitions=1", "--config=cleanup.policy=compact");
+    String plain = file("plain.txt", "ann:1\nbob:\n");
+    String[] send = {"produce", "seats", "--encode", "--key-separator=:", "--tombstones", plain};
+    broker.done(send);
+    broker.done(send);
+    String encoded = file("encoded.ndjson", "{'keyBase64':'AAAAAAEGYW5u','value':'1'}\n");
+    broker.done("produce", "seats", "--encode", "--input=records", encoded);
+
+    // when
+    CommandResult refused = broker.talk(send);
+
+    // then
+    assertThat(refused.err()).contains("line 1: --encode leaves keys", "nothing is stored");
+    broker.done("produce", "seats", "--encode", "--key-separator=:", "--plain-keys", plain);
+  }
+
+  @Test
   void shouldRefuseToEncodeWhatIsNoUtf8() throws Exception {
     // given
     register("names-value", file("name.avsc", "'string'"), "").succeeded();
