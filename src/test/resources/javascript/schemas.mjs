@@ -110,7 +110,7 @@ assert.deepEqual([copy.offset, copy.key, copy.value], [1n, large.key, large.valu
 await post('/v1/topics/spelled', { partitions: 1, settings: { 'key.index.enable': 'true' } });
 const { id: anyId } = await post('/registry/subjects/spelled-key/versions', { schemaType: 'JSON', schema: '{}' });
 await post('/registry/subjects/spelled-value/versions', { schemaType: 'JSON', schema: '{}' });
-const spellings = ['{"id": 1}', String.raw`"M\u00fcller"`, '2.0', '{"b":[{"keyJson":"},"}],"1":0}'];
+const spellings = ['{"id": 1}', String.raw`"M\u00fcller"`, '2.0', '{"b":[{"keyJson":"},"}],"1":0}', '{\r\n\t"id": 2\r\n}', '"ann"\n', '\uFEFF{"id":3}'];
 await millrace.send('spelled', spellings.map((text) => ({ key: Uint8Array.of(0, 0, 0, 0, anyId, ...Buffer.from(text)), value: '"old"' })));
 const received = loopOf(millrace.subscribe({ topics: ['spelled'], start: 'earliest', decode }));
 for (const text of spellings) {

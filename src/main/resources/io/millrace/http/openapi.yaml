@@ -2204,6 +2204,7 @@ components:
           additionalProperties: {type: string}
           description: Protobuf fields that the schema lacks, as Base64, by the JSON Pointer of their message.
         schemaError: {type: string, description: Why the value could not be decoded. It is then shown as usual.}
+        keyText: {type: string, description: 'The stored text of a key that keyJson shows without its line breaks, tabs or byte-order mark.'}
         keySchemaId: {type: integer}
         keyMessageType: {type: string}
         keyUnknownFields: {type: object, additionalProperties: {type: string}}

@@ -53,7 +53,7 @@ export function parseExactly(json) {
   for (const name of ['key', 'value']) {
     const form = `${name}Json`;
     const decoded = /** @type {Fields[]} */ (records.filter((fields) => fields?.[form] !== undefined));
-    if (decoded.length) memberTexts(json, form, message.records ? 3 : 1).forEach((text, at) => (decoded[at][name] = text));
+    if (decoded.length) memberTexts(json, form, message.records ? 3 : 1).forEach((text, at) => (decoded[at][name] = decoded[at][`${name}Text`] ?? text));
   }
   return message;
 }
@@ -83,7 +83,7 @@ function write(name, value) {
  */
 function parsed(bytes) {
   try {
-    return typeof bytes === 'string' ? JSON.parse(bytes) : undefined;
+    return typeof bytes === 'string' ? JSON.parse(bytes.replace(/^\uFEFF/, '')) : undefined;
   } catch {
     return undefined;
   }

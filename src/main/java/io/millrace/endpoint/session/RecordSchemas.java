@@ -314,7 +314,8 @@ public final class RecordSchemas {
                       prefix.content().position(contentAt),
                       maxBytes));
       decoded.add(1);
-      return new Decoded(id.id(), value.json(), value.message(), value.unknownFields(), "");
+      ByteBuffer text = value.isRespelt() ? prefix.content().position(contentAt) : null;
+      return new Decoded(id.id(), value.json(), value.message(), value.unknownFields(), "", text);
     } catch (InvalidSchemaException | IOException | SchemaMemoryException e) {
       if (use != Use.SHOWING && e instanceof SchemaMemoryException full && full.isRetriable()) {
         throw new StreamException(ErrorCode.THROTTLED, String.valueOf(e.getMessage()), e);
@@ -335,7 +336,7 @@ public final class RecordSchemas {
   }
 
   private static Decoded failed(int id, String error) {
-    return new Decoded(id, ByteBuffer.allocate(0), "", Map.of(), error);
+    return new Decoded(id, ByteBuffer.allocate(0), "", Map.of(), error, null);
   }
 
   /**

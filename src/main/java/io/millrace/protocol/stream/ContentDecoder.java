@@ -19,13 +19,15 @@ public interface ContentDecoder {
    * @param messageType the full name of a Protobuf message; empty for the first of its schema
    * @param unknownFields Protobuf fields that the schema lacks: base64 by JSON Pointer
    * @param error why it cannot be shown; empty if it can
+   * @param text the stored JSON text if {@code json} has other bytes; otherwise null
    */
   record Decoded(
       int schemaId,
       ByteBuffer json,
       String messageType,
       Map<String, String> unknownFields,
-      String error) {}
+      String error,
+      @Nullable ByteBuffer text) {}
 
   /** The content as JSON, empty if it names no schema. */
   Optional<Decoded> decode(boolean isKey, ByteBuffer content, Iterable<RecordHeader> headers);

@@ -5,6 +5,7 @@ import io.millrace.record.RecordReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,12 @@ public final class JsonRecordWriter {
     } else {
       ByteBufUtil.writeAscii(target, "\"" + name + JsonFields.JSON_SUFFIX + "\":");
       target.writeBytes(decoded.json().duplicate());
+      ByteBuffer text = decoded.text();
+      if (isKey && text != null && text.remaining() <= maxContentBytes) {
+        // A key is its bytes, so a write needs these to replace the record.
+        writeMember(true, "text", target);
+        JsonText.writeString(target, StandardCharsets.UTF_8.decode(text.duplicate()).toString());
+      }
     }
     writeSchema(isKey, decoded, target);
   }

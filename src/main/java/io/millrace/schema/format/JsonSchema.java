@@ -3,6 +3,7 @@ package io.millrace.schema.format;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +55,10 @@ final class JsonSchema implements ParsedSchema {
   @Override
   public JsonValue toJson(ByteBuffer indexes, ByteBuffer value, int maxBytes) throws IOException {
     JsonTree.requireValue(value);
-    ByteBuffer bytes = isOneLine(value) ? value.slice() : JsonTree.oneLine(value, maxBytes);
+    boolean isRespelt = !isOneLine(value);
+    ByteBuffer bytes = isRespelt ? JsonTree.oneLine(value, maxBytes) : value.slice();
     ValueTooLargeException.requireOutput(bytes.remaining(), maxBytes);
-    return new JsonValue(bytes);
+    return new JsonValue(bytes, "", Map.of(), isRespelt);
   }
 
   /** Whether a value can stand within other JSON as it is: no line breaks, no byte order mark. */

@@ -61,9 +61,9 @@ final class JsonRecordsTest {
                 ? Optional.empty()
                 : Optional.of(
                     isKey
-                        ? new ContentDecoder.Decoded(0, utf8(""), "", Map.of(), "no \"7\"")
+                        ? new ContentDecoder.Decoded(0, utf8(""), "", Map.of(), "no \"7\"", null)
                         : new ContentDecoder.Decoded(
-                            7, utf8("{\"a\":1}"), "b.M", Map.of("/c", "UAc="), ""));
+                            7, utf8("{\"a\":1}"), "b.M", Map.of("/c", "UAc="), "", null));
     RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
     builder.append(5, bytes(0, 0), bytes(0, 1), List.of());
     builder.append(6, utf8("k"), utf8("v"), List.of());
