@@ -140,7 +140,7 @@ public final class MirrorTopics {
     SettingValues after = before.with(link.settingChanges(here.name(), before, source.settings()));
     long keptMs = before.get(TopicSettings.DELETE_RETENTION_MS);
     MirrorImage mirror = here.readOnlyMirror().orElse(null);
-    long behindMs = nowMs - (mirror == null ? source.behindSinceMs() : mirror.caughtUpMs());
+    long behindMs = nowMs - (mirror == null ? source.nowMs() : mirror.caughtUpMs());
     boolean hasExpired = behindMs > Math.max(keptMs, mirror == null ? 0 : NOTED_WITHIN_MS);
     boolean isHidden =
         !TieredTopics.isCompacted(after) || after.get(TopicSettings.DELETE_RETENTION_MS) > keptMs;

@@ -130,7 +130,7 @@ final class MirrorRules {
             link.state(),
             "",
             link.overrides().keySet(),
-            source.behindSinceMs(),
+            source.nowMs(),
             List.of(),
             Optional.empty()));
   }

@@ -30,7 +30,7 @@ public sealed interface LinkChange {
    *
    * @param promotedFrom the id of the topic of which the source's was a mirror; empty for none
    * @param leaderEpochs those of the source's partitions
-   * @param behindSinceMs the time from which a new mirror is behind; for a reused topic it is in
+   * @param nowMs the time from which a new mirror is behind; for a reused topic it is in
    *     the past
    */
   record FollowSource(
@@ -39,7 +39,7 @@ public sealed interface LinkChange {
       String promotedFrom,
       List<Integer> leaderEpochs,
       Map<String, String> settings,
-      long behindSinceMs)
+      long nowMs)
       implements LinkChange {
     /** The distance by which a mirror's leader epoch is put ahead of its source's. */
     public static final int EPOCH_LEAD = 100;
