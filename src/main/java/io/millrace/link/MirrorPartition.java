@@ -7,7 +7,6 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.model.link.MirrorState;
@@ -49,6 +48,7 @@ public final class MirrorPartition {
   private final MirrorWriter writer;
   private final MirrorProgress progress;
   private final LastBatch lastBatch;
+  private final MissedDeletions deletions;
   private MirrorImage mirror;
   private boolean isCompared;
   private boolean overlaps;
@@ -80,6 +80,7 @@ public final class MirrorPartition {
     this.writer = new MirrorWriter(partition);
     this.progress = new MirrorProgress(time);
     this.lastBatch = new LastBatch(log);
+    this.deletions = new MissedDeletions(partition, time);
   }
 
   /** Reads what {@link #onLastBatch} needs before the first request. */
@@ -105,6 +106,7 @@ public final class MirrorPartition {
       setCause(LagCause.NONE, "");
     }
     mirror = next;
+    deletions.inHindsight().ifPresent(why -> setCause(LagCause.STOPPED, why));
   }
 
   /** Whether it is neither paused nor stopped. */
@@ -122,7 +124,7 @@ public final class MirrorPartition {
       onFailure(e);
       return Optional.empty();
     }
-    isCompared &= time.monotonicNanos() - repliedNanos < BREAK_NANOS;
+    isCompared = isStillCompared();
     // A source that seems shorter is asked at the end here, where it tells whether it really is.
     overlaps = needsComparison() && !isSourceShorter;
     return Optional.of(
@@ -132,6 +134,10 @@ public final class MirrorPartition {
             fetchOffset(),
             partition.tier().latestEpoch(),
             checkedEpoch));
+  }
+
+  private boolean isStillCompared() {
+    return isCompared && time.monotonicNanos() - repliedNanos < BREAK_NANOS;
   }
 
   private boolean mayAppend() {
@@ -402,7 +408,7 @@ public final class MirrorPartition {
       if (base != log.endOffset() || MirrorBatches.isCompacted(batch)) {
         BatchHeader.requireValid(batch, 0);
         if (hadRecords) {
-          requireTombstones();
+          deletions.pass(time.wallClockMs() - progress.caughtUpMs(mirror));
         }
       }
       if (base < log.endOffset() && !MirrorBatches.isHole(batch)) {
@@ -416,21 +422,6 @@ public final class MirrorPartition {
       writer.append(batch);
       lastBatch.set(batch);
     }
-  }
-
-  /** Stops if the source may have compacted away a tombstone or marker that was never copied. */
-  private void requireTombstones() {
-    long behindMs = time.wallClockMs() - progress.caughtUpMs(mirror);
-    long keptMs = partition.settings().get(TopicSettings.DELETE_RETENTION_MS);
-    if (partition.isCompacted() && behindMs > keptMs) {
-      throw MirrorWriter.stop(missedDeletions(behindMs));
-    }
-  }
-
-  static String missedDeletions(long behindMs) {
-    return ("it was behind for %s ms, longer than delete.retention.ms here, so the source may have compacted deletions away that it has not seen;"
-            + " delete the topic here to copy it anew; to go on all the same, override that setting with a larger one and resume the topic")
-        .formatted(behindMs);
   }
 
   /** The offset below which records are to be deleted now, as the source has deleted them. */
@@ -452,6 +443,6 @@ public final class MirrorPartition {
   }
 
   public MirrorStatus status() {
-    return progress.status(mirror, partition, cause, reason);
+    return progress.status(mirror, partition, isStillCompared(), cause, reason);
   }
 }

@@ -71,7 +71,8 @@ final class MirrorProgress {
     return Math.max(caughtUpMs, mirror.caughtUpMs());
   }
 
-  MirrorStatus status(MirrorImage mirror, Partition partition, LagCause cause, String reason) {
+  MirrorStatus status(
+      MirrorImage mirror, Partition partition, boolean isCompared, LagCause cause, String reason) {
     // Those that newer ones have displaced from the metadata are forgotten as well.
     gaps.removeIf(gap -> mirror.with(0, List.of(gap)).gaps().equals(mirror.gaps()));
     long end = partition.log().endOffset();
@@ -79,6 +80,7 @@ final class MirrorProgress {
         mirror.state(),
         new PartitionEnd(end, sourceEnd, heardMs),
         partition.lastStableOffset() == end,
+        isCompared,
         heardMs < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(heardNanos - quietSinceNanos),
         caughtUpMs(mirror),
         mirror.state() == MirrorState.STOPPED ? LagCause.STOPPED : cause,

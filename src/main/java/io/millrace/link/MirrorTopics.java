@@ -10,6 +10,7 @@ import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.group.NamePattern;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
@@ -132,12 +133,15 @@ public final class MirrorTopics {
 
   /**
    * The reason why a compacted topic must not take its source's settings: by them, {@link
-   * MirrorPartition} would trust in deletions that the earlier ones have let expire.
+   * MissedDeletions} would trust in deletions that the earlier ones have let expire.
    */
   public Optional<String> whyNotFollowed(
-      TopicImage here, LinkChange.FollowSource source, long nowMs) {
-    SettingValues before = here.settings().with(link.overridesOf(here.name()));
-    SettingValues after = before.with(link.settingChanges(here.name(), before, source.settings()));
+      TopicImage here, LinkChange.FollowSource source, NodeSettings node, long nowMs) {
+    SettingValues own = here.settings().with(link.overridesOf(here.name()));
+    SettingValues before = node.ofTopic(here.name(), own);
+    SettingValues after =
+        node.ofTopic(
+            here.name(), own.with(link.settingChanges(here.name(), own, source.settings())));
     long keptMs = before.get(TopicSettings.DELETE_RETENTION_MS);
     MirrorImage mirror = here.readOnlyMirror().orElse(null);
     long behindMs = nowMs - (mirror == null ? source.nowMs() : mirror.caughtUpMs());
@@ -145,7 +149,7 @@ public final class MirrorTopics {
     boolean isHidden =
         !TieredTopics.isCompacted(after) || after.get(TopicSettings.DELETE_RETENTION_MS) > keptMs;
     return TieredTopics.isCompacted(before) && hasExpired && isHidden
-        ? Optional.of(MirrorPartition.missedDeletions(behindMs))
+        ? Optional.of(MissedDeletions.reason(behindMs))
         : Optional.empty();
   }
 

@@ -50,7 +50,7 @@ final class MirrorFixture {
 
   final ManualTime time = new ManualTime();
   private final SimulatedDisk disk = new SimulatedDisk();
-  private final SettingValues settings;
+  private SettingValues settings;
   private int leaderEpoch = 1_000;
   private MirrorImage image;
   SegmentedLog log;
@@ -112,6 +112,12 @@ final class MirrorFixture {
         new PartitionImage(
             0, Optional.of(SELF), leaderEpoch, leaderEpoch, List.of(SELF), List.of(SELF)),
         settings);
+  }
+
+  void follow(Map<String, String> next) {
+    settings = TopicSettings.of(next);
+    lead();
+    mirror.follow(image);
   }
 
   /** Lets a leader that knows only the log and the image take over. */

@@ -70,11 +70,41 @@ class MirrorPartitionTest {
       case "failure" -> fixture.step(request -> new SourceReply.Failed(LagCause.UNREACHABLE, ""));
       default -> fixture.time.advanceMs(60_000);
     }
+    boolean agreesAfterTheBreak = fixture.mirror.status().agreesWithSource();
     fixture.catchUp(restored::answer);
 
     // then
+    assertThat(agreesAfterTheBreak).isFalse();
     assertThat(fixture.mirror.status().cause()).isEqualTo(LagCause.STOPPED);
     assertThat(fixture.batches()).isEqualTo(source.batches());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "compact, 86400000, 0, STOPPED",
+    "delete, 60000, 0, STOPPED",
+    "compact, 86400000, 600001, NONE"
+  })
+  void shouldStopIfItLearnsLateThatItHasPassedExpiredDeletions(
+      String policy, String keptMs, long learnsAfterMs, LagCause cause) {
+    // given
+    fixture =
+        new MirrorFixture(
+            Map.of("cleanup.policy", policy, "delete.retention.ms", keptMs), Set.of());
+    source.append(keyed(1, 0));
+    fixture.catchUp(source::answer);
+    source.append(keyed(1, 1));
+    source.append(keyed(2, 0));
+    source.batches().remove(1L);
+    fixture.time.advanceMs(60_001);
+    fixture.catchUp(source::answer);
+
+    // when
+    fixture.time.advanceMs(learnsAfterMs);
+    fixture.follow(COMPACTED);
+
+    // then
+    assertThat(fixture.mirror.status().cause()).isEqualTo(cause);
   }
 
   @Test

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
+import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.LinkSettings;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.ClusterImage;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LinkChange;
 import io.millrace.model.link.LinkImage;
@@ -127,11 +129,11 @@ class MirrorTopicsTest {
       String policy, String keptMs, String overrideMs, long behindMs, boolean isRefused) {
     // given
     TopicImage old =
-        TestImage.topic(
-            new TopicId(1, 1),
-            "orders",
-            1,
-            Map.of("cleanup.policy", "compact", "delete.retention.ms", "20000"));
+        TestImage.topic(new TopicId(1, 1), "orders", 1, Map.of("cleanup.policy", "compact"));
+    NodeSettings node =
+        new NodeSettings(
+            BrokerSettings.of(Map.of("topic.defaults.delete.retention.ms", "20000")),
+            ClusterImage::empty);
     MirrorImage mirror = TestLinks.MIRROR.in(MirrorState.COPYING, "");
     MirrorTopics choice =
         new MirrorTopics(
@@ -151,7 +153,7 @@ class MirrorTopicsTest {
 
     // when // then
     assertThat(List.of(old, old.withMirror(mirror)))
-        .map(here -> choice.whyNotFollowed(here, change, mirror.caughtUpMs() + behindMs))
+        .map(here -> choice.whyNotFollowed(here, change, node, mirror.caughtUpMs() + behindMs))
         .allMatch(reason -> reason.isPresent() == isRefused);
   }
 

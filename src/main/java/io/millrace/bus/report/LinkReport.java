@@ -92,6 +92,7 @@ public record LinkReport(Map<String, LinkStatus> links, Map<PartitionId, MirrorS
         .put("sourceEnd", status.end().sourceEndOffset())
         .put("heardMs", status.end().heardMs())
         .put("settled", status.isSettled())
+        .put("compared", status.isCompared())
         .put("quietMs", status.quietMs())
         .put("caughtUpMs", status.caughtUpMs())
         .put("cause", status.cause().name())
@@ -136,6 +137,7 @@ public record LinkReport(Map<String, LinkStatus> links, Map<PartitionId, MirrorS
         MirrorState.valueOf(json.getString("state")),
         new PartitionEnd(json.getLong("end"), json.getLong("sourceEnd"), json.getLong("heardMs")),
         json.getBoolean("settled"),
+        json.getBoolean("compared", true), // Nodes of 0.3.0 do not tell.
         json.getLong("quietMs"),
         json.getLong("caughtUpMs"),
         LagCause.valueOf(json.getString("cause")),

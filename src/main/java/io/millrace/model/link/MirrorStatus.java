@@ -7,6 +7,7 @@ import java.util.List;
  *
  * @param state the one that the leader has applied
  * @param isSettled whether all its records are committed, and no transaction is open
+ * @param isCompared whether the source has just shown the same history, with no break since
  * @param quietMs for how long the source is known to have had no write
  * @param caughtUpMs the last time at which the source had nothing that is not here now
  * @param reason a sentence about the cause; empty if there is none
@@ -16,6 +17,7 @@ public record MirrorStatus(
     MirrorState state,
     MirrorImage.PartitionEnd end,
     boolean isSettled,
+    boolean isCompared,
     long quietMs,
     long caughtUpMs,
     LagCause cause,
@@ -24,9 +26,9 @@ public record MirrorStatus(
   /** A source that has no news is still heard about every second. */
   private static final long SILENT_MS = 3_000;
 
-  /** Whether the leader has checked its epochs at the source, and has found no other history. */
+  /** Whether offsets that were read at the source before this status mean the same records here. */
   public boolean agreesWithSource() {
-    return end.sourceEndOffset() >= 0 && cause != LagCause.STOPPED;
+    return isCompared && end.sourceEndOffset() >= 0 && cause != LagCause.STOPPED;
   }
 
   /** The age of the oldest write at the source that may be missing here. */

@@ -9,6 +9,7 @@ import io.millrace.model.InternalTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.ListenerSettings;
+import io.millrace.model.image.NodeSettings;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.LagCause;
 import io.millrace.model.link.LinkChange;
@@ -239,7 +240,10 @@ final class SourceSync {
         (mirror == null
                 ? choice.reused(node.image(), topic)
                 : Optional.of(mirror).filter(here -> here.mirror().orElseThrow().state().copies()))
-            .flatMap(here -> choice.whyNotFollowed(here, change, nowMs))
+            .flatMap(
+                here ->
+                    choice.whyNotFollowed(
+                        here, change, new NodeSettings(node.settings(), node::image), nowMs))
             .orElse(null);
     if (refusal != null && mirror == null) {
       round.note(topic.name().value(), "not copied: " + refusal);
