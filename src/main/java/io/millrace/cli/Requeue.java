@@ -149,11 +149,11 @@ final class Requeue {
         refuse(letter, ErrorCode.NOT_FOUND, "does not name its origin");
         return null;
       } else if (claims.verdictOn(origin) == RequeueClaims.Verdict.UNFINISHED) {
-        refuse(
-            letter,
+        flush();
+        throw new StreamException(
             ErrorCode.NOT_FOUND,
-            "is of a redelivered job that is not done yet, and is needed if compaction or retention.bytes removes that job; run this command again once a worker has had it");
-        return null;
+            letter
+                + " is of a redelivered job that is not done yet, and is needed if the topic removes that job; run this command again once a worker has had it, or 'millrace queue purge' has given it up");
       } else if (claims.verdictOn(origin) == RequeueClaims.Verdict.SETTLED) {
         settled++;
         return null;

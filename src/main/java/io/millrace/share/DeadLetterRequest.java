@@ -1,8 +1,5 @@
 package io.millrace.share;
 
-import io.millrace.model.config.SettingValues;
-import io.millrace.model.config.TieredTopics;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.share.DeadLetterAction;
 import io.millrace.model.share.RecordState;
 import io.millrace.model.share.Run;
@@ -30,23 +27,15 @@ final class DeadLetterRequest {
   private final ShareInspection asked;
   private final long claim;
   private final boolean isCompacted;
-
-  /** Whether the topic removes records without waiting for its queues. */
-  private final boolean mayRemoveJobs;
-
   private long nextOffset;
   private long changed;
   private List<Run> listed = List.of();
 
   /**
-   * @param topic the topic's settings; empty if it is deleted
+   * @param isCompacted of the topic
    */
-  DeadLetterRequest(
-      SharePartition partition, ShareInspection asked, Optional<SettingValues> topic) {
-    this.isCompacted = topic.filter(TieredTopics::isCompacted).isPresent();
-    this.mayRemoveJobs =
-        isCompacted
-            || topic.filter(each -> each.get(TopicSettings.RETENTION_BYTES) >= 0).isPresent();
+  DeadLetterRequest(SharePartition partition, ShareInspection asked, boolean isCompacted) {
+    this.isCompacted = isCompacted;
     this.partition = partition;
     this.letters = partition.letters();
     this.asked = asked;
@@ -151,7 +140,7 @@ final class DeadLetterRequest {
     for (Run run : letters.find(null, nextOffset, last)) {
       if (!isClaimed(run)) {
         listed.add(run.in(RecordState.SETTLED));
-      } else if (run.state() == RecordState.SETTLED && mayRemoveJobs) {
+      } else if (run.state() == RecordState.SETTLED) {
         listWithUnfinished(run);
       } else {
         listed.add(run);

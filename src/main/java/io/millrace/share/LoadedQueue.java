@@ -8,6 +8,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.ShareSettings;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.group.ShareProgress;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -206,7 +207,13 @@ final class LoadedQueue implements StateWriter.Listener {
           new DeadLetterRequest(
               partition,
               inspection,
-              context.image().get().topic(id.topicId()).map(context.settings()::ofTopic));
+              context
+                  .image()
+                  .get()
+                  .topic(id.topicId())
+                  .map(context.settings()::ofTopic)
+                  .filter(TieredTopics::isCompacted)
+                  .isPresent());
       request
           .refusal()
           .ifPresentOrElse(

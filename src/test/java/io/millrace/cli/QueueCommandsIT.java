@@ -355,6 +355,7 @@ class QueueCommandsIT {
     String chosen =
         broker.done(
             "queue", "redeliver", "both", "--topic", "both", "--partition", "0", "--offset", "0");
+    answer("both", take("both", "both"), "accept");
     CommandResult requeued = broker.talk("queue", "requeue", "both", "--max", "1");
     JsonNode rest = json("POST", "/v1/queues/both/redeliver", "{'all':true}");
 
@@ -364,10 +365,10 @@ class QueueCommandsIT {
     assertThat(rest.get("redelivered").asText()).isEqualTo("1");
     assertThat(broker.values("both")).isEqualTo("a\nb\nc\nb\n");
     assertThat(json("POST", "/v1/queues/both/peek", "{}").findValuesAsText("offset"))
-        .containsExactly("0", "2", "3", "4"); // The last is the marker of the commit.
+        .containsExactly("2", "3", "4"); // The last is the marker of the commit.
     assertThat(
             broker.done(
-                "group", "reset", "both", "--topic", "both", "--shift-by", "2", "--dry-run"))
+                "group", "reset", "both", "--topic", "both", "--shift-by", "1", "--dry-run"))
         .contains("drops 1 unfinished record,");
     assertThat(
             json(
@@ -376,7 +377,7 @@ class QueueCommandsIT {
                     "{'topic':'both','to':'latest','validateOnly':true}")
                 .get("message")
                 .asText())
-        .contains("drops 4 unfinished records");
+        .contains("drops 3 unfinished records");
   }
 
   @Test

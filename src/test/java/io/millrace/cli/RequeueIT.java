@@ -174,14 +174,13 @@ class RequeueIT {
   }
 
   @Test
-  void shouldKeepTheCopyOfARedeliveredJobThatTheTopicMayRemove() throws Exception {
+  void shouldKeepTheCopyOfARedeliveredJobUntilItIsDone() throws Exception {
     // given
     reject("small", "job");
-    done("topic alter small --config retention.bytes=100000000");
     done("queue redeliver small --all");
 
     // when
-    CommandResult refused = as("admin", "queue requeue small");
+    CommandResult refused = as("admin", "queue requeue small --skip-missing");
     done("topic delete-records small --partition 0 --before 1");
 
     // then

@@ -18,8 +18,7 @@ public enum DeadLetterAction {
   /**
    * Marks those with a given delivery count as REQUEUED, before their copies are written to the
    * topic, and lists all that the queue remembers in the range. Those that this claim does not have
-   * are SETTLED, and forgotten offsets UNREAD. A redelivered record that the topic may still remove
-   * unfinished is AVAILABLE.
+   * are SETTLED, and forgotten offsets UNREAD. A redelivered record that is not done is AVAILABLE.
    */
   CLAIM,
   /** Undoes a claim, after the topic has refused the copies. */
