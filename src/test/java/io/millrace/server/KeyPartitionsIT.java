@@ -388,6 +388,25 @@ class KeyPartitionsIT {
   }
 
   @Test
+  void shouldKeepTheFormOfADeletedKeyForAWriteThatIsUnderWay() throws Exception {
+    // given
+    create("again");
+    register("again-value", "\"int\"");
+    register("again-key", "\"int\"");
+    writeEncoded("again", "", "{'keyJson':7,'valueJson':1}");
+    Object form = new JsonObject(lookUpDecoded("again", "7")).getValue("keySchemaId");
+    register("again-key", "\"long\"");
+
+    // when
+    writeEncoded("again", "", "{'keyJson':7,'value':null}");
+    writeEncoded("again", "", "{'keyJson':7,'valueJson':2}");
+
+    // then
+    assertThat(lookUpDecoded("again", "7"))
+        .contains("\"keySchemaId\":" + form + ",", "\"valueJson\":2");
+  }
+
+  @Test
   void shouldWriteAKeyThatOnlyADeletedSchemaAllowsOnlyIfItIsStored() throws Exception {
     // given
     create("renumbered");

@@ -22,15 +22,8 @@ final class KeyHolders {
   /**
    * Asks all partitions.
    *
-   * @return the partitions of each key that some partition has; fails as {@link KeyClient#find}
-   */
-  static Future<Map<ByteBuffer, List<Integer>>> find(
-      SessionLoop loop, TopicImage topic, List<ByteBuffer> keys, long deadlineNanos) {
-    return find(loop, topic, keys, deadlineNanos, new HashMap<>());
-  }
-
-  /**
    * @param tombstones gets the partitions in which each key was deleted
+   * @return the partitions of each key that some partition has; fails as {@link KeyClient#find}
    */
   static Future<Map<ByteBuffer, List<Integer>>> find(
       SessionLoop loop,

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -33,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * The encoder of one request's keys and values, which are JSON, by the schemas of their topic.
  *
  * <p>One key has several {@link KeyForms}. Lookups try them in turn. In a topic with a key index, a
- * write takes the form that is stored, so that it replaces that record.
+ * write takes the form that is stored, so that it replaces that record. A deleted key keeps the
+ * form of its tombstone, since a write that has found it before the deletion may still be under
+ * way.
  *
  * <p>Threading: its loop's event loop. Buffers must not change until the futures complete.
  */
@@ -79,7 +82,11 @@ public final class RecordEncoder {
       ByteBuffer form =
           key.usable().isEmpty()
               ? null
-              : stored.among(key, key.usable()).findFirst().orElse(key.usable().get(0));
+              : stored
+                  .among(key, key.usable())
+                  .findFirst()
+                  .or(() -> stored.deletedForm(key))
+                  .orElse(key.usable().get(0));
       return new PlainRecord(
           form, value, given.getHeaders(), given.getTimestampMs(), given.getPartition());
     }
@@ -89,9 +96,17 @@ public final class RecordEncoder {
    * The forms that a key index has.
    *
    * @param tagged those whose record names the schema of its key in a header, where that matters
+   * @param deleted the forms that have a tombstone
    */
-  private record Stored(Set<ByteBuffer> all, Set<ByteBuffer> tagged) {
-    static final Stored NONE = new Stored(Set.of(), Set.of());
+  private record Stored(Set<ByteBuffer> all, Set<ByteBuffer> tagged, Set<ByteBuffer> deleted) {
+    static final Stored NONE = new Stored(Set.of(), Set.of(), Set.of());
+
+    /** The tombstone of a bare text may be that of another key, and does not count. */
+    Optional<ByteBuffer> deletedForm(KeyForms key) {
+      return key.usable().stream()
+          .filter(form -> deleted.contains(form) && !key.texts().contains(form))
+          .findFirst();
+    }
 
     /** Those of some forms under which this key is stored, and no other. */
     Stream<ByteBuffer> among(KeyForms key, List<ByteBuffer> forms) {
@@ -212,8 +227,12 @@ public final class RecordEncoder {
         keys.stream()
             .flatMap(key -> Stream.concat(key.usable().stream(), key.bare().stream()))
             .toList();
-    return KeyHolders.find(loop, topic, forms, deadlineNanos)
-        .compose(holders -> withTagged(keys, holders, deadlineNanos))
+    Map<ByteBuffer, List<Integer>> tombstones = new HashMap<>();
+    return KeyHolders.find(loop, topic, forms, deadlineNanos, tombstones)
+        .compose(
+            holders ->
+                tagged(keys, holders, deadlineNanos)
+                    .map(tagged -> new Stored(holders.keySet(), tagged, tombstones.keySet())))
         .recover(
             cause ->
                 KeyPartitions.isIndexMissing(cause)
@@ -222,7 +241,7 @@ public final class RecordEncoder {
   }
 
   /** Reads the records of those stored forms that may be another key. */
-  private Future<Stored> withTagged(
+  private Future<Set<ByteBuffer>> tagged(
       List<KeyForms> keys, Map<ByteBuffer, List<Integer>> holders, long deadlineNanos) {
     record Held(ByteBuffer form, int partition) {}
     List<Held> doubtful =
@@ -246,7 +265,7 @@ public final class RecordEncoder {
                             latest instanceof Found found
                                 && isTagged(found)
                                 && tagged.add(one.form())))
-        .map(read -> new Stored(holders.keySet(), tagged));
+        .map(tagged);
   }
 
   private static Future<Stored> withoutIndex(StreamException cause) {
