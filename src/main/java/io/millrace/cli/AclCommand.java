@@ -144,18 +144,16 @@ final class AclCommand implements Runnable {
     Acl acl = arguments.acl();
     ResourcePattern pattern = acl.pattern();
     try (AdminSession session = new AdminSession(client)) {
-      AccessDecision before =
-          AdminSession.await(
-              session
-                  .admin()
-                  .explainAccess(
-                      Principal.ANONYMOUS.name(),
-                      ANY_ADDRESS,
-                      acl.operation(),
-                      pattern.type(),
-                      pattern.name()));
+      AccessDecision before = explain(session, Principal.ANONYMOUS, acl);
+      boolean isVoid =
+          acl.permission() == Permission.DENY
+              && !acl.principal().isGroup()
+              && explain(session, acl.principal(), acl).rule() == AccessDecision.Rule.SUPER_USER;
       int added = AdminSession.await(session.admin().addAcls(List.of(acl)));
       print(added == 0 ? "there is such an ACL already" : "added");
+      if (isVoid) {
+        print(AccessDecision.overridesDenial(acl.principal()));
+      }
       if (!acl.hasValidHost()) {
         print(
             "it applies to no client: '%s' is neither an IP address nor a range"
@@ -173,6 +171,16 @@ final class AclCommand implements Runnable {
       }
     }
     return ExitCode.OK;
+  }
+
+  private static AccessDecision explain(AdminSession session, Principal user, Acl acl)
+      throws InterruptedException {
+    ResourcePattern pattern = acl.pattern();
+    return AdminSession.await(
+        session
+            .admin()
+            .explainAccess(
+                user.name(), ANY_ADDRESS, acl.operation(), pattern.type(), pattern.name()));
   }
 
   @Command(

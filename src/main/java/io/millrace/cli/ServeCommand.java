@@ -2,6 +2,8 @@ package io.millrace.cli;
 
 import io.millrace.cli.ServerStarter.Running;
 import io.millrace.cli.apply.ClusterFile;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +87,13 @@ final class ServeCommand implements Callable<Integer> {
       } catch (RuntimeException e) {
         // Left to the shutdown hook, the process would end with code 0.
         running.close();
-        throw e;
+        throw e instanceof StreamException refusal
+                && refusal.code() == ErrorCode.AUTHENTICATION_FAILED
+            ? new StreamException(
+                refusal.code(),
+                "--apply logs in with admin.properties of the data directory, which this broker does not have; if its variables list the user admin, add KAFKA_SUPER_USERS=User:admin",
+                e)
+            : e;
       }
     }
     running.toReady();

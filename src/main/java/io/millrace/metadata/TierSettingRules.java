@@ -46,12 +46,7 @@ final class TierSettingRules {
     boolean hasPointers =
         now.get(REMOTE_STORAGE_ENABLE)
             && image.topic(name).filter(image.tiers()::hasPointers).isPresent();
-    // The default policy counts once more when tiering begins or the topic's own policy is reset.
-    boolean takesDefaultPolicy =
-        own.get(REMOTE_STORAGE_ENABLE)
-            && (!now.get(REMOTE_STORAGE_ENABLE) || changes.containsKey(CLEANUP_POLICY.name()));
-    SettingValues next =
-        takesDefaultPolicy ? own.orElse(defaults) : TieredTopics.inForce(name, own, defaults);
+    SettingValues next = TieredTopics.afterChanges(name, now, changes, defaults);
     if (!next.get(REMOTE_STORAGE_ENABLE)) {
       if (now.get(REMOTE_STORAGE_ENABLE) && !next.get(REMOTE_LOG_DELETE_ON_DISABLE)) {
         throw invalid(

@@ -32,11 +32,12 @@ class ApplyIT {
 
   @BeforeAll
   static void start() throws IOException {
-    broker = new CommandBroker(folder.resolve("data"), "kafka.port", "0");
+    broker =
+        new CommandBroker(folder.resolve("data"), "kafka.port", "0", "super.users", "User:root");
     Files.writeString(folder.resolve("ann"), "s\"e\\cret\r\n");
     apply(
             broker,
-            "topics: {kept: {partitions: 2}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}")
+            "topics: {kept: {partitions: 2}, tiered: {settings: {remote.storage.enable: true}}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}")
         .succeeded();
   }
 
@@ -100,6 +101,27 @@ class ApplyIT {
     }
   }
 
+  @Test
+  void shouldPlanATieredTopicByThePolicyThatItKeeps() throws IOException {
+    try (CommandBroker own = new CommandBroker(folder.resolve("tiers"))) {
+      // given
+      apply(own, "topics: {old: {settings: {remote.storage.enable: true}}}").succeeded();
+      apply(own, "settings: {log.cleanup.policy: compact}").succeeded();
+      apply(own, "topics: {new: {settings: {remote.storage.enable: true}}}").succeeded();
+
+      // when
+      CommandResult shorter = apply(own, "settings: {log.retention.ms: 86400000}");
+      CommandResult pruned = apply(own, "topics: {old: {}, new: {}}", "--prune", "--dry-run");
+
+      // then
+      assertThat(shorter.out())
+          .contains("! topic old deletes records older")
+          .doesNotContain("topic new");
+      assertThat(shorter.err()).contains("--allow-deletion");
+      assertThat(pruned.out()).isEqualToIgnoringNewLines("no changes");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -114,6 +136,8 @@ class ApplyIT {
         "users: {bob: }|the new user bob needs a password",
         "acls: [{principal: 'User:a', topic: a, operations: all, host: office}]|'office' is neither",
         "acls: [{principal: 'Group:g', topic: a, operations: all, permission: deny}]|denying 'Group:g'",
+        "acls: [{principal: 'User:root', topic: a, operations: all, permission: deny}]|denying 'User:root' has no effect",
+        "` tiered: {settings: {remote.storage.enable: false}}`|the end of tiering deletes",
         "schemas: {subjects: {s: {versions: [{type: avro, schema: '{'}]}}}|",
         "schemas: {subjects: {s: {versions: [{type: avro, schema: '\"long\"'}, {type: avro, schema: '\"int\"'}]}}}|the new schema cannot read",
         "schemas: {subjects: {s: {versions: [{type: avro, schema: x, references: [{name: x, subject: s, version: 1}]}]}}}|the references",

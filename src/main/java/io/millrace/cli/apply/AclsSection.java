@@ -3,6 +3,8 @@ package io.millrace.cli.apply;
 import static io.millrace.cli.apply.YamlValue.spelled;
 
 import io.millrace.client.Admin;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.PatternType;
@@ -207,7 +209,26 @@ final class AclsSection implements Section {
       throw entry.invalid(
           "denying '%s' would stop no client, since the brokers read no groups from tokens; set %s first"
               .formatted(acl.principal(), SecuritySettings.OAUTH_GROUPS_CLAIMS));
+    } else if (acl.permission() == Permission.DENY && isSuperUser(admin, acl.principal())) {
+      throw entry.invalid(AccessDecision.overridesDenial(acl.principal()));
     }
+  }
+
+  private static boolean isSuperUser(Admin admin, Principal principal) {
+    return !principal.isGroup()
+        && Replies.unless(
+                ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+                () ->
+                    admin
+                        .explainAccess(
+                            principal.name(),
+                            "0.0.0.0",
+                            Operation.DESCRIBE,
+                            ResourceType.CLUSTER,
+                            ResourcePattern.CLUSTER_NAME)
+                        .await())
+            .filter(decision -> decision.rule() == AccessDecision.Rule.SUPER_USER)
+            .isPresent();
   }
 
   private boolean readsNoGroups(Admin admin) {

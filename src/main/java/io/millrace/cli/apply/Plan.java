@@ -81,7 +81,7 @@ public final class Plan {
       } catch (StreamException e) {
         throw new StreamException(
             e.code(),
-            "%s; the first %s of %s changes were made, and the next run makes the rest"
+            "%s; the first %s of %s changes were made; remove the cause, and apply again for the rest"
                 .formatted(e.getMessage(), made, size()),
             e);
       }

@@ -1,7 +1,9 @@
 package io.millrace.cli.apply;
 
+import io.millrace.model.TopicName;
 import io.millrace.model.config.RetentionChange;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +14,14 @@ import java.util.stream.Stream;
  * A topic whose own settings and whose defaults may both change. That takes two requests, and
  * retention may run between them.
  */
-record RetentionSteps(SettingChanges own, SettingValues oldDefaults, SettingValues newDefaults) {
+record RetentionSteps(
+    TopicName topic, SettingChanges own, SettingValues oldDefaults, SettingValues newDefaults) {
   /** The stage at which the topic keeps no less meanwhile than before, or than afterwards. */
   Optional<Plan.Stage> safeStage() {
-    if (isSafe(TopicSettings.of(own.before()).orElse(newDefaults))) {
+    if (isSafe(unchanged(newDefaults))) {
       return Optional.of(Plan.Stage.TOPICS);
     }
-    return isSafe(TopicSettings.of(own.after()).orElse(oldDefaults))
+    return isSafe(changed(oldDefaults))
         ? Optional.of(Plan.Stage.TOPICS_BEFORE_DEFAULTS)
         : Optional.empty();
   }
@@ -48,10 +51,19 @@ record RetentionSteps(SettingChanges own, SettingValues oldDefaults, SettingValu
   }
 
   private SettingValues before() {
-    return TopicSettings.of(own.before()).orElse(oldDefaults);
+    return unchanged(oldDefaults);
   }
 
   private SettingValues after() {
-    return TopicSettings.of(own.after()).orElse(newDefaults);
+    return changed(newDefaults);
+  }
+
+  private SettingValues unchanged(SettingValues defaults) {
+    return TieredTopics.inForce(topic, TopicSettings.of(own.before()), defaults);
+  }
+
+  private SettingValues changed(SettingValues defaults) {
+    return TieredTopics.afterChanges(
+        topic, TopicSettings.of(own.before()), own.changes(), defaults);
   }
 }

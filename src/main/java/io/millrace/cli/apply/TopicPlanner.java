@@ -13,6 +13,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TieredTopics;
 import io.millrace.model.config.TopicDefaults;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.link.LinkImage;
@@ -88,7 +89,7 @@ final class TopicPlanner {
       throw topic.source().invalid(topic.name() + " belongs to the server; leave it out");
     }
     SettingChanges own =
-        SettingChanges.between(present.settings(), topic.settings(), plan.prunes());
+        SettingChanges.between(present.settings(), withPinned(topic, present), plan.prunes());
     if (topic.partitions() != NOT_GIVEN && topic.partitions() != present.partitions().size()) {
       addPartitions(topic, present);
     }
@@ -101,6 +102,18 @@ final class TopicPlanner {
     addDeletions(present.name(), own);
   }
 
+  /** A topic's wanted settings, with those that the server stores by itself for a tiered topic. */
+  private Map<String, String> withPinned(Topic topic, TopicDetails present) {
+    String tiered = TopicSettings.REMOTE_STORAGE_ENABLE.name();
+    String policy = TopicSettings.CLEANUP_POLICY.name();
+    Map<String, String> wanted = new HashMap<>(topic.settings());
+    if ("true".equals(present.settings().get(tiered))
+        && "true".equals(wanted.computeIfAbsent(tiered, absent -> "true"))) {
+      wanted.computeIfAbsent(policy, present.settings()::get);
+    }
+    return wanted;
+  }
+
   /** Notes what new defaults delete from a topic that the file does not name. */
   void followDefaults(TopicDetails topic) {
     addDeletions(topic.name(), new SettingChanges(topic.settings(), Map.of()));
@@ -108,7 +121,7 @@ final class TopicPlanner {
 
   private void addDeletions(String topic, SettingChanges own) {
     if (knowsDefaults) {
-      new RetentionSteps(own, oldDefaults, newDefaults)
+      new RetentionSteps(new TopicName(topic), own, oldDefaults, newDefaults)
           .losses()
           .forEach(loss -> plan.addDeletion("topic %s deletes %s".formatted(topic, loss)));
     } else if (!own.ofRetention().isEmpty()) {
@@ -167,17 +180,18 @@ final class TopicPlanner {
       requireNoMirror(topic);
     }
     validate(admin, topic.name().value(), 1, withNewDefaults(own));
+    requireConfirmedEndOfTiering(topic, own);
     // The preview checks the caller's right, and the topic's protection against deletion.
     boolean deletesNow =
         !admin.previews().ofTopicSettings(topic.name(), own.changes()).await().isEmpty();
     // The broker also knows the settings that an ACL hides from the caller.
     if (deletesNow
         && knowsDefaults
-        && new RetentionSteps(own, oldDefaults, oldDefaults).losses().isEmpty()) {
+        && new RetentionSteps(topic.name(), own, oldDefaults, oldDefaults).losses().isEmpty()) {
       plan.addDeletion("topic %s deletes records".formatted(topic.name()));
     }
     Plan.Stage stage =
-        new RetentionSteps(own, oldDefaults, newDefaults)
+        new RetentionSteps(topic.name(), own, oldDefaults, newDefaults)
             .safeStage()
             .orElseThrow(
                 () ->
@@ -192,6 +206,21 @@ final class TopicPlanner {
         "~ topic " + topic.name(),
         own.lines(),
         () -> admin.alterTopic(topic.name(), own.changes()).await());
+  }
+
+  private void requireConfirmedEndOfTiering(Topic topic, SettingChanges own) {
+    SettingValues now = TopicSettings.of(own.before());
+    SettingValues next = TieredTopics.afterChanges(topic.name(), now, own.changes(), newDefaults);
+    if (knowsDefaults
+        && now.get(TopicSettings.REMOTE_STORAGE_ENABLE)
+        && !next.get(TopicSettings.REMOTE_STORAGE_ENABLE)
+        && !next.get(TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE)) {
+      throw topic
+          .source()
+          .invalid(
+              "the end of tiering deletes the records of %s that only the object store has; confirm that with %s: true"
+                  .formatted(topic.name(), TopicSettings.REMOTE_LOG_DELETE_ON_DISABLE));
+    }
   }
 
   private void requireNoMirror(Topic topic) {

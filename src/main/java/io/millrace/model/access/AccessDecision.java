@@ -25,6 +25,12 @@ public record AccessDecision(boolean allowed, Rule rule, Optional<Acl> acl) {
     return acl.map(Acl::toString).orElse(rule.name());
   }
 
+  /** The sentence for an ACL that denies something to a super user. */
+  public static String overridesDenial(Principal user) {
+    return "denying '%s' has no effect on a super user: an admin, one of super.users, or a user of KAFKA_* variables without KAFKA_AUTHORIZER_CLASS_NAME"
+        .formatted(user);
+  }
+
   /** The decision of an ACL that matches. */
   public static AccessDecision by(Acl acl) {
     return new AccessDecision(acl.permission() == Permission.ALLOW, Rule.ACL, Optional.of(acl));

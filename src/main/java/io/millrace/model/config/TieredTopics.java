@@ -50,6 +50,19 @@ public final class TieredTopics {
         : setting == REMOTE_STORAGE_ENABLE && obstacle(name, own.orElse(defaults)).isPresent();
   }
 
+  /**
+   * The settings in force after changes of a topic's own. The default policy counts once more when
+   * tiering begins, or the topic's own policy is reset.
+   */
+  public static SettingValues afterChanges(
+      TopicName name, SettingValues now, Map<String, String> changes, SettingValues defaults) {
+    SettingValues own = now.with(changes);
+    boolean takesDefaultPolicy =
+        own.get(REMOTE_STORAGE_ENABLE)
+            && (!now.get(REMOTE_STORAGE_ENABLE) || changes.containsKey(CLEANUP_POLICY.name()));
+    return takesDefaultPolicy ? own.orElse(defaults) : inForce(name, own, defaults);
+  }
+
   /** A topic's own settings, and the defaults that count for it. */
   public static SettingValues inForce(TopicName name, SettingValues own, SettingValues defaults) {
     SettingValues inherited = defaults;
