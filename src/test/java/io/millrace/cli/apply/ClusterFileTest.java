@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
 import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,7 @@ class ClusterFileTest {
       Map<String, String> defaults,
       Map<String, String> nextDefaults) {
     return new RetentionSteps(
+        new TopicName("orders"),
         SettingChanges.between(own, nextOwn, true),
         TopicSettings.of(defaults),
         TopicSettings.of(nextDefaults));
