@@ -1,8 +1,6 @@
 /**
  * Access control: decides what principals may do, by the ACLs of the cluster.
  *
- * <p>May import: model and below.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * A decoder of Avro's binary form that refuses damaged or hostile bytes, which cannot use up the
  * memory.
  *
- * <p>May import: Avro.
- *
  * <p>Threading: one thread per decoder.
  */
 @org.jspecify.annotations.NullMarked

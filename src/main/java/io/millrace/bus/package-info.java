@@ -2,8 +2,6 @@
  * The node's event bus: typed senders and consumers, connections to other nodes, and the limits of
  * what is in flight.
  *
- * <p>May import: bus.request, bus.wire, record and the model packages, Vert.x.
- *
  * <p>Threading: a {@link io.millrace.bus.LoopBus} belongs to the event loop that created it, and
  * calls back on it.
  */

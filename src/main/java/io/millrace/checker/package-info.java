@@ -2,8 +2,6 @@
  * A checker that compares what clients saw of a topic with what the broker promises: nothing
  * acknowledged is lost, nothing is there twice, order is kept, replicas agree.
  *
- * <p>May import: model, Jackson databind.
- *
  * <p>Threading: plain classes, one thread each; no clock, no randomness, no network.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,9 +2,6 @@
  * The Java client of the stream protocol: producer, consumer, an admin client for topics, groups
  * and the cluster, and blocking facades of producer and consumer for code that is not reactive.
  *
- * <p>May import: model, model.config, record, protocol.stream and its messages, Vert.x core, Avro
- * (as the type of a message), {@code org.apache.kafka.common} (log-in).
- *
  * <p>Threading: each client has one event loop on which its connection lives and its callbacks run;
  * what is called from other threads says so. Everything behind the public classes is plain code
  * that is driven through the ports {@code EventLoop} and {@code Wire}.

@@ -3,8 +3,6 @@
  * partitions, nodes and clients, and the bounded records of what has happened: events, refusals,
  * rates over the last hour.
  *
- * <p>May import: the model packages.
- *
  * <p>Threading: rules are functions; each record says who may use it.
  */
 @org.jspecify.annotations.NullMarked

@@ -3,8 +3,6 @@
  * their memory, the node's state, and the interface by which an endpoint adds routes to the HTTP
  * listener.
  *
- * <p>May import: endpoint.access, access, bus, record, tls, model.*, Vert.x and the Netty below it.
- *
  * <p>Threading: said by each class.
  */
 @org.jspecify.annotations.NullMarked

@@ -3,8 +3,6 @@
  * a pure state machine. Its input is requests, the cluster image and the time; its output is
  * records to append and replies to send.
  *
- * <p>May import: coordinator, model and below.
- *
  * <p>Threading: one coordinator, one thread at a time; nothing here blocks, reads a clock or does
  * I/O.
  */

@@ -2,8 +2,6 @@
  * The storage engine: the log of a partition as a sequence of record batches. All file access goes
  * through the interface {@link io.millrace.log.Disk}.
  *
- * <p>May import: model, model.config, model.image, record.
- *
  * <p>Threading: a log belongs to its partition's owner thread; {@link io.millrace.log.LogTask}s run
  * on a pool.
  */

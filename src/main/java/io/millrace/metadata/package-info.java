@@ -23,8 +23,6 @@
  * <p>A stage of {@code execute} completes after the image with the change was handed to the
  * listener. Images arrive in order of their version; each is immutable and may be shared.
  *
- * <p>May import: model, model.config, model.image.
- *
  * <p>Threading: the owner thread, except where a method says otherwise; values are immutable.
  */
 @org.jspecify.annotations.NullMarked

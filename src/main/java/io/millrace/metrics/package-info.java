@@ -2,8 +2,6 @@
  * The Micrometer implementation of the metrics interface: counters, timers and gauges in
  * Prometheus's format, with a bound on their number.
  *
- * <p>May import: model, Micrometer.
- *
  * <p>Threading: thread-safe; gauges are read on the scraping thread.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The value types that all layers share: names, ids, epochs, error codes, and the interfaces for
  * time and metrics.
  *
- * <p>May import: the JDK only.
- *
  * <p>Threading: everything here is immutable or thread-safe.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * A node's knowledge of itself from one start to the next: the checks of a start against the
  * manifest, and the two repairs of a stopped node.
  *
- * <p>May import: log, log.directory, log.segment, metadata, metadata.file, metadata.raft, model.*.
- *
  * <p>Threading: {@link io.millrace.node.NodeFiles} is safe from any thread; everything blocks.
  */
 @org.jspecify.annotations.NullMarked

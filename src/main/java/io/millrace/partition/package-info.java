@@ -1,8 +1,6 @@
 /**
  * The partitions of this node: log, role, pending acknowledgements and waiting fetches.
  *
- * <p>May import: log, log.keys, replication, record, model, model.config, model.image.
- *
  * <p>Threading: a partition and its parts are used by its owner thread alone; the {@link
  * io.millrace.log.LogTask}s that it returns run on a pool.
  */

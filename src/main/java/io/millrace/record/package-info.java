@@ -2,8 +2,6 @@
  * The record batch in Kafka's v2 format: header access, building, reading, compression, key hash,
  * reference-counted slices of a log.
  *
- * <p>May import: model, {@code org.apache.kafka.common..}.
- *
  * <p>Threading: flyweights and readers belong to one thread; slices may be released on any thread.
  */
 @org.jspecify.annotations.NullMarked

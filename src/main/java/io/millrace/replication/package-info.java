@@ -2,8 +2,6 @@
  * Replication of one partition as pure state machines: leader and follower roles, in-sync replicas
  * and high watermark.
  *
- * <p>May import: model, model.config, model.image, record.
- *
  * <p>Threading: a state machine belongs to its partition's owner thread.
  */
 @org.jspecify.annotations.NullMarked

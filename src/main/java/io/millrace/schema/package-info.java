@@ -2,8 +2,6 @@
  * The schema registry: its state as an immutable image, and the coordinator that decides about
  * changes.
  *
- * <p>May import: coordinator, schema.format, record and the model packages, Jackson databind.
- *
  * <p>Threading: images are immutable; a coordinator is called by one thread at a time.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * Queues at the leader of a partition: which record goes to which worker, locks, retries, key
  * order, schedules and dead letters.
  *
- * <p>May import: log, record and the model packages.
- *
  * <p>Threading: one thread at a time, that of the partition's shard.
  */
 @org.jspecify.annotations.NullMarked

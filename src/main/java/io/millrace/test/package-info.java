@@ -3,8 +3,8 @@
  * for JUnit, and {@link io.millrace.test.MillraceBroker} for everything else. This package is the
  * artifact {@code millrace-test}.
  *
- * <p>May import: nothing of Millrace. JUnit and Spring only in classes that they load themselves,
- * and no other library, because the artifact brings none.
+ * <p>JUnit and Spring appear only in classes that they load themselves, because the artifact brings
+ * no library.
  *
  * <p>Threading: thread-safe. A daemon thread reads the replies of each broker.
  */

@@ -2,8 +2,6 @@
  * The parts of TLS that the listeners and the bus share: the choice of the engine, and the
  * certificates in a PEM file.
  *
- * <p>May import: model, model.config, Vert.x core and the Netty below it.
- *
  * <p>Threading: any thread that may block.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The parts that all verticles of the server share, and the gateway that receives other nodes'
  * requests. A verticle decodes a message, calls a plain class, executes the result and replies.
  *
- * <p>May import: bus, record and the model packages, Vert.x core.
- *
  * <p>Threading: a verticle runs on its context only.
  */
 @org.jspecify.annotations.NullMarked

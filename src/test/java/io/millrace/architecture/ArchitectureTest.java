@@ -3,6 +3,8 @@ package io.millrace.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** Holds the main classes to the package table and the rules of style. */
@@ -21,6 +23,37 @@ class ArchitectureTest {
   @Test
   void shouldFollowThePackageTable() {
     packages.followThePackageTable().check(MAIN);
+  }
+
+  @Test
+  void shouldFollowThePackageTableInImportLines() {
+    assertThat(SourceFile.below(Path.of("src/main/java")))
+        .isNotEmpty()
+        .flatMap(
+            file ->
+                packages.forbiddenImports(Files.readString(file)).stream()
+                    .map(name -> file + " imports " + name)
+                    .toList())
+        .isEmpty();
+  }
+
+  @Test
+  void shouldFindAnImportThatLeavesNoTraceInTheClass() {
+    // given
+    String source =
+        """
+        package io.millrace.log;
+
+        import static io.millrace.server.Server.NAME;
+
+        import io.millrace.model.Removal.Kind;
+        import io.vertx.core.Future;
+        import java.util.List;
+        """;
+
+    // when // then
+    assertThat(packages.forbiddenImports(source))
+        .containsExactly("io.millrace.server", "io.vertx.core");
   }
 
   @Test

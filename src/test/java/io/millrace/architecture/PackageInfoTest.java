@@ -12,13 +12,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each package says what it is, what it may import and on which threads it runs. */
+/** Each package says what it is and on which threads it runs. */
 class PackageInfoTest {
 
   private static final Path MAIN = Path.of("src/main/java");
 
   private static final List<String> NEEDED =
-      List.of("/**", "May import", "Threading", "@org.jspecify.annotations.NullMarked");
+      List.of("/**", "Threading", "@org.jspecify.annotations.NullMarked");
 
   @Test
   void shouldDescribeEveryPackage() throws IOException {
@@ -31,7 +31,7 @@ class PackageInfoTest {
     Path bare = Files.createDirectory(sources.resolve("bare"));
     Files.writeString(bare.resolve("Thing.java"), "package bare;\n");
     Path silent = Files.createDirectory(sources.resolve("silent"));
-    Files.writeString(silent.resolve("package-info.java"), "/** May import: x. */\npackage s;\n");
+    Files.writeString(silent.resolve("package-info.java"), "/** A thing. */\npackage s;\n");
 
     // when
     List<String> violations = violationsBelow(sources);

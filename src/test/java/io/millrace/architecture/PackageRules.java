@@ -14,13 +14,21 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The rules between packages, for all that is below one root. The root is a parameter so that the
  * same rules can be shown to fail on deliberate violations.
  */
 final class PackageRules {
+
+  private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
+
+  /** The second part may be a capitalized package, as in org.HdrHistogram. */
+  private static final Pattern IMPORT =
+      Pattern.compile("(?m)^import (?:static )?(\\w+\\.\\w+(?:\\.[a-z]\\w*)*)");
 
   private final String root;
 
@@ -35,6 +43,29 @@ final class PackageRules {
         .resideInAPackage(root + "..")
         .should(new OnlyAllowedImports())
         .allowEmptyShould(true);
+  }
+
+  /**
+   * The packages that a source imports against its row. Class files show neither inlined constants
+   * nor the imports for Javadoc.
+   */
+  List<String> forbiddenImports(String source) {
+    String name = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
+    PackageRow row =
+        PackagePlan.rowOf(withoutRoot(root, name))
+            .orElseThrow(() -> new AssertionError("the package table does not name " + name));
+    return IMPORT
+        .matcher(source)
+        .results()
+        .map(line -> line.group(1))
+        .filter(imported -> !isAllowed(row, imported))
+        .toList();
+  }
+
+  private boolean isAllowed(PackageRow row, String packageName) {
+    return isAtOrBelow(root, packageName)
+        ? row.mayImport(withoutRoot(root, packageName))
+        : row.mayImportLibrary(packageName);
   }
 
   /** No package reaches itself by way of others; a package below another is one of its own. */
@@ -91,23 +122,14 @@ final class PackageRules {
         return;
       }
       for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
-        if (!isAllowed(row.get(), dependency.getTargetClass().getBaseComponentType())) {
+        JavaClass target = dependency.getTargetClass().getBaseComponentType();
+        if (!target.isPrimitive() && !isAllowed(row.get(), target.getPackageName())) {
           String message = "package '%s' may not import this: %s";
           events.add(
               SimpleConditionEvent.violated(
                   dependency, message.formatted(name, dependency.getDescription())));
         }
       }
-    }
-
-    private boolean isAllowed(PackageRow row, JavaClass target) {
-      if (target.isPrimitive()) {
-        return true;
-      }
-      String packageName = target.getPackageName();
-      return isAtOrBelow(root, packageName)
-          ? row.mayImport(withoutRoot(root, packageName))
-          : row.mayImportLibrary(packageName);
     }
   }
 

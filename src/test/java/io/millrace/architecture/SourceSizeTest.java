@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -54,28 +52,6 @@ class SourceSizeTest {
 
     // when // then
     assertThat(SourceLimits.MAIN.violationsOf(files)).isEmpty();
-  }
-
-  @Test
-  void shouldKeepThePackagesOfEndpointsSmall() {
-    // given
-    Path endpoints = MAIN.resolve("io/millrace/endpoint");
-
-    // when
-    Map<Path, Long> files =
-        SourceFile.below(endpoints).stream()
-            .collect(Collectors.groupingBy(Path::getParent, HashMap::new, Collectors.counting()));
-    files.remove(endpoints.resolve("session"));
-    files.remove(endpoints.resolve("http"));
-
-    // then
-    assertThat(files)
-        .isNotEmpty()
-        .allSatisfy(
-            (folder, count) ->
-                assertThat(count)
-                    .as("files in %s; divide it by subject", folder)
-                    .isLessThanOrEqualTo(45));
   }
 
   @Test

@@ -2,8 +2,6 @@
  * The log-in of clients: SASL mechanisms, passwords, tokens and certificates, the same for all
  * endpoints.
  *
- * <p>May import: model and below, {@code org.apache.kafka.common}, jose4j.
- *
  * <p>Threading: as each class says; nothing here has threads or clocks of its own.
  */
 @org.jspecify.annotations.NullMarked

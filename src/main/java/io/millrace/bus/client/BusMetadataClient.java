@@ -7,7 +7,6 @@ import io.millrace.bus.request.Addresses;
 import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.request.MetadataReply;
 import io.millrace.bus.request.MetadataRequest;
-import io.millrace.client.Subscription;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;

@@ -2,8 +2,6 @@
  * The typed clients of the event bus, by which endpoints and verticles reach partitions, group
  * coordinators and the controller on any node.
  *
- * <p>May import: bus, bus.request, record and the model packages, Vert.x.
- *
  * <p>Threading: a client belongs to the event loop that created it, and calls back on it.
  */
 @org.jspecify.annotations.NullMarked

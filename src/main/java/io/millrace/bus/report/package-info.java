@@ -2,8 +2,6 @@
  * The reports that nodes make on themselves, each a record with its name and its JSON. Nodes of
  * different releases exchange them: add members, and never change one.
  *
- * <p>May import: bus.client, diagnosis, model.*, Vert.x core.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,8 +1,6 @@
 /**
  * The messages on the event bus, their addresses and what they carry.
  *
- * <p>May import: record and the model packages, Vert.x and Netty's buffers.
- *
  * <p>Threading: messages are immutable, except for buffers, which have one owner at a time.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,8 +1,6 @@
 /**
  * A cluster as one YAML file: its export, and the plan that makes a cluster as the file says.
  *
- * <p>May import: client, schema.format, model, SnakeYAML, Vert.x core.
- *
  * <p>Threading: the command's thread, which waits for each reply.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The binary form of the records in coordinators' logs, whatever they say: Avro, readable by every
  * later release.
  *
- * <p>May import: avro and coordinator; Avro.
- *
  * <p>Threading: safe from any thread.
  */
 @org.jspecify.annotations.NullMarked

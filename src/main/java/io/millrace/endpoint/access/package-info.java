@@ -2,8 +2,6 @@
  * Access control of clients on every listener: log-ins, the rights that requests need, the audit
  * log, and the only way from a client's names to topics, groups and the controller.
  *
- * <p>May import: access, diagnosis, quota, bus, record, model.*, Vert.x.
- *
  * <p>Threading: said by each class.
  */
 @org.jspecify.annotations.NullMarked

@@ -3,8 +3,6 @@
  * method checks the client's rights and returns a record; handlers and routes only translate. A
  * refusal is thrown, or fails the future.
  *
- * <p>May import: endpoint.access, diagnosis, bus.*, model.*, Vert.x core.
- *
  * <p>Threading: an object is made for one request, and used on its client's event loop.
  */
 @org.jspecify.annotations.NullMarked

@@ -3,9 +3,6 @@
  * The handlers are in the packages below; a loop receives them as {@link
  * io.millrace.endpoint.kafka.SupportedApis}.
  *
- * <p>May import: endpoint, endpoint.access, access, protocol.kafka, bus, record, model.*,
- * kafka-clients, Vert.x and the Netty below it.
- *
  * <p>Threading: a connection belongs to the event loop that accepted it.
  */
 @org.jspecify.annotations.NullMarked

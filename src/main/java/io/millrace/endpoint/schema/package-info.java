@@ -1,9 +1,6 @@
 /**
  * The REST API of the schema registry, as clients of Confluent's registry use it.
  *
- * <p>May import: endpoint, endpoint.access, endpoint.http, bus, schema, schema.format, record and
- * the model packages, Vert.x, Jackson databind.
- *
  * <p>Threading: one set of routes per event loop; schemas are parsed on workers.
  */
 @org.jspecify.annotations.NullMarked

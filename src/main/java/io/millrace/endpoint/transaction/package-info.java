@@ -1,8 +1,6 @@
 /**
  * Transactions that the server writes for clients that have no transactional producer of their own.
  *
- * <p>May import: bus, record, model.*, Vert.x core (futures) with Netty's buffers.
- *
  * <p>Threading: one {@link io.millrace.endpoint.transaction.TransactionWriter} for each event loop.
  */
 @org.jspecify.annotations.NullMarked

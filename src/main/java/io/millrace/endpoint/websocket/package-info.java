@@ -2,9 +2,6 @@
  * Stream sessions for browsers: WebSocket with binary or text messages, subscriptions by URL, and
  * the same as server-sent events.
  *
- * <p>May import: endpoint, endpoint.access, endpoint.session, filter, protocol.stream, bus, record,
- * model, model.config, model.image, Avro (message objects), Vert.x.
- *
  * <p>Threading: one {@link io.millrace.endpoint.websocket.StreamRoutes} per event loop, everything
  * of it on that loop.
  */

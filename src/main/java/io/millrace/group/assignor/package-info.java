@@ -2,8 +2,6 @@
  * The server-side assignors: {@code uniform} and {@code range} of consumer groups, {@code sticky}
  * of Streams groups.
  *
- * <p>May import: group, model, model.config, model.group, model.image.
- *
  * <p>Threading: stateless.
  */
 @org.jspecify.annotations.NullMarked

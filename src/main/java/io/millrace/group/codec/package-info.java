@@ -1,8 +1,6 @@
 /**
  * The codec of group records: keys and values of records in {@code __consumer_offsets}.
  *
- * <p>May import: coordinator, coordinator.codec, group, group.record, model and below; Avro.
- *
  * <p>Threading: safe from any thread.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,7 +1,6 @@
 package io.millrace.link.kafka;
 
 import io.millrace.bus.MemoryBudget;
-import io.millrace.endpoint.Listener;
 import io.millrace.link.Source;
 import io.millrace.link.SourceException;
 import io.millrace.link.SourceReply;

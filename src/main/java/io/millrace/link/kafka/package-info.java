@@ -1,8 +1,6 @@
 /**
  * The source of a link, spoken to in Kafka's protocol.
  *
- * <p>May import: link, bus, protocol.kafka and the model packages, kafka-clients.
- *
  * <p>Threading: one thread for each link; its public classes take calls from any thread.
  */
 @org.jspecify.annotations.NullMarked

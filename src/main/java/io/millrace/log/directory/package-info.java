@@ -2,8 +2,6 @@
  * The data directory: its identity, its lock, how the previous process stopped, the checkpoints of
  * its logs, and the directories of its partitions.
  *
- * <p>May import: log, log.segment, record, model, model.config, model.image.
- *
  * <p>Threading: {@link io.millrace.log.directory.DataDirectory} is safe from any thread and blocks;
  * the rest are values.
  */

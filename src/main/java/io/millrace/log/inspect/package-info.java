@@ -2,8 +2,6 @@
  * The offline inspection of log files, for {@code log dump}, {@code log verify} and {@code log
  * export}. It never writes.
  *
- * <p>May import: log, log.segment, log.directory, record, model.
- *
  * <p>Threading: an inspector belongs to one thread and blocks. A broker may be appending meanwhile:
  * a write in progress at the end of the newest segment then looks incomplete.
  */

@@ -1,8 +1,6 @@
 /**
  * The retention of logs: which segments are deleted, and the clock for that decision.
  *
- * <p>May import: log, record, model, model.config.
- *
  * <p>Threading: {@link io.millrace.log.retention.RetentionClock} is safe from any thread; the rest
  * are values and pure functions.
  */

@@ -1,8 +1,6 @@
 /**
  * The background check of cold segments, which finds damage before the data is needed.
  *
- * <p>May import: log, record, model.
- *
  * <p>Threading: a scrubber belongs to its shard's thread; its tasks run on a pool.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The codec of the metadata log's records, in Avro's single-object encoding, so that each record
  * names the schema that wrote it.
  *
- * <p>May import: avro, metadata, metadata.record, model and below; Avro.
- *
  * <p>Threading: safe from any thread.
  */
 @org.jspecify.annotations.NullMarked

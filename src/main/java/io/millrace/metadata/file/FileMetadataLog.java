@@ -1,6 +1,5 @@
 package io.millrace.metadata.file;
 
-import io.millrace.endpoint.Listener;
 import io.millrace.metadata.AppliedState;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;

@@ -1,7 +1,5 @@
 package io.millrace.metadata.raft;
 
-import io.millrace.endpoint.Listener;
-import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;

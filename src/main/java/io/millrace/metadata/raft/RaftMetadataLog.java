@@ -3,8 +3,6 @@ package io.millrace.metadata.raft;
 import io.microraft.Ordered;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftNodeStatus;
-import io.millrace.endpoint.Listener;
-import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataState;

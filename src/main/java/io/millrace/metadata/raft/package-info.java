@@ -13,8 +13,6 @@
  * log.changeMembers(members);   // as the controller, one member at a time
  * }</pre>
  *
- * <p>May import: metadata, metadata.codec, metadata.file, model and below, MicroRaft.
- *
  * <p>Threading: the Raft library and its files have one thread of their own; listeners and stages
  * are called on the owner thread. Data passed between the two is immutable.
  */

@@ -2,8 +2,6 @@
  * The values of access control: users, principals, resources and ACLs, under the names that Kafka
  * gives them.
  *
- * <p>May import: model, model.group, model.quota.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

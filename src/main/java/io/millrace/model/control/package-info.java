@@ -3,8 +3,6 @@
  * brokers and controllers (KIP-497, KIP-455, KIP-631, KIP-841). Also a node's identity, which
  * joining nodes ask for.
  *
- * <p>May import: model, model.config, model.image, model.access.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

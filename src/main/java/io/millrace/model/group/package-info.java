@@ -3,8 +3,6 @@
  * protocols: the classic one (KIP-62, KIP-345, KIP-394), the consumer protocol, in which the server
  * assigns partitions (KIP-848), and that of Kafka Streams (KIP-1071).
  *
- * <p>May import: model, model.transaction, RE2/J.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The immutable image of the cluster's metadata: brokers, topics, partitions, settings, users and
  * ACLs.
  *
- * <p>May import: model, model.config, model.access.
- *
  * <p>Threading: immutable values, shared by reference.
  */
 @org.jspecify.annotations.NullMarked

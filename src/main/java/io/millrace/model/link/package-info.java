@@ -1,8 +1,6 @@
 /**
  * The values of links: which topics of another cluster are copied, and how far that has come.
  *
- * <p>May import: model, model.config.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

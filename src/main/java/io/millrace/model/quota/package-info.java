@@ -2,8 +2,6 @@
  * The values of client quotas: which clients may use how much, under the names that Kafka gives
  * them.
  *
- * <p>May import: model.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,8 +1,6 @@
 /**
  * The questions and answers between the nodes during a restore from the trash.
  *
- * <p>May import: model.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

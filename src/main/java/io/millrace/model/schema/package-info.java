@@ -1,8 +1,6 @@
 /**
  * Schemas, and what the schema coordinator is asked and answers.
  *
- * <p>May import: model.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The requests to transaction coordinators, and their replies. The terms are those of Kafka's
  * transactions (KIP-98, KIP-360, KIP-890).
  *
- * <p>May import: model.
- *
  * <p>Threading: immutable values.
  */
 @org.jspecify.annotations.NullMarked

@@ -24,7 +24,6 @@ import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
 import io.millrace.partition.PartitionLogs;
-import io.millrace.workload.Progress;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

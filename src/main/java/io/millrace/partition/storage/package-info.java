@@ -2,8 +2,6 @@
  * The partitions in a data directory: what a start finds missing, which directories are deleted or
  * set aside, and the logs for the shards.
  *
- * <p>May import: partition, log, log.segment, log.directory, model and its subpackages.
- *
  * <p>Threading: safe from any thread; whatever uses the disk blocks.
  */
 @org.jspecify.annotations.NullMarked

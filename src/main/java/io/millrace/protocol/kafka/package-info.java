@@ -2,8 +2,6 @@
  * The codec of the Kafka protocol: decodes frames to requests and encodes responses to frames. The
  * messages are those of kafka-clients.
  *
- * <p>May import: record, model.*, {@code org.apache.kafka.common}, Netty's buffers.
- *
  * <p>Threading: no class keeps anything between calls, so any one thread at a time.
  */
 @org.jspecify.annotations.NullMarked

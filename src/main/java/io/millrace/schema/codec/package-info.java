@@ -2,8 +2,6 @@
  * The records of {@code _schemas} as bytes: JSON, as Confluent's, Redpanda's and Karapace's
  * registries write and read it.
  *
- * <p>May import: coordinator, schema and the model packages, Jackson databind.
- *
  * <p>Threading: any thread.
  */
 @org.jspecify.annotations.NullMarked

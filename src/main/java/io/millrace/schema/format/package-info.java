@@ -2,9 +2,6 @@
  * The formats of schemas: Avro, JSON Schema and Protobuf. Each reads the text of a schema, decides
  * which schemas are compatible, and shows records as JSON.
  *
- * <p>May import: {@code avro}, {@code record}, Avro, Jackson databind, json-schema-validator,
- * Protobuf, RE2/J.
- *
  * <p>Threading: schemas are immutable.
  */
 @org.jspecify.annotations.NullMarked

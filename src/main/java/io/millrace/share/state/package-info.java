@@ -2,8 +2,6 @@
  * The coordinator that stores the state of queues in {@code __share_group_state}, and the form of
  * its records.
  *
- * <p>May import: coordinator, share.record and the model packages; Avro.
- *
  * <p>Threading: each coordinator is called by one thread at a time; the codec by any.
  */
 @org.jspecify.annotations.NullMarked

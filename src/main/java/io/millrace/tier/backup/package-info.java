@@ -2,8 +2,6 @@
  * The backup in the object store: its owner, its catalogs, and the deletion of what none of them
  * needs.
  *
- * <p>May import: tier, metadata, metadata.codec, metadata.file and the model packages.
- *
  * <p>Threading: as each class says. Whatever uses the store blocks.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,8 +1,6 @@
 /**
  * The object store in a directory.
  *
- * <p>May import: tier and log.
- *
  * <p>Threading: thread-safe; every call blocks.
  */
 @org.jspecify.annotations.NullMarked

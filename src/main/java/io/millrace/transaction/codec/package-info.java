@@ -1,9 +1,6 @@
 /**
  * The codec of transaction records: keys and values of records in {@code __transaction_state}.
  *
- * <p>May import: coordinator, coordinator.codec, transaction, transaction.record, model and below;
- * Avro.
- *
  * <p>Threading: safe from any thread.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,8 +1,6 @@
 /**
  * The backup and the sweep on the controller's node, and every node's view of the object store.
  *
- * <p>May import: bus.*, diagnosis, tier, tier.backup, record, the model packages and Vert.x core.
- *
  * <p>Threading: as each class says. Backups and sweeps block, and have a thread each.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,8 +2,6 @@
  * The verticles of the cluster's metadata: the metadata log, the controller while this node leads
  * it, and this node's registration as a broker.
  *
- * <p>May import: bus, metadata, verticle.shard and the model packages, Vert.x core.
- *
  * <p>Threading: the context of the metadata verticle.
  */
 @org.jspecify.annotations.NullMarked

@@ -3,9 +3,6 @@
  * commits its decisions there, and releases replies and effects once they are committed. {@link
  * io.millrace.verticle.coordinator.CoordinatorRuntime} defines the model.
  *
- * <p>May import: bus, coordinator, log, record and the model packages but those of one type of
- * coordinator, Vert.x core.
- *
  * <p>Threading: all coordinators of one type run on one event loop.
  */
 @org.jspecify.annotations.NullMarked

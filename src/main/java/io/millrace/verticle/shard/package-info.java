@@ -2,8 +2,6 @@
  * The log shards: verticles that own open partitions, append, read, flush and maintain their logs,
  * and fetch from leaders on other nodes.
  *
- * <p>May import: bus, log, partition, replication, record and the model packages, Vert.x core.
- *
  * <p>Threading: one shard runs on one thread at a time.
  */
 @org.jspecify.annotations.NullMarked

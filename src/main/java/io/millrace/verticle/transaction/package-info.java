@@ -2,9 +2,6 @@
  * The verticle of the transaction coordinators: their requests on the bus, producer ids and
  * markers.
  *
- * <p>May import: bus, coordinator, transaction, transaction.codec, record, verticle.coordinator and
- * the model packages, Vert.x core.
- *
  * <p>Threading: all transaction coordinators of a node run on one event loop.
  */
 @org.jspecify.annotations.NullMarked

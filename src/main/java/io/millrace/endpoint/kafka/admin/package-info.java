@@ -1,9 +1,6 @@
 /**
  * Kafka's APIs for topics, settings, ACLs, users, quotas and the cluster.
  *
- * <p>May import: endpoint, endpoint.access, endpoint.kafka, access, protocol.kafka, bus, record,
- * model.*, kafka-clients, Vert.x and the Netty below it.
- *
  * <p>Threading: one handler per API and event loop, used on that loop only.
  */
 @org.jspecify.annotations.NullMarked

@@ -1,9 +1,6 @@
 /**
  * Kafka's APIs for transactions, producer ids and the lookup of coordinators.
  *
- * <p>May import: endpoint, endpoint.access, endpoint.kafka, access, protocol.kafka, bus, record,
- * model.*, kafka-clients, Vert.x and the Netty below it.
- *
  * <p>Threading: one handler per API and event loop, used on that loop only.
  */
 @org.jspecify.annotations.NullMarked

@@ -2,9 +2,6 @@
  * The handlers of the stream protocol's messages, registered in {@link
  * io.millrace.endpoint.session.handler.MessageHandlers}.
  *
- * <p>May import: endpoint.access, endpoint.admin, endpoint.session, endpoint.transaction, access,
- * diagnosis, filter, protocol.stream, bus, record, model.*, Avro, Vert.x core.
- *
  * <p>Threading: the event loop of the session; handlers keep no state of a session.
  */
 @org.jspecify.annotations.NullMarked
