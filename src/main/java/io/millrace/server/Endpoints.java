@@ -6,6 +6,7 @@ import io.millrace.endpoint.ConnectionMemory;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.endpoint.NodeState;
+import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.admin.LinkAdmin;
 import io.millrace.endpoint.http.HttpEndpoint;
 import io.millrace.endpoint.http.HttpServices;
@@ -18,11 +19,15 @@ import io.millrace.endpoint.schema.SchemaRoutes;
 import io.millrace.endpoint.schema.SchemaServices;
 import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.endpoint.session.LoopTasks;
-import io.millrace.endpoint.session.MemberClaims;
-import io.millrace.endpoint.session.NodeProducers;
 import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
-import io.millrace.endpoint.session.TableMemory;
+import io.millrace.endpoint.session.group.MemberClaims;
+import io.millrace.endpoint.session.handler.MessageHandlers;
+import io.millrace.endpoint.session.read.SharedReads;
+import io.millrace.endpoint.session.read.TableMemory;
+import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.endpoint.session.write.NodeProducers;
 import io.millrace.endpoint.tcp.TcpEndpoint;
 import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.group.codec.KafkaGroupRecords;
@@ -143,7 +148,7 @@ final class Endpoints {
   }
 
   TcpEndpoint tcp() {
-    return new TcpEndpoint(listenerServices(), this::sessionServices);
+    return new TcpEndpoint(listenerServices(), this::sessions);
   }
 
   HttpEndpoint http(Listener kind) {
@@ -152,7 +157,7 @@ final class Endpoints {
         new HttpServices(
             kind,
             listener,
-            this::sessionServices,
+            this::sessions,
             state,
             (sessions, bodies) ->
                 kind == Listener.HTTP
@@ -201,6 +206,17 @@ final class Endpoints {
         TimeSource.SYSTEM);
   }
 
+  private SessionLoop sessions(RequestMeters meters) {
+    return new SessionLoop(
+        sessionServices(),
+        meters,
+        loop ->
+            new MessageHandlers(
+                new SharedReads(loop, tableMemory),
+                new EndpointProducers(loop, producers),
+                claims));
+  }
+
   /** The dependencies of the sessions on the present event loop. */
   private SessionServices sessionServices() {
     EventLoopClients.Clients own = clients.current();
@@ -222,9 +238,6 @@ final class Endpoints {
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,
-        claims,
-        tableMemory,
-        producers,
         decodeMemory,
         access.logins(),
         access.quotas(),

@@ -105,13 +105,13 @@ final class CodeRules {
           "endpoint.kafka.transaction.AddOffsetsToTxnHandler",
           "endpoint.kafka.admin.BrokerConfigs",
           // The server's own producers and transactions, after their requests were allowed.
-          "endpoint.session.EndpointProducer",
-          "endpoint.session.EndpointProducers",
-          "endpoint.session.PlainBatch",
+          "endpoint.session.write.EndpointProducer",
+          "endpoint.session.write.EndpointProducers",
+          "endpoint.session.write.PlainBatch",
           "endpoint.transaction.AbandonedTransactions",
           "endpoint.transaction.TransactionalProducer",
           // What a coordinator has assigned; its topics are looked up with access control.
-          "endpoint.session.GroupAssignment");
+          "endpoint.session.group.GroupAssignment");
 
   private static final Set<String> REMOVING_FILES =
       Set.of(

@@ -26,6 +26,7 @@ import static io.millrace.architecture.Library.ZSTD;
 import io.millrace.architecture.PackageRow.Kind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The package table: every package of the main sources, what it is for, and what it may import. The
@@ -327,12 +328,36 @@ final class PackagePlan {
                   "schema.format",
                   "model.*")
               .using(AVRO, VERTX_CORE),
+          sessionPart(
+              "endpoint.session.read",
+              "streams of records: cursors, tailers, filters, tables, lookups by key",
+              "diagnosis",
+              "endpoint",
+              "filter"),
+          sessionPart(
+              "endpoint.session.group",
+              "subscriptions, and their membership and commits in groups",
+              "endpoint.admin",
+              "endpoint.session.read",
+              "filter"),
+          sessionPart(
+              "endpoint.session.queue",
+              "the workers of queues: fetches, held records, acknowledgements",
+              "endpoint.admin"),
+          sessionPart(
+              "endpoint.session.write",
+              "plain, conditional and transactional writes, batched by the server",
+              "endpoint",
+              "endpoint.session.read",
+              "endpoint.transaction",
+              "schema",
+              "schema.format"),
           row("endpoint.session.handler", "the handlers of the stream protocol's messages")
               .importing(
                   "filter",
                   "endpoint.access",
                   "endpoint.admin",
-                  "endpoint.session",
+                  "endpoint.session.*",
                   "endpoint.transaction",
                   "access.*",
                   "diagnosis",
@@ -374,6 +399,7 @@ final class PackagePlan {
                   "endpoint",
                   "endpoint.access",
                   "endpoint.session",
+                  "endpoint.session.read",
                   "protocol.stream.*",
                   "bus.*",
                   "record",
@@ -383,7 +409,7 @@ final class PackagePlan {
               .importing(
                   "endpoint",
                   "endpoint.access",
-                  "endpoint.session.*",
+                  "endpoint.session",
                   "protocol.stream.*",
                   "bus.*",
                   "record",
@@ -486,5 +512,21 @@ final class PackagePlan {
             "record",
             "model.*")
         .using(VERTX_CORE, KAFKA_CLIENTS);
+  }
+
+  private static PackageRow sessionPart(String name, String purpose, String... further) {
+    Stream<String> common =
+        Stream.of(
+            "endpoint.session",
+            "endpoint.access",
+            "access.*",
+            "quota",
+            "protocol.stream.*",
+            "bus.*",
+            "record",
+            "model.*");
+    return row(name, purpose)
+        .importing(Stream.concat(Stream.of(further), common).toArray(String[]::new))
+        .using(AVRO, VERTX_CORE);
   }
 }

@@ -13,11 +13,15 @@ import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.DecodeMemory;
 import io.millrace.endpoint.session.LoopTasks;
-import io.millrace.endpoint.session.MemberClaims;
-import io.millrace.endpoint.session.NodeProducers;
 import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
-import io.millrace.endpoint.session.TableMemory;
+import io.millrace.endpoint.session.group.MemberClaims;
+import io.millrace.endpoint.session.handler.MessageHandlers;
+import io.millrace.endpoint.session.read.SharedReads;
+import io.millrace.endpoint.session.read.TableMemory;
+import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.endpoint.session.write.NodeProducers;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.TimeSource;
@@ -84,8 +88,19 @@ public abstract class EndpointFixture implements AutoCloseable {
             settings, limits, connections, logins, quotas.node(TimeSource.SYSTEM), metrics, time);
   }
 
-  /** What stream sessions of the endpoint depend on. */
-  protected final SessionServices sessions() {
+  /** The stream sessions of the endpoint. */
+  protected final SessionLoop sessions(RequestMeters meters) {
+    return new SessionLoop(
+        sessionServices(),
+        meters,
+        loop ->
+            new MessageHandlers(
+                new SharedReads(loop, new TableMemory(settings)),
+                new EndpointProducers(loop, new NodeProducers(settings)),
+                new MemberClaims()));
+  }
+
+  private SessionServices sessionServices() {
     return new SessionServices(
         settings,
         partitions,
@@ -107,9 +122,6 @@ public abstract class EndpointFixture implements AutoCloseable {
             new SchemaParser(),
             topic -> Optional.empty(),
             task -> Future.succeededFuture(task.get())),
-        new MemberClaims(),
-        new TableMemory(settings),
-        new NodeProducers(settings),
         new DecodeMemory(1 << 28),
         listener.logins(),
         listener.quotas(),

@@ -14,7 +14,6 @@ import io.millrace.endpoint.Ticks;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.SessionServices;
-import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.model.config.ListenerSettings;
 import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
@@ -104,12 +103,8 @@ public final class HttpEndpoint extends ListenerVerticle {
     HttpConnections book = new HttpConnections(listener);
     connections = book;
     timers.add(Ticks.every(vertx, SWEEP_MS, book::sweep));
-    SessionServices sessionServices = services.sessions().get();
     SessionLoop loop =
-        new SessionLoop(
-            sessionServices,
-            new MessageHandlers(),
-            new RequestMeters(listener.metrics(), Listener.HTTP));
+        services.sessions().apply(new RequestMeters(listener.metrics(), Listener.HTTP));
     sessions = loop;
     timers.add(Ticks.every(vertx, SessionLoop.TICK_MS, loop::tick));
     IncomingRequests incomingRequests =
@@ -118,7 +113,7 @@ public final class HttpEndpoint extends ListenerVerticle {
     RequestBodies bodies =
         new RequestBodies(
             listener.memory().incoming(), incomingRequests, book, PooledByteBufAllocator.DEFAULT);
-    makeRoutes(sessionServices, loop, bodies);
+    makeRoutes(loop.services(), loop, bodies);
     Router router = router(loop, bodies);
     options.setWebSocketSubProtocols(
         routes.stream().flatMap(route -> route.webSocketSubProtocols().stream()).toList());

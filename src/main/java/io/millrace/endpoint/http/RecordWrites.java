@@ -2,8 +2,8 @@ package io.millrace.endpoint.http;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.KeyPartitions;
-import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.write.RecordEncoder;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;

@@ -10,14 +10,14 @@ import io.millrace.model.StreamException;
  * <p>Invariant: each side is at most {@link Long#MAX_VALUE}; adding saturates, so no grant can
  * overflow into debt.
  */
-final class Credit {
+public final class Credit {
   private long records;
   private long bytes;
 
   /**
    * @throws StreamException INVALID_REQUEST if a grant is negative
    */
-  void grant(long moreRecords, long moreBytes) {
+  public void grant(long moreRecords, long moreBytes) {
     if (moreRecords < 0 || moreBytes < 0) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
@@ -31,31 +31,31 @@ final class Credit {
     bytes = saturatedSum(bytes, moreBytes);
   }
 
-  static long saturatedSum(long credit, long more) {
+  public static long saturatedSum(long credit, long more) {
     long sum = credit + more;
     return credit > 0 && more > 0 && sum < credit ? Long.MAX_VALUE : sum;
   }
 
-  void use(long usedRecords, long usedBytes) {
+  public void use(long usedRecords, long usedBytes) {
     records -= usedRecords;
     bytes -= usedBytes;
   }
 
   /** Whether there is any credit left. */
-  boolean isOpen() {
+  public boolean isOpen() {
     return records > 0 && bytes > 0;
   }
 
   /** Whether this much may be sent without debt. */
-  boolean covers(long neededRecords, long neededBytes) {
+  public boolean covers(long neededRecords, long neededBytes) {
     return records >= neededRecords && bytes >= neededBytes;
   }
 
-  long records() {
+  public long records() {
     return records;
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 }

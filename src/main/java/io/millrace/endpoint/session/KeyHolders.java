@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /** The search for the partitions that hold keys, in the key indexes of a whole topic. */
-final class KeyHolders {
+public final class KeyHolders {
   /** The offsets in one answer, which has one for each key and partition. */
   private static final int MAX_OFFSETS = 16_384;
 
@@ -25,7 +25,7 @@ final class KeyHolders {
    * @param tombstones gets the partitions in which each key was deleted
    * @return the partitions of each key that some partition has; fails as {@link KeyClient#find}
    */
-  static Future<Map<ByteBuffer, List<Integer>>> find(
+  public static Future<Map<ByteBuffer, List<Integer>>> find(
       SessionLoop loop,
       TopicImage topic,
       List<ByteBuffer> keys,

@@ -70,16 +70,16 @@ public final class KeyPartitions {
     return topic.partitions().size() > 1 && topic.settings().get(TopicSettings.KEY_INDEX_ENABLE);
   }
 
-  TopicImage topic() {
+  public TopicImage topic() {
     return topic;
   }
 
-  List<PlainRecord> records() {
+  public List<PlainRecord> records() {
     return records;
   }
 
   /** Whether the last lookup has met a key or its tombstone outside the partition of its hash. */
-  boolean hasMisplacedKey() {
+  public boolean hasMisplacedKey() {
     return hasMisplacedKey;
   }
 
@@ -197,7 +197,7 @@ public final class KeyPartitions {
   }
 
   /** Whether an index that has failed like this will not answer later either. */
-  static boolean isIndexMissing(Throwable cause) {
+  public static boolean isIndexMissing(Throwable cause) {
     return NO_INDEX.contains(StreamException.of(cause).code());
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: its session's.
  */
-final class KeyedWrites {
+public final class KeyedWrites {
   private final SessionLoop loop;
   private final ArrayDeque<Write> waiting = new ArrayDeque<>(0);
   private boolean isDeleting;
@@ -35,7 +35,7 @@ final class KeyedWrites {
   }
 
   /** Whether a write to this topic has to go through {@link #add}. */
-  boolean concerns(TopicImage topic) {
+  public boolean concerns(TopicImage topic) {
     return KeyPartitions.areLookedUp(topic)
         || (!waiting.isEmpty()
             && waiting.stream()
@@ -50,7 +50,8 @@ final class KeyedWrites {
    * @param pass called once: with whether records were given a partition, when they are to be
    *     passed on, or with the reason why they are not written
    */
-  void add(List<KeyPartitions> topics, long deadlineNanos, Future<?> done, Promise<Boolean> pass) {
+  public void add(
+      List<KeyPartitions> topics, long deadlineNanos, Future<?> done, Promise<Boolean> pass) {
     Write write = new Write(topics, deadlineNanos, done, pass);
     waiting.add(write);
     write.lookUp();

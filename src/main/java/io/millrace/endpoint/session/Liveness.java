@@ -7,7 +7,7 @@ package io.millrace.endpoint.session;
  *
  * <p>Threading: its session's.
  */
-final class Liveness {
+public final class Liveness {
   /** The action to take. */
   enum Action {
     FINE,
@@ -44,7 +44,7 @@ final class Liveness {
     heardNanos = nowNanos;
   }
 
-  void onDelivered(long bytes) {
+  public void onDelivered(long bytes) {
     hasGotRecords |= bytes > 0;
   }
 

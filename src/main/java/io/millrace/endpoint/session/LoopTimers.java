@@ -8,7 +8,7 @@ import java.util.PriorityQueue;
  *
  * <p>Threading: one event loop.
  */
-final class LoopTimers {
+public final class LoopTimers {
   private final PriorityQueue<Timer> queue =
       new PriorityQueue<>(
           (one, other) -> {
@@ -18,7 +18,7 @@ final class LoopTimers {
   private long sequence;
 
   /** Runs the action at the first tick at or after this monotonic time. */
-  Timer at(long dueNanos, Runnable action) {
+  public Timer at(long dueNanos, Runnable action) {
     Timer timer = new Timer(dueNanos, sequence++, action);
     queue.add(timer);
     return timer;
@@ -35,12 +35,12 @@ final class LoopTimers {
     }
   }
 
-  int size() {
+  public int size() {
     return queue.size();
   }
 
   /** A scheduled action. */
-  final class Timer {
+  public final class Timer {
     private final long dueNanos;
     private final long sequence;
     private final Runnable action;
@@ -51,7 +51,7 @@ final class LoopTimers {
       this.action = action;
     }
 
-    void cancel() {
+    public void cancel() {
       queue.remove(this);
     }
   }

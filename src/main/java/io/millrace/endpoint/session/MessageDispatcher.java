@@ -1,7 +1,12 @@
 package io.millrace.endpoint.session;
 
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.filter.Query;
+import io.millrace.model.image.ClusterImage;
+import io.millrace.protocol.stream.message.Subscribe;
 import io.netty.buffer.ByteBuf;
 import org.apache.avro.specific.SpecificRecord;
+import org.jspecify.annotations.Nullable;
 
 /** The way from a session to the handlers of its messages, which the sessions do not know. */
 public interface MessageDispatcher {
@@ -13,4 +18,21 @@ public interface MessageDispatcher {
    *     servers send this
    */
   void dispatch(StreamSession session, SpecificRecord message, ByteBuf frame);
+
+  /**
+   * Opens the stream that a URL names, whose credit the server renews.
+   *
+   * @throws io.millrace.model.StreamException if it cannot be opened
+   */
+  void subscribeByUrl(
+      StreamSession session, Subscribe subscribe, @Nullable Query query, ClientAccess access);
+
+  /** Handles the deadlines of what the handlers share. */
+  void onTick(long nowNanos);
+
+  /** Follows a new image, before the sessions do. */
+  void onImage(ClusterImage image);
+
+  /** Releases what the handlers share, after the sessions are closed. */
+  void close();
 }

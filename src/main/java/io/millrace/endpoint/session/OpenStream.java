@@ -1,13 +1,14 @@
 package io.millrace.endpoint.session;
 
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of a session, from its subscription to its end.
  *
  * <p>Threading: its session's.
  */
-interface OpenStream {
+public interface OpenStream {
   /**
    * Opens the stream and tells the client; fails if it cannot be opened.
    *
@@ -23,6 +24,14 @@ interface OpenStream {
 
   /** Sends records if there are some and credit and socket allow it. */
   void pump();
+
+  /** The client's program has shown that it runs. */
+  default void onClientAlive() {}
+
+  /** The token with which a client continues the stream; null if there is none yet. */
+  default @Nullable String resumeToken() {
+    return null;
+  }
 
   /** Follows a change of topics or rights. */
   void onImage();

@@ -7,16 +7,16 @@ package io.millrace.endpoint.session;
  *
  * <p>Threading: one thread.
  */
-final class Pump {
+public final class Pump {
   private final Runnable step;
   private boolean running;
   private boolean asked;
 
-  Pump(Runnable step) {
+  public Pump(Runnable step) {
     this.step = step;
   }
 
-  void run() {
+  public void run() {
     asked = true;
     if (running) {
       return;

@@ -171,24 +171,24 @@ public final class RecordSchemas {
   }
 
   /** Whether a schema was ever registered for the keys of a topic, and is not gone. */
-  boolean hasKeySchema(TopicName topic) {
+  public boolean hasKeySchema(TopicName topic) {
     return !latest.get().idsOf(topic.value() + "-key").isEmpty();
   }
 
   /** The versions of a topic's keys, the latest first; those that are deleted are among them. */
-  List<SchemaVersion> keyVersions(TopicName topic) {
+  public List<SchemaVersion> keyVersions(TopicName topic) {
     return latest.get().versions(topic.value() + "-key").stream()
         .sorted(Comparator.comparingInt(SchemaVersion::version).reversed())
         .toList();
   }
 
   /** The schemas that all readers of a topic may see. */
-  View viewOf(TopicName topic) {
+  public View viewOf(TopicName topic) {
     return new View(topic.value()::equals, this::parsed);
   }
 
   /** All schemas, for records that are decoded once for many clients. */
-  View sharedView() {
+  public View sharedView() {
     return new View(null, this::parsed);
   }
 
@@ -257,7 +257,7 @@ public final class RecordSchemas {
     }
 
     /** Whether this view has all schemas that the other one has been asked for. */
-    boolean covers(View other) {
+    public boolean covers(View other) {
       return other.decided.keySet().stream().allMatch(id -> schema(latest.get(), id).isPresent());
     }
 
@@ -351,12 +351,12 @@ public final class RecordSchemas {
   }
 
   /** As {@link #encode}, for a key. */
-  ByteBuffer encodeKey(View view, String topic, int schemaId, ByteBuffer json) {
+  public ByteBuffer encodeKey(View view, String topic, int schemaId, ByteBuffer json) {
     return encodeBy(view, topic + "-key", schemaId, json);
   }
 
   /** Whether a schema of a topic's keys has this format. */
-  boolean isKeyFormat(View view, String topic, int schemaId, SchemaFormat format) {
+  public boolean isKeyFormat(View view, String topic, int schemaId, SchemaFormat format) {
     SchemaImage image = latest.get();
     return view.schema(image, view.meant(image, topic + "-key", schemaId))
         .filter(schema -> schema.type().equals(format.name()))

@@ -61,7 +61,7 @@ public final class Request {
     end();
   }
 
-  void fail(Throwable cause) {
+  public void fail(Throwable cause) {
     session.loop().meters(message).onError(StreamException.of(cause).code().name());
     session.fail(message, cause);
     end();

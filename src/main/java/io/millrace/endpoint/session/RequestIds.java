@@ -5,10 +5,10 @@ import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Access to the request id and stream id of a message, which its error reply repeats. */
-final class RequestIds {
+public final class RequestIds {
   private RequestIds() {}
 
-  static @Nullable Long requestId(SpecificRecord message) {
+  public static @Nullable Long requestId(SpecificRecord message) {
     return (Long) field(message, "requestId");
   }
 

@@ -34,7 +34,7 @@ public final class Scans {
   }
 
   /** Whether scans have to wait, so that streams had better share the work. */
-  boolean isCrowded() {
+  public boolean isCrowded() {
     return !waiting.isEmpty();
   }
 

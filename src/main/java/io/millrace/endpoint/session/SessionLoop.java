@@ -25,6 +25,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.record.CommittedSlice;
 import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,14 +34,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.avro.specific.SpecificRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All stream sessions of one endpoint on one event loop and what they share: the codec, the tailers
- * of partitions with many subscribers, the producers for plain records, and one tick for all
- * deadlines.
+ * All stream sessions of one endpoint on one event loop and what they share: the codec, the scans,
+ * and one tick for all deadlines.
  *
  * <p>Threading: made, used and closed on one event loop. Its creator calls {@link #tick} about
  * every {@link #TICK_MS}.
@@ -59,12 +60,7 @@ public final class SessionLoop implements AutoCloseable {
   private final MessageDispatcher messages;
   private final RequestMeters meters;
   private final LoopTimers timers = new LoopTimers();
-  private final Tailers tailers = new Tailers(this);
-  private final LiveViews liveViews;
-  private final FilteredTailers filteredTailers = new FilteredTailers(this);
   private final Scans scans = new Scans(this);
-  private final ProgressRounds progressRounds = new ProgressRounds();
-  private final EndpointProducers producers;
   private final Set<StreamSession> sessions = new LinkedHashSet<>();
   private final SweepRounds sweepRounds;
   private final IsolationDetector isolation;
@@ -74,16 +70,19 @@ public final class SessionLoop implements AutoCloseable {
   private final long decompressionBudgetBytes;
   private byte[] scratch = {};
 
-  public SessionLoop(SessionServices services, MessageDispatcher messages, RequestMeters meters) {
+  /**
+   * @param handlers makes the handlers of this loop's messages; called once
+   */
+  public SessionLoop(
+      SessionServices services,
+      RequestMeters meters,
+      Function<SessionLoop, MessageDispatcher> handlers) {
     this.services = services;
-    this.producers = new EndpointProducers(this, services.producers());
-    this.liveViews = new LiveViews(services.tableMemory());
     this.meters = meters;
     this.decompressionBudgetBytes =
         Math.max(
             LogSettings.DECOMPRESSION_MAX_BYTES.defaultValue(),
             services.settings().get(LogSettings.DECOMPRESSION_MAX_BYTES));
-    this.messages = countingRefusals(messages);
     this.settings =
         NodeSettings.of(
             services.settings(),
@@ -116,20 +115,19 @@ public final class SessionLoop implements AutoCloseable {
             () -> limits().requestTimeoutMs(),
             this::after);
     this.isolation = new IsolationDetector(services.lease());
+    this.messages = handlers.apply(this);
     this.imageSubscription = services.metadata().onImage(this::onImage);
   }
 
-  /** A message that its handler refuses at once never becomes a {@link Request}. */
-  private MessageDispatcher countingRefusals(MessageDispatcher handlers) {
-    return (session, message, frame) -> {
-      try {
-        handlers.dispatch(session, message, frame);
-      } catch (RuntimeException e) {
-        meters(message).onError(StreamException.of(e).code().name());
-        meters(message).onEnd(0);
-        throw e;
-      }
-    };
+  /** Hands a message to its handler, and counts a refusal that never became a {@link Request}. */
+  void dispatch(StreamSession session, SpecificRecord message, ByteBuf frame) {
+    try {
+      messages.dispatch(session, message, frame);
+    } catch (RuntimeException e) {
+      meters(message).onError(StreamException.of(e).code().name());
+      meters(message).onEnd(0);
+      throw e;
+    }
   }
 
   /** The meters of this message's type. */
@@ -158,8 +156,7 @@ public final class SessionLoop implements AutoCloseable {
   public void tick() {
     long now = nowNanos();
     timers.tick(now);
-    producers.tick(now);
-    progressRounds.tick(now);
+    messages.onTick(now);
     if (isolation.hasBecomeIsolated(now) && !sessions.isEmpty()) {
       sendAway();
     }
@@ -191,7 +188,7 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   private void onImage(ClusterImage image) {
-    producers.onImage(image);
+    messages.onImage(image);
     for (StreamSession session : List.copyOf(sessions)) {
       session.onImage();
     }
@@ -214,7 +211,7 @@ public final class SessionLoop implements AutoCloseable {
     return limits;
   }
 
-  MessageCodec codec() {
+  public MessageCodec codec() {
     return codec;
   }
 
@@ -229,41 +226,21 @@ public final class SessionLoop implements AutoCloseable {
     return messages;
   }
 
-  LoopTimers timers() {
+  public LoopTimers timers() {
     return timers;
   }
 
   /** Runs the action at the first tick after this many milliseconds. */
-  LoopTimers.Timer after(long delayMs, Runnable action) {
+  public LoopTimers.Timer after(long delayMs, Runnable action) {
     return timers.at(inMs(delayMs), action);
-  }
-
-  Tailers tailers() {
-    return tailers;
-  }
-
-  LiveViews liveViews() {
-    return liveViews;
-  }
-
-  FilteredTailers filteredTailers() {
-    return filteredTailers;
   }
 
   public Scans scans() {
     return scans;
   }
 
-  ProgressRounds progressRounds() {
-    return progressRounds;
-  }
-
-  LoopTasks tasks() {
+  public LoopTasks tasks() {
     return services.tasks();
-  }
-
-  public EndpointProducers producers() {
-    return producers;
   }
 
   public PartitionClient partitions() {
@@ -325,7 +302,7 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   /** The leader epoch of a partition in the newest image, -1 if unknown. */
-  int leaderEpoch(PartitionId partition) {
+  public int leaderEpoch(PartitionId partition) {
     return image().partition(partition).map(PartitionImage::leaderEpoch).orElse(-1);
   }
 
@@ -333,12 +310,12 @@ public final class SessionLoop implements AutoCloseable {
     return services.time();
   }
 
-  long nowNanos() {
+  public long nowNanos() {
     return services.time().monotonicNanos();
   }
 
   /** The monotonic time this many milliseconds from now. */
-  long inMs(long delayMs) {
+  public long inMs(long delayMs) {
     return nowNanos() + TimeUnit.MILLISECONDS.toNanos(delayMs);
   }
 
@@ -353,7 +330,7 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   /** A heap buffer that is valid until the next call. */
-  byte[] scratch(int sizeBytes) {
+  public byte[] scratch(int sizeBytes) {
     if (sizeBytes > KEPT_SCRATCH_BYTES) {
       return new byte[sizeBytes];
     }
@@ -370,8 +347,7 @@ public final class SessionLoop implements AutoCloseable {
     for (StreamSession session : new ArrayList<>(sessions)) {
       session.close(CloseCode.GOING_AWAY, "the server stops");
     }
-    producers.close();
-    tailers.close();
+    messages.close();
   }
 
   /**

@@ -43,9 +43,6 @@ import java.util.function.Supplier;
  * @param transactions this loop's writer of transactions
  * @param subscriptions decodes the subscriptions and assignments of classic group members
  * @param schemas of the node
- * @param claims shared by all sessions of the node
- * @param tableMemory shared by all sessions of the node
- * @param producers shared by all sessions of the node
  * @param decodeMemory shared by all sessions of the node
  * @param logins shared by all sessions of the node
  * @param quotas shared by all listeners of the node
@@ -73,9 +70,6 @@ public record SessionServices(
     TransactionWriter transactions,
     SubscriptionCodec subscriptions,
     RecordSchemas schemas,
-    MemberClaims claims,
-    TableMemory tableMemory,
-    NodeProducers producers,
     DecodeMemory decodeMemory,
     ClientLogins logins,
     NodeQuotas quotas,

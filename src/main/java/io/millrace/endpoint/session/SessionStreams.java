@@ -1,12 +1,8 @@
 package io.millrace.endpoint.session;
 
-import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.protocol.stream.WireFormat;
-import io.millrace.protocol.stream.message.Subscribe;
-import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribed;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -17,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +36,7 @@ public final class SessionStreams {
   private final Set<Integer> decoded = new HashSet<>();
 
   /** The writes of the session that wait for the partitions of their keys. */
-  final KeyedWrites writes;
+  public final KeyedWrites writes;
 
   SessionStreams(StreamSession session) {
     this.session = session;
@@ -47,35 +44,24 @@ public final class SessionStreams {
   }
 
   /**
-   * Opens a stream. The client is told when its positions are known, or why they cannot be found.
+   * Opens a stream. The client is told when it has started, or why it cannot.
    *
-   * @param query null if the client's message cannot have one
-   * @param selfGranting whether the server renews its credit
-   * @param access decides which topics and which group the stream may read, also later
+   * @param isMember whether it joins a group or a queue
+   * @param create called once the connection is known to have room
    * @throws StreamException if it cannot be opened; nothing has changed then
    */
-  public void subscribe(
-      Subscribe subscribe, @Nullable Query query, boolean selfGranting, ClientAccess access) {
-    int id = subscribe.getStreamId();
+  public void open(
+      int id, SpecificRecord subscribe, boolean isMember, Supplier<OpenStream> create) {
     boolean decodes = takeDecoded(id);
-    requireRoom(id, subscribe.getGroup() != null);
-    start(
-        id,
-        decodes,
-        subscribe,
-        new StreamSubscription(session, subscribe, query, selfGranting, access.filteringKeys()));
-  }
-
-  /**
-   * Opens the stream of a queue's worker. The client is told when it has joined, or why it cannot.
-   *
-   * @throws StreamException if it cannot be opened; nothing has changed then
-   */
-  public void subscribe(SubscribeQueue subscribe, ClientAccess access) {
-    int id = subscribe.getStreamId();
-    boolean decodes = takeDecoded(id);
-    requireRoom(id, true);
-    start(id, decodes, subscribe, new QueueStream(session, subscribe, access));
+    requireRoom(id, isMember);
+    OpenStream stream = create.get();
+    open.put(id, stream);
+    if (decodes) {
+      decoded.add(id);
+    }
+    stream
+        .start(ending.getOrDefault(id, Future.succeededFuture()))
+        .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
   }
 
   /**
@@ -130,16 +116,6 @@ public final class SessionStreams {
     }
   }
 
-  private void start(int id, boolean decodes, SpecificRecord subscribe, OpenStream stream) {
-    open.put(id, stream);
-    if (decodes) {
-      decoded.add(id);
-    }
-    stream
-        .start(ending.getOrDefault(id, Future.succeededFuture()))
-        .onFailure(cause -> onStartFailed(id, subscribe, stream, cause));
-  }
-
   private void onStartFailed(int id, SpecificRecord subscribe, OpenStream stream, Throwable cause) {
     if (open.remove(id, stream)) {
       decoded.remove(id);
@@ -150,39 +126,9 @@ public final class SessionStreams {
   }
 
   /**
-   * @throws StreamException UNKNOWN_STREAM, or INVALID_REQUEST if it is that of a queue
+   * @throws StreamException UNKNOWN_STREAM
    */
-  public StreamSubscription get(int id) {
-    if (find(id) instanceof StreamSubscription stream) {
-      return stream;
-    }
-    throw new StreamException(
-        ErrorCode.INVALID_REQUEST,
-        "stream " + id + " is that of a queue, which takes acknowledge, credit and unsubscribe");
-  }
-
-  /**
-   * @throws StreamException UNKNOWN_STREAM, or INVALID_REQUEST if it is not that of a queue
-   */
-  public QueueStream queue(int id) {
-    if (find(id) instanceof QueueStream stream) {
-      return stream;
-    }
-    throw new StreamException(
-        ErrorCode.INVALID_REQUEST,
-        "stream " + id + " is not that of a queue; open one with subscribeQueue");
-  }
-
-  /**
-   * Changes the credit of a stream.
-   *
-   * @throws StreamException UNKNOWN_STREAM or INVALID_REQUEST
-   */
-  public void grant(int id, long records, long bytes) {
-    find(id).grant(records, bytes);
-  }
-
-  private OpenStream find(int id) {
+  public OpenStream find(int id) {
     OpenStream stream = open.get(id);
     if (stream == null) {
       throw new StreamException(
@@ -193,11 +139,7 @@ public final class SessionStreams {
 
   /** The resume token of the only stream; null if there is none, or its start is unknown. */
   @Nullable String resumeToken() {
-    if (open.size() != 1) {
-      return null;
-    }
-    RecordStream stream = get(open.keySet().iterator().next()).stream();
-    return stream.isOpen() ? stream.resumeToken().toText() : null;
+    return open.size() == 1 ? open.values().iterator().next().resumeToken() : null;
   }
 
   /**
@@ -233,16 +175,14 @@ public final class SessionStreams {
     keepsLocks = true;
   }
 
-  boolean keepsLocks() {
+  public boolean keepsLocks() {
     return keepsLocks;
   }
 
   /** Tells the streams of workers that the client's program runs. */
   public void onClientAlive() {
     for (OpenStream stream : List.copyOf(open.values())) {
-      if (stream instanceof QueueStream queue) {
-        queue.onClientAlive();
-      }
+      stream.onClientAlive();
     }
   }
 

@@ -20,7 +20,7 @@ import org.apache.avro.specific.SpecificRecord;
  *
  * <p>Threading: its session's.
  */
-final class SessionThrottle {
+public final class SessionThrottle {
   /** Clients take a server for dead that is silent for some seconds. */
   private static final long REPEATED_AFTER_MS = 1_000;
 
@@ -70,7 +70,7 @@ final class SessionThrottle {
   }
 
   /** Counts records that were sent to the client. */
-  void onDelivered(long sizeBytes) {
+  public void onDelivered(long sizeBytes) {
     ClientQuotas quotas = session.quotas();
     if (quotas.isUnlimited()) {
       return;
@@ -80,7 +80,7 @@ final class SessionThrottle {
   }
 
   /** Holds records back if filtering has used up a quota. */
-  void onFiltered() {
+  public void onFiltered() {
     pauseRecordsFor(CONSUMER_BYTE_RATE, REQUEST_PERCENTAGE);
   }
 
@@ -100,13 +100,13 @@ final class SessionThrottle {
   }
 
   /** Whether records of a queue may be locked: the client owes no time from any connection. */
-  boolean mayLock() {
+  public boolean mayLock() {
     onDelivered(0);
     return isReceiving;
   }
 
   /** Whether the client may get records now. */
-  boolean isReceiving() {
+  public boolean isReceiving() {
     return isReceiving;
   }
 }

@@ -59,7 +59,7 @@ public final class StreamSession implements FrameHandler {
   private final String peer;
   private ClientAccess access;
   private final SessionStreams streams;
-  final Liveness liveness;
+  public final Liveness liveness;
   private final Backpressure backpressure;
   private final SessionLogin login;
   private final SessionThrottle throttle = new SessionThrottle(this);
@@ -135,7 +135,7 @@ public final class StreamSession implements FrameHandler {
       return;
     }
     try {
-      quotas().timed(() -> loop.messages().dispatch(this, message, frame));
+      quotas().timed(() -> loop.dispatch(this, message, frame));
     } catch (RuntimeException e) {
       fail(message, e);
     }
@@ -191,7 +191,7 @@ public final class StreamSession implements FrameHandler {
         });
   }
 
-  void onLoggedIn(Identity identity) {
+  public void onLoggedIn(Identity identity) {
     access = access.loggedInAs(identity);
     streams.onImage();
   }
@@ -210,7 +210,7 @@ public final class StreamSession implements FrameHandler {
     return peer;
   }
 
-  boolean wantsEmptyRecords() {
+  public boolean wantsEmptyRecords() {
     return wantsEmptyRecords;
   }
 
@@ -237,7 +237,7 @@ public final class StreamSession implements FrameHandler {
     byUrl = true;
     toOpen("", features);
     try {
-      streams.subscribe(subscribe, query, true, access);
+      loop.messages().subscribeByUrl(this, subscribe, query, access);
     } catch (StreamException e) {
       fail(subscribe, e);
       close(CloseCode.SUBSCRIPTION_FAILED, String.valueOf(e.getMessage()));
@@ -270,7 +270,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** A stream ended or could not be opened. */
-  void streamGone(CloseCode code, String reason) {
+  public void streamGone(CloseCode code, String reason) {
     if (byUrl) {
       close(code, reason);
     }
@@ -437,12 +437,12 @@ public final class StreamSession implements FrameHandler {
     return false;
   }
 
-  boolean isWritable() {
+  public boolean isWritable() {
     return transport.isWritable();
   }
 
   /** The largest message of records that may be sent now; a single record may be larger. */
-  int recordsMaxBytes() {
+  public int recordsMaxBytes() {
     return Math.min(loop.limits().messageMaxBytes(), transport.messageBytes());
   }
 
@@ -452,12 +452,12 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Shows content that names its schema; null if the client has not asked for that. */
-  RecordSchemas.@Nullable View decoder(int streamId) {
+  public RecordSchemas.@Nullable View decoder(int streamId) {
     return decodesSchemas || streams.isDecoded(streamId) ? loop.schemas().view(access) : null;
   }
 
   /** The client's identity, as coordinators see it. */
-  ClientOrigin origin() {
+  public ClientOrigin origin() {
     return new ClientOrigin(clientId, peer);
   }
 
@@ -468,7 +468,7 @@ public final class StreamSession implements FrameHandler {
   }
 
   /** Who the client is. */
-  Identity identity() {
+  public Identity identity() {
     return access.identity();
   }
 
@@ -477,11 +477,11 @@ public final class StreamSession implements FrameHandler {
     return access.quotas();
   }
 
-  SessionThrottle throttle() {
+  public SessionThrottle throttle() {
     return throttle;
   }
 
-  SessionTransport transport() {
+  public SessionTransport transport() {
     return transport;
   }
 

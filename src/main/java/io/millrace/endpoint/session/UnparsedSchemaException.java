@@ -2,7 +2,9 @@ package io.millrace.endpoint.session;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.function.Supplier;
 
 /**
  * Thrown where records need a schema that a worker is still parsing. The records are left as they
@@ -31,5 +33,18 @@ public final class UnparsedSchemaException extends RuntimeException {
             context.runOnContext(now -> action.run());
           }
         });
+  }
+
+  /** Does the work, and again whenever a schema that it waited for is parsed. */
+  public static <T> Future<T> onceParsed(Supplier<T> work) {
+    try {
+      return Future.succeededFuture(work.get());
+    } catch (UnparsedSchemaException e) {
+      Promise<Void> parsed = Promise.promise();
+      e.whenParsed(parsed::complete);
+      return parsed.future().compose(now -> onceParsed(work));
+    } catch (RuntimeException e) {
+      return Future.failedFuture(e);
+    }
   }
 }

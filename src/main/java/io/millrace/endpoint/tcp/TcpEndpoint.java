@@ -10,9 +10,7 @@ import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.session.ReceiveActivity;
 import io.millrace.endpoint.session.SessionLoop;
-import io.millrace.endpoint.session.SessionServices;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.handler.MessageHandlers;
 import io.millrace.protocol.stream.DecodeLimits;
 import io.millrace.protocol.stream.MessageCodec;
 import io.millrace.protocol.stream.WireFormat;
@@ -23,7 +21,7 @@ import io.netty.buffer.Unpooled;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * when its requests are answered, or when {@code shutdown.timeout.ms} has passed.
  */
 public final class TcpEndpoint extends FrameListener {
-  private final Supplier<SessionServices> sessionServices;
+  private final Function<RequestMeters, SessionLoop> sessions;
   private final RequestMeters meters;
   private final byte[] pingMessage;
   private final ClientLogins logins;
@@ -43,13 +41,13 @@ public final class TcpEndpoint extends FrameListener {
   /**
    * Creates the endpoint. Reads the TLS files, so do not call it on an event loop.
    *
-   * @param sessionServices called once, on the event loop
+   * @param sessions called once, on the event loop
    * @throws io.millrace.model.StreamException INVALID_CONFIG or POLICY_VIOLATION if the settings do
    *     not allow to listen
    */
-  public TcpEndpoint(ListenerServices services, Supplier<SessionServices> sessionServices) {
+  public TcpEndpoint(ListenerServices services, Function<RequestMeters, SessionLoop> sessions) {
     super(Listener.TCP, services, services.settings());
-    this.sessionServices = sessionServices;
+    this.sessions = sessions;
     this.logins = services.logins();
     this.meters = new RequestMeters(services.metrics(), Listener.TCP);
     ByteBuf ping = Unpooled.buffer();
@@ -59,7 +57,7 @@ public final class TcpEndpoint extends FrameListener {
 
   @Override
   protected void open() {
-    loop = new SessionLoop(sessionServices.get(), new MessageHandlers(), meters);
+    loop = sessions.apply(meters);
   }
 
   private SessionLoop loop() {

@@ -1,6 +1,6 @@
 package io.millrace.endpoint.websocket;
 
-import io.millrace.endpoint.session.StartSpec;
+import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;

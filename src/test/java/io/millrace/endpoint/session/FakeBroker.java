@@ -60,8 +60,8 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
  * Partitions and metadata in memory, on the test's thread. Replies to produce requests come when
  * the test asks for them; reads answer at once, or when there is something.
  */
-final class FakeBroker implements PartitionClient, MetadataClient {
-  static final String CLUSTER = "cluster";
+public final class FakeBroker implements PartitionClient, MetadataClient {
+  public static final String CLUSTER = "cluster";
 
   /** How much the controller says that it does. */
   static final int CHANGES = 5;
@@ -70,14 +70,14 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   static final int EPOCH = 3;
 
   /** One partition's log. */
-  static final class Log {
-    final List<ByteBuffer> batches = new ArrayList<>();
+  public static final class Log {
+    public final List<ByteBuffer> batches = new ArrayList<>();
     long start;
-    long end;
-    int leaderEpoch = EPOCH;
+    public long end;
+    public int leaderEpoch = EPOCH;
 
     /** Where the first transaction begins that is still open. */
-    long openFrom = Long.MAX_VALUE;
+    public long openFrom = Long.MAX_VALUE;
 
     final List<AbortedTransaction> aborted = new ArrayList<>();
     boolean hasMarkers;
@@ -88,7 +88,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     final Map<Long, Integer> sequences = new HashMap<>();
 
     /** Loses what is at and behind an offset, as after a power loss; a new epoch begins. */
-    void truncate(long offset) {
+    public void truncate(long offset) {
       batches.removeIf(batch -> BatchHeader.nextOffset(batch, 0) > offset);
       end = offset;
       epochEnds.put(leaderEpoch, offset);
@@ -96,7 +96,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     }
 
     /** Appends a copy of a batch; its first offset. */
-    long append(ByteBuffer batch) {
+    public long append(ByteBuffer batch) {
       ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
       BatchHeader.requireValid(copy, 0);
       long producer = BatchHeader.producerId(copy, 0);
@@ -133,15 +133,15 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   final List<ControllerCommand> asked = new ArrayList<>();
 
   final ArrayDeque<Runnable> pendingProduces = new ArrayDeque<>();
-  final List<ProduceRequest> produces = new ArrayList<>();
+  public final List<ProduceRequest> produces = new ArrayList<>();
   final AtomicInteger heldSlices = new AtomicInteger();
-  final AtomicInteger fetches = new AtomicInteger();
+  public final AtomicInteger fetches = new AtomicInteger();
 
   /** What happens to the next produce requests, before they are looked at. */
-  final ArrayDeque<ErrorCode> refusals = new ArrayDeque<>();
+  public final ArrayDeque<ErrorCode> refusals = new ArrayDeque<>();
 
   /** Whether questions for offsets wait for {@link #answerOffsets}. */
-  boolean holdsOffsets;
+  public boolean holdsOffsets;
 
   private final ArrayDeque<Runnable> heldOffsets = new ArrayDeque<>();
   private final List<Waiter> waiters = new ArrayList<>();
@@ -153,7 +153,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   private long nextTopicId = 1;
   private long nextProducerId = 1;
 
-  TopicImage topic(String name, int partitions) {
+  public TopicImage topic(String name, int partitions) {
     TopicImage topic = topicImage(new TopicId(7, nextTopicId++), new TopicName(name), partitions);
     topics.add(topic);
     publish();
@@ -161,7 +161,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   /** A topic with a key index. */
-  TopicImage indexedTopic(String name, int partitions) {
+  public TopicImage indexedTopic(String name, int partitions) {
     TopicImage plain = topicImage(new TopicId(7, nextTopicId++), new TopicName(name), partitions);
     SettingValues indexed = TopicSettings.of(Map.of("key.index.enable", "true"));
     topics.add(new TopicImage(plain.id(), plain.name(), plain.partitions(), indexed, false));
@@ -169,12 +169,12 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     return topics.get(topics.size() - 1);
   }
 
-  void removeTopic(String name) {
+  public void removeTopic(String name) {
     topics.removeIf(topic -> topic.name().value().equals(name));
     publish();
   }
 
-  void growTopic(String name, int partitions) {
+  public void growTopic(String name, int partitions) {
     topics.replaceAll(
         topic ->
             topic.name().value().equals(name)
@@ -183,13 +183,13 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     publish();
   }
 
-  void changeAccess(UnaryOperator<AccessImage> change) {
+  public void changeAccess(UnaryOperator<AccessImage> change) {
     access = change.apply(access);
     publish();
   }
 
   /** Upgrades the cluster. */
-  void offer(Feature feature) {
+  public void offer(Feature feature) {
     metadataVersion = feature.version();
     image = image(image.version() + 1);
   }
@@ -201,7 +201,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   /** Whether all brokers of the cluster support transactions, as at the beginning. */
-  void offerTransactions(boolean offers) {
+  public void offerTransactions(boolean offers) {
     metadataVersion = Feature.TRANSACTIONS.version() - (offers ? 0 : 1);
     publish();
   }
@@ -222,7 +222,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   /** Lets everybody hear of the epochs that the leaders have. */
-  void publishEpochs() {
+  public void publishEpochs() {
     topics.replaceAll(
         topic ->
             new TopicImage(
@@ -245,12 +245,12 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     List.copyOf(listeners).forEach(listener -> listener.accept(image));
   }
 
-  Log log(TopicImage topic, int partition) {
+  public Log log(TopicImage topic, int partition) {
     return logs.computeIfAbsent(topic.partitionId(partition), missing -> new Log());
   }
 
   /** Appends one batch with these values and wakes who waits. */
-  void append(TopicImage topic, int partition, String... values) {
+  public void append(TopicImage topic, int partition, String... values) {
     RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 100);
     for (String value : values) {
       builder.append(
@@ -264,13 +264,14 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   /** Appends one batch of records, each {@code key=value}, or a key alone for a tombstone. */
-  void appendKeyed(TopicImage topic, int partition, String... records) {
+  public void appendKeyed(TopicImage topic, int partition, String... records) {
     log(topic, partition).append(TestBatches.keyed(records));
     wake();
   }
 
   /** Appends a transaction with these values and its marker, and wakes who waits. */
-  void appendTransaction(TopicImage topic, int partition, boolean isCommit, String... values) {
+  public void appendTransaction(
+      TopicImage topic, int partition, boolean isCommit, String... values) {
     Log log = log(topic, partition);
     long producerId = nextProducerId++;
     log.openFrom = log.end;
@@ -298,7 +299,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
     }
   }
 
-  int waiting() {
+  public int waiting() {
     return waiters.size();
   }
 
@@ -402,7 +403,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   /** Answers the produce requests that wait, and wakes readers. */
-  void answerProduces() {
+  public void answerProduces() {
     for (int left = pendingProduces.size(); left > 0; left--) {
       pendingProduces.remove().run();
     }
@@ -432,7 +433,7 @@ final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   /** Answers the questions for offsets that wait, the newest first, until none is left. */
-  void answerOffsets() {
+  public void answerOffsets() {
     while (!heldOffsets.isEmpty()) {
       heldOffsets.removeLast().run();
     }

@@ -37,17 +37,17 @@ import java.util.UUID;
  * One real coordinator without a log, on the test's thread, that answers at once unless it is told
  * to fail.
  */
-final class FakeGroups implements GroupClient {
+public final class FakeGroups implements GroupClient {
   private final GroupCoordinator coordinator;
   private final TimeSource time;
   private final Map<Long, Promise<GroupReply>> waiting = new HashMap<>();
   private long nextId;
 
   /** Every question that reached the coordinator. */
-  final List<GroupRequest<?>> asked = new ArrayList<>();
+  public final List<GroupRequest<?>> asked = new ArrayList<>();
 
   /** How the next questions fail. */
-  final ArrayDeque<ErrorCode> failures = new ArrayDeque<>();
+  public final ArrayDeque<ErrorCode> failures = new ArrayDeque<>();
 
   FakeGroups(SettingValues settings, MetadataClient metadata, TimeSource time) {
     this.time = time;
@@ -66,7 +66,7 @@ final class FakeGroups implements GroupClient {
         image -> carryOut(coordinator.onImage(image, time.monotonicNanos(), time.wallClockMs())));
   }
 
-  void tick() {
+  public void tick() {
     carryOut(coordinator.tick(time.monotonicNanos(), time.wallClockMs()));
   }
 
@@ -109,7 +109,7 @@ final class FakeGroups implements GroupClient {
   }
 
   /** The requests of one kind that were asked. */
-  <R> List<R> asked(Class<R> kind) {
+  public <R> List<R> asked(Class<R> kind) {
     return asked.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 

@@ -16,11 +16,11 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /** The key indexes of a broker in memory, which read its logs anew for each question. */
-final class FakeKeys implements KeyClient {
+public final class FakeKeys implements KeyClient {
   private final FakeBroker broker;
 
   /** The offset below which {@link #latest} could not read any partition. */
-  long unreadEndOffset = -1;
+  public long unreadEndOffset = -1;
 
   /** The future that the next answers of {@link #find} wait for, or fail with. */
   Future<?> delay = Future.succeededFuture();

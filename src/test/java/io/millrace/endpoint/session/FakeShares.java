@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Leaders of queues that answer a fetch of records only when the test says so. */
-final class FakeShares implements ShareClient {
-  final List<ShareRequest> requests = new ArrayList<>();
+public final class FakeShares implements ShareClient {
+  public final List<ShareRequest> requests = new ArrayList<>();
 
   /** How the next requests fail that take no records. */
-  final ArrayDeque<ErrorCode> failures = new ArrayDeque<>();
+  public final ArrayDeque<ErrorCode> failures = new ArrayDeque<>();
 
   /** The fetch that waits; null if none does. */
-  ShareRequest fetch;
+  public ShareRequest fetch;
 
   private Consumer<List<ShareResult>> unanswered;
 
@@ -44,12 +44,12 @@ final class FakeShares implements ShareClient {
   }
 
   /** Fails the fetch in all of its partitions. */
-  void fail(ErrorCode error) {
+  public void fail(ErrorCode error) {
     end(failed(fetch, error));
   }
 
   /** Answers the fetch with this in its first partition, and nothing in the others. */
-  void answer(ShareResult.Fetched first) {
+  public void answer(ShareResult.Fetched first) {
     List<ShareResult> results =
         new ArrayList<>(Collections.nCopies(fetch.entries().size(), ShareResult.NOTHING));
     results.set(0, new ShareResult(ShareResult.Acknowledged.NOTHING, first));

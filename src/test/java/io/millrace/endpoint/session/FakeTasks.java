@@ -8,9 +8,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 
 /** The tasks of a loop, which wait until the test runs them. */
-final class FakeTasks implements LoopTasks {
-  final List<Runnable> waiting = new ArrayList<>();
-  int onWorkers;
+public final class FakeTasks implements LoopTasks {
+  public final List<Runnable> waiting = new ArrayList<>();
+  public int onWorkers;
 
   @Override
   public void later(Runnable task) {
@@ -39,7 +39,7 @@ final class FakeTasks implements LoopTasks {
   }
 
   /** Runs them, and those that they cause. */
-  void runAll() {
+  public void runAll() {
     while (!waiting.isEmpty()) {
       waiting.remove(0).run();
     }

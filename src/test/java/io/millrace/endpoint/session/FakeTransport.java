@@ -17,26 +17,26 @@ import java.util.Set;
 import org.apache.avro.specific.SpecificRecord;
 
 /** Keeps what a session writes, as its client would read it. */
-final class FakeTransport implements SessionTransport {
+public final class FakeTransport implements SessionTransport {
   private final WireFormat format;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
-  final List<byte[]> frames = new ArrayList<>();
+  public final List<byte[]> frames = new ArrayList<>();
 
   /** The addresses of buffers that several clients may share. */
-  final Set<Long> sharedBodies = new HashSet<>();
+  public final Set<Long> sharedBodies = new HashSet<>();
 
-  long sharedBytes;
-  long sharedCapacityBytes;
+  public long sharedBytes;
+  public long sharedCapacityBytes;
 
-  boolean writable = true;
+  public boolean writable = true;
   boolean lasting = true;
   boolean overfull;
   boolean reading = true;
   int pings;
-  CloseCode closedWith;
+  public CloseCode closedWith;
 
   /** The socket is full after so many more messages; -1 for never. */
-  int messagesUntilFull = -1;
+  public int messagesUntilFull = -1;
 
   FakeTransport(WireFormat format) {
     this.format = format;
@@ -113,7 +113,7 @@ final class FakeTransport implements SessionTransport {
   }
 
   /** The messages written since the last call, in Avro. */
-  List<SpecificRecord> take() {
+  public List<SpecificRecord> take() {
     List<SpecificRecord> messages = new ArrayList<>();
     frames.forEach(frame -> messages.add(codec.decode(format, ByteBuffer.wrap(frame))));
     frames.clear();
@@ -121,7 +121,7 @@ final class FakeTransport implements SessionTransport {
   }
 
   /** The messages written since the last call, as text. */
-  List<String> takeText() {
+  public List<String> takeText() {
     List<String> texts = new ArrayList<>();
     frames.forEach(frame -> texts.add(new String(frame, StandardCharsets.UTF_8)));
     frames.clear();

@@ -139,7 +139,7 @@ final class KeyedWritesTest {
     StreamSessionTest.assertError(
         answers.get(0), ErrorCode.KEY_INDEX_BEHIND, "name their partition");
     assertThat(answers.get(1)).isEqualTo(produced(2, HASHED, 0));
-    assertThat(fixture.loop.producers().waitingBytes()).isZero();
+    assertThat(fixture.producers.waitingBytes()).isZero();
   }
 
   @Test

@@ -11,7 +11,12 @@ import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
+import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.handler.MessageHandlers;
+import io.millrace.endpoint.session.read.SharedReads;
+import io.millrace.endpoint.session.read.TableMemory;
+import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.endpoint.session.write.NodeProducers;
 import io.millrace.model.Lease;
 import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
@@ -57,20 +62,23 @@ import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 
 /** A session between a client in the test's hand and a broker in memory, with a clock to turn. */
-final class SessionFixture implements TimeSource, AutoCloseable {
-  final FakeBroker broker = new FakeBroker();
-  final FakeShares shares = new FakeShares();
-  final FakeTasks tasks = new FakeTasks();
-  final TestQuotas quotas = new TestQuotas();
-  final LatestSchemas schemas = new LatestSchemas();
+public final class SessionFixture implements TimeSource, AutoCloseable {
+  public final FakeBroker broker = new FakeBroker();
+  public final FakeShares shares = new FakeShares();
+  public final FakeTasks tasks = new FakeTasks();
+  public final TestQuotas quotas = new TestQuotas();
+  public final LatestSchemas schemas = new LatestSchemas();
 
   /** The schemas that a worker has to parse. */
-  final ArrayDeque<Runnable> parses = new ArrayDeque<>();
+  public final ArrayDeque<Runnable> parses = new ArrayDeque<>();
 
-  final FakeTransport transport;
-  final FakeGroups groups;
-  final SessionLoop loop;
-  final StreamSession session;
+  public final FakeTransport transport;
+  public final FakeGroups groups;
+  public final TableMemory tableMemory;
+  public SharedReads reads;
+  public EndpointProducers producers;
+  public final SessionLoop loop;
+  public final StreamSession session;
   private final WireFormat format;
   private final MessageCodec codec = new MessageCodec(DecodeLimits.DEFAULT);
   private final List<ByteBuf> frames = new ArrayList<>();
@@ -82,20 +90,21 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   final Map<NodeId, JsonObject> reports = new HashMap<>();
 
   /** How far each look at the clock turns it, so that work takes time. */
-  long nanosPerLook;
+  public long nanosPerLook;
 
   private long nowNanos = 1;
 
-  SessionFixture(WireFormat format, String... settings) {
+  public SessionFixture(WireFormat format, String... settings) {
     this(format, new NodeProducers(BrokerSettings.of(SettingPairs.of(settings))), settings);
   }
 
   /** A loop of the node that has these producers. */
-  SessionFixture(WireFormat format, NodeProducers producers, String... settings) {
+  public SessionFixture(WireFormat format, NodeProducers producers, String... settings) {
     this.format = format;
     SettingValues given = BrokerSettings.of(SettingPairs.of(settings));
     this.transport = new FakeTransport(format);
     this.groups = new FakeGroups(given, broker, this);
+    this.tableMemory = new TableMemory(given);
     this.loop =
         new SessionLoop(
             new SessionServices(
@@ -112,9 +121,6 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 new ConsumerProtocolCodec(),
                 new RecordSchemas(
                     schemas, new SchemaParser(), topic -> Optional.empty(), this::parseLater),
-                new MemberClaims(),
-                new TableMemory(given),
-                producers,
                 new DecodeMemory(1 << 28),
                 null,
                 quotas.node(this),
@@ -139,9 +145,15 @@ final class SessionFixture implements TimeSource, AutoCloseable {
                 new FakeKeys(broker),
                 this::later,
                 tasks),
-            new MessageHandlers(),
-            new RequestMeters(Metrics.NONE, Listener.TCP));
+            new RequestMeters(Metrics.NONE, Listener.TCP),
+            own -> handlers(own, producers));
     this.session = loop.open(transport, format, access(), "test");
+  }
+
+  private MessageHandlers handlers(SessionLoop own, NodeProducers node) {
+    reads = new SharedReads(own, tableMemory);
+    producers = new EndpointProducers(own, node);
+    return new MessageHandlers(reads, producers, new MemberClaims());
   }
 
   private Future<Long> later(long delayMs) {
@@ -165,14 +177,14 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   }
 
   /** A session that has said hello. */
-  static SessionFixture greeted(WireFormat format, String... settings) {
+  public static SessionFixture greeted(WireFormat format, String... settings) {
     SessionFixture fixture = new SessionFixture(format, settings);
     fixture.send(new Hello(1, 1, "test", List.of()));
     fixture.transport.frames.clear();
     return fixture;
   }
 
-  void send(SpecificRecord message) {
+  public void send(SpecificRecord message) {
     send(session, message);
   }
 
@@ -189,7 +201,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
     session.onRequest(codec.decode(format, frame.nioBuffer()), frame);
   }
 
-  void sendText(String text) {
+  public void sendText(String text) {
     receive(session, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
   }
 
@@ -199,7 +211,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   }
 
   /** Another client of the same loop, which has said hello. */
-  Client another() {
+  public Client another() {
     FakeTransport other = new FakeTransport(format);
     Client client = new Client(other, loop.open(other, format, access(), "other"));
     client.send(new Hello(1, 1, "other", List.of()));
@@ -208,21 +220,21 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   }
 
   /** Another client in the test's hand. */
-  final class Client {
-    final FakeTransport transport;
-    final StreamSession session;
+  public final class Client {
+    public final FakeTransport transport;
+    public final StreamSession session;
 
     Client(FakeTransport transport, StreamSession session) {
       this.transport = transport;
       this.session = session;
     }
 
-    void send(SpecificRecord message) {
+    public void send(SpecificRecord message) {
       SessionFixture.this.send(session, message);
     }
   }
 
-  static Subscribe subscribe(int streamId, String topic, String start) {
+  public static Subscribe subscribe(int streamId, String topic, String start) {
     return new Subscribe(
         streamId,
         List.of(topic),
@@ -247,7 +259,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
         60_000);
   }
 
-  static PlainRecord plain(String key, String value) {
+  public static PlainRecord plain(String key, String value) {
     return new PlainRecord(bytes(key), bytes(value), List.<PlainHeader>of(), null, null);
   }
 
@@ -256,7 +268,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
   }
 
   /** The values of the records in these messages, batches that came in parts joined. */
-  static List<String> values(List<? extends SpecificRecord> messages) {
+  public static List<String> values(List<? extends SpecificRecord> messages) {
     List<String> values = new ArrayList<>();
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     for (SpecificRecord message : messages) {
@@ -287,7 +299,7 @@ final class SessionFixture implements TimeSource, AutoCloseable {
     }
   }
 
-  void pass(long ms) {
+  public void pass(long ms) {
     nowNanos += TimeUnit.MILLISECONDS.toNanos(ms);
     loop.tick();
   }
@@ -312,9 +324,9 @@ final class SessionFixture implements TimeSource, AutoCloseable {
     broker.answerProduces();
     assertThat(broker.heldSlices).as("slices held").hasValue(0);
     assertThat(broker.waiting()).as("fetches that wait").isZero();
-    assertThat(loop.tailers().size() + loop.filteredTailers().size()).as("tailers").isZero();
-    assertThat(loop.producers().waitingBytes()).as("bytes that wait").isZero();
-    assertThat(loop.services().tableMemory().usedBytes()).as("bytes of tables").isZero();
+    assertThat(reads.tailerCount()).as("tailers").isZero();
+    assertThat(producers.waitingBytes()).as("bytes that wait").isZero();
+    assertThat(tableMemory.usedBytes()).as("bytes of tables").isZero();
     assertThat(frames).as("frames").allMatch(frame -> frame.refCnt() == 0);
   }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class StreamSessionTest {
+public final class StreamSessionTest {
   @Test
   void shouldAgreeOnAVersion() {
     try (SessionFixture fixture = new SessionFixture(WireFormat.AVRO)) {
@@ -451,7 +451,7 @@ final class StreamSessionTest {
     }
   }
 
-  static void assertError(SpecificRecord message, ErrorCode code, String text) {
+  public static void assertError(SpecificRecord message, ErrorCode code, String text) {
     assertThat(message).isInstanceOf(io.millrace.protocol.stream.message.Error.class);
     var error = (io.millrace.protocol.stream.message.Error) message;
     assertThat(error.getName()).isEqualTo(code.name());

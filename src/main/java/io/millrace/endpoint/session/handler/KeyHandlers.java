@@ -4,14 +4,15 @@ import static io.millrace.model.access.Operation.READ;
 
 import io.millrace.bus.client.LatestRecord.Found;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.ConditionalRequest;
-import io.millrace.endpoint.session.KeyLookup;
 import io.millrace.endpoint.session.KeyPartitions;
-import io.millrace.endpoint.session.PlainRequest;
-import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.endpoint.session.write.ConditionalRequest;
+import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.endpoint.session.write.PlainRequest;
+import io.millrace.endpoint.session.write.RecordEncoder;
 import io.millrace.model.access.Operation;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TopicImage;
@@ -34,22 +35,24 @@ import org.apache.avro.specific.SpecificRecord;
 
 /** The handlers of lookups by key and of conditional writes. */
 final class KeyHandlers {
-  private KeyHandlers() {}
+  private final EndpointProducers producers;
 
-  static void produceIf(
-      StreamSession session, ProduceIf message, ByteBuf frame, ClientAccess access) {
-    new ConditionalRequest(session, message, access).begin(frame);
+  KeyHandlers(EndpointProducers producers) {
+    this.producers = producers;
   }
 
-  static void locateKeys(
-      StreamSession session, LocateKeys message, ByteBuf frame, ClientAccess access) {
+  void produceIf(StreamSession session, ProduceIf message, ByteBuf frame, ClientAccess access) {
+    new ConditionalRequest(session, producers, message, access).begin(frame);
+  }
+
+  void locateKeys(StreamSession session, LocateKeys message, ByteBuf frame, ClientAccess access) {
     SessionLoop loop = session.loop();
     List<PlainRecord> records = message.getRecords();
     // A ticket that limits writes cannot send batches, so it has no use for the answer.
     TopicImage topic = access.requireTopic(Operation.WRITE, message.getTopic());
     session.requireNotDraining();
     long costBytes = PlainRequest.costBytes(frame.readableBytes(), records.size());
-    loop.producers().reserve(costBytes);
+    producers.reserve(costBytes);
     Request request = Request.begin(session, message, frame.readableBytes());
     frame.retain();
     request.answer(
@@ -57,7 +60,7 @@ final class KeyHandlers {
             .find(Request.deadline(loop, message.getTimeoutMs())),
         partitions -> new KeysLocated(message.getRequestId(), partitions),
         () -> {
-          loop.producers().giveBack(costBytes);
+          producers.giveBack(costBytes);
           frame.release();
         });
   }

@@ -14,6 +14,7 @@ import static io.millrace.model.access.ResourceType.GROUP;
 import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
+import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Needs;
 import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.admin.LinkAdmin;
@@ -23,8 +24,13 @@ import io.millrace.endpoint.admin.QueueAdmin;
 import io.millrace.endpoint.admin.TrashAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.group.MemberClaims;
+import io.millrace.endpoint.session.read.SharedReads;
+import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.filter.Query;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.image.ClusterImage;
 import io.millrace.protocol.stream.MessageType;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.Acknowledge;
@@ -117,15 +123,33 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.avro.specific.SpecificRecord;
+import org.jspecify.annotations.Nullable;
 
 /** The registry of message handlers by message type. */
 public final class MessageHandlers implements MessageDispatcher {
   private final Map<Class<?>, Registered> byMessage = new HashMap<>();
+  private final SharedReads reads;
+  private final EndpointProducers producers;
+  private final SubscriptionHandlers subscriptions;
+  private final ProducerHandlers writes;
+  private final KeyHandlers keys;
 
   /** A handler, and the rights that its messages need. */
   private record Registered(MessageHandler<?> handler, Needs needs) {}
 
-  public MessageHandlers() {
+  /**
+   * @param claims shared by all loops of the node; the others are of one loop, and closed with it
+   */
+  public MessageHandlers(SharedReads reads, EndpointProducers producers, MemberClaims claims) {
+    this.reads = reads;
+    this.producers = producers;
+    this.subscriptions = new SubscriptionHandlers(reads, claims);
+    this.writes = new ProducerHandlers(producers);
+    this.keys = new KeyHandlers(producers);
+    addAll();
+  }
+
+  private void addAll() {
     addTopics();
     addKeys();
     addSchemas();
@@ -164,20 +188,20 @@ public final class MessageHandlers implements MessageDispatcher {
     add(Ping.class, Needs.NOTHING, ConnectionHandlers::ping);
     add(Pong.class, Needs.NOTHING, ConnectionHandlers::pong);
     add(Produce.class, Needs.to(WRITE, TOPIC), new ProduceHandler());
-    add(ProduceRecords.class, Needs.to(WRITE, TOPIC), ProducerHandlers::produceRecords);
+    add(ProduceRecords.class, Needs.to(WRITE, TOPIC), writes::produceRecords);
     add(
         ProduceTransaction.class,
         Needs.to(WRITE, TOPIC).and(WRITE, TRANSACTIONAL_ID).and(READ, GROUP).and(READ, TOPIC),
-        ProducerHandlers::produceTransaction);
+        writes::produceTransaction);
     add(Released.class, Needs.to(READ, GROUP), SubscriptionHandlers::released);
     add(ResetOffsets.class, GroupAdmin.TO_RESET, GroupHandlers::resetOffsets);
     add(Resume.class, Needs.PRINCIPAL, SubscriptionHandlers::resume);
     add(Seek.class, Needs.PRINCIPAL, SubscriptionHandlers::seek);
-    add(Subscribe.class, Needs.to(READ, TOPIC).and(READ, GROUP), SubscriptionHandlers::subscribe);
+    add(Subscribe.class, Needs.to(READ, TOPIC).and(READ, GROUP), subscriptions::subscribe);
     add(
         SubscribeFiltered.class,
         Needs.to(READ, TOPIC).and(READ, GROUP),
-        SubscriptionHandlers::subscribeFiltered);
+        subscriptions::subscribeFiltered);
     add(Unsubscribe.class, Needs.PRINCIPAL, SubscriptionHandlers::unsubscribe);
     add(
         SubscribeQueue.class,
@@ -207,8 +231,8 @@ public final class MessageHandlers implements MessageDispatcher {
 
   private void addKeys() {
     add(GetLatest.class, Needs.to(READ, TOPIC), KeyHandlers::getLatest);
-    add(LocateKeys.class, Needs.to(WRITE, TOPIC), KeyHandlers::locateKeys);
-    add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), KeyHandlers::produceIf);
+    add(LocateKeys.class, Needs.to(WRITE, TOPIC), keys::locateKeys);
+    add(ProduceIf.class, Needs.to(WRITE, TOPIC).and(READ, TOPIC), keys::produceIf);
   }
 
   private void addSchemas() {
@@ -296,5 +320,28 @@ public final class MessageHandlers implements MessageDispatcher {
             message,
             frame,
             session.access(registered.needs(), message.getClass().getSimpleName()));
+  }
+
+  @Override
+  public void subscribeByUrl(
+      StreamSession session, Subscribe subscribe, @Nullable Query query, ClientAccess access) {
+    subscriptions.open(session, subscribe, query, true, access);
+  }
+
+  @Override
+  public void onTick(long nowNanos) {
+    producers.tick(nowNanos);
+    reads.tick(nowNanos);
+  }
+
+  @Override
+  public void onImage(ClusterImage image) {
+    producers.onImage(image);
+  }
+
+  @Override
+  public void close() {
+    producers.close();
+    reads.close();
   }
 }

@@ -7,14 +7,15 @@ import static io.millrace.model.access.ResourceType.TOPIC;
 import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.GroupPositions;
-import io.millrace.endpoint.session.PlainRequest;
-import io.millrace.endpoint.session.PlainTransaction;
-import io.millrace.endpoint.session.RecordEncoder;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.WrittenKeys;
+import io.millrace.endpoint.session.group.GroupPositions;
+import io.millrace.endpoint.session.write.EndpointProducers;
+import io.millrace.endpoint.session.write.PlainRequest;
+import io.millrace.endpoint.session.write.PlainTransaction;
+import io.millrace.endpoint.session.write.RecordEncoder;
+import io.millrace.endpoint.session.write.WrittenKeys;
 import io.millrace.endpoint.transaction.TransactionContent.CommitId;
 import io.millrace.endpoint.transaction.TransactionWriter;
 import io.millrace.model.Acks;
@@ -42,7 +43,11 @@ import java.util.Optional;
 final class ProducerHandlers {
   private static final int MAX_COMMIT_ID_LENGTH = 200;
 
-  private ProducerHandlers() {}
+  private final EndpointProducers producers;
+
+  ProducerHandlers(EndpointProducers producers) {
+    this.producers = producers;
+  }
 
   /** Allocates a producer id. */
   static void initProducer(
@@ -54,14 +59,14 @@ final class ProducerHandlers {
   }
 
   /** Appends plain records; in each partition they keep their order. */
-  static void produceRecords(
+  void produceRecords(
       StreamSession session, ProduceRecords message, ByteBuf frame, ClientAccess access) {
     TopicImage topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
     Acks acks = Acks.ofWire(message.getAcks());
     if (message.getRecords().isEmpty()) {
       throw new StreamException(ErrorCode.INVALID_REQUEST, "produceRecords has no records");
     }
-    PlainRequest plain = new PlainRequest(session, message, topic, acks);
+    PlainRequest plain = new PlainRequest(session, producers, message, topic, acks);
     plain.begin(frame);
   }
 
@@ -83,7 +88,7 @@ final class ProducerHandlers {
   }
 
   /** Writes plain records and positions of a group as one transaction. */
-  static void produceTransaction(
+  void produceTransaction(
       StreamSession session, ProduceTransaction message, ByteBuf frame, ClientAccess access) {
     SessionLoop loop = session.loop();
     if (!loop.image().supports(Feature.TRANSACTIONS)) {
@@ -105,9 +110,10 @@ final class ProducerHandlers {
       access.require(READ, GROUP, message.getGroup());
       message.getOffsets().forEach(one -> access.require(READ, TOPIC, one.getTopic()));
     }
-    PlainTransaction transaction = new PlainTransaction(session, access, message.getTopics());
+    PlainTransaction transaction =
+        new PlainTransaction(session, producers, access, message.getTopics());
     long costBytes = PlainRequest.costBytes(frame.readableBytes(), records);
-    loop.producers().reserve(costBytes);
+    producers.reserve(costBytes);
     Request request = Request.begin(session, message, frame.readableBytes());
     frame.retain();
     request.answer(
@@ -121,7 +127,7 @@ final class ProducerHandlers {
               message.getCommitId());
         },
         () -> {
-          loop.producers().giveBack(costBytes);
+          producers.giveBack(costBytes);
           frame.release();
         });
   }

@@ -1,13 +1,19 @@
 package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.OffsetCommitter;
-import io.millrace.endpoint.session.RecordStream;
+import io.millrace.endpoint.session.OpenStream;
 import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StartSpec;
 import io.millrace.endpoint.session.StreamSession;
-import io.millrace.endpoint.session.StreamSubscription;
+import io.millrace.endpoint.session.group.MemberClaims;
+import io.millrace.endpoint.session.group.OffsetCommitter;
+import io.millrace.endpoint.session.group.StreamSubscription;
+import io.millrace.endpoint.session.queue.QueueStream;
+import io.millrace.endpoint.session.read.RecordStream;
+import io.millrace.endpoint.session.read.SharedReads;
+import io.millrace.endpoint.session.read.StartSpec;
 import io.millrace.filter.Query;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest.OffsetCommit;
 import io.millrace.protocol.stream.message.Acknowledge;
 import io.millrace.protocol.stream.message.AcknowledgeFailure;
@@ -29,35 +35,62 @@ import io.millrace.protocol.stream.message.SubscribeQueue;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.avro.Schema;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handlers of messages about one subscription: its start and end, credit, position and commits.
  */
 final class SubscriptionHandlers {
-  private SubscriptionHandlers() {}
+  private final SharedReads reads;
+  private final MemberClaims claims;
+
+  SubscriptionHandlers(SharedReads reads, MemberClaims claims) {
+    this.reads = reads;
+    this.claims = claims;
+  }
+
+  /**
+   * Opens a stream of records.
+   *
+   * @param query null if the client's message cannot have one
+   * @param selfGranting whether the server renews its credit
+   */
+  void open(
+      StreamSession session,
+      Subscribe message,
+      @Nullable Query query,
+      boolean selfGranting,
+      ClientAccess access) {
+    Supplier<OpenStream> stream =
+        () ->
+            new StreamSubscription(
+                session, reads, claims, message, query, selfGranting, access.filteringKeys());
+    session.streams().open(message.getStreamId(), message, message.getGroup() != null, stream);
+  }
 
   /** Opens a stream. */
-  static void subscribe(
-      StreamSession session, Subscribe message, ByteBuf frame, ClientAccess access) {
-    session.streams().subscribe(message, null, false, access);
+  void subscribe(StreamSession session, Subscribe message, ByteBuf frame, ClientAccess access) {
+    open(session, message, null, false, access);
   }
 
   /** Opens a stream with a query. Its message has all fields of subscribe. */
-  static void subscribeFiltered(
+  void subscribeFiltered(
       StreamSession session, SubscribeFiltered message, ByteBuf frame, ClientAccess access) {
     Subscribe subscribe = new Subscribe();
     for (Schema.Field field : subscribe.getSchema().getFields()) {
       subscribe.put(field.pos(), message.get(field.name()));
     }
     Query query = Query.of(message.getWhere(), message.getSelect());
-    session.streams().subscribe(subscribe, query, false, access);
+    open(session, subscribe, query, false, access);
   }
 
   /** Opens the stream of a queue's worker. */
   static void subscribeQueue(
       StreamSession session, SubscribeQueue message, ByteBuf frame, ClientAccess access) {
-    session.streams().subscribe(message, access);
+    Supplier<OpenStream> stream = () -> new QueueStream(session, message, access);
+    session.streams().open(message.getStreamId(), message, true, stream);
   }
 
   /** Makes the next stream show its records by their schema. */
@@ -69,7 +102,7 @@ final class SubscriptionHandlers {
   /** Reports the outcome of records of a queue. */
   static void acknowledge(
       StreamSession session, Acknowledge message, ByteBuf frame, ClientAccess access) {
-    session.streams().queue(message.getStreamId()).acknowledge(message, "", frame.readableBytes());
+    queue(session, message.getStreamId()).acknowledge(message, "", frame.readableBytes());
   }
 
   /** Reports the outcome of records of a queue, with the reason of their failure. */
@@ -77,16 +110,14 @@ final class SubscriptionHandlers {
       StreamSession session, AcknowledgeFailure message, ByteBuf frame, ClientAccess access) {
     Acknowledge plain =
         new Acknowledge(message.getRequestId(), message.getStreamId(), message.getItems());
-    session
-        .streams()
-        .queue(message.getStreamId())
+    queue(session, message.getStreamId())
         .acknowledge(plain, message.getReason(), frame.readableBytes());
   }
 
   /** Closes the stream of a worker, and returns its records. */
   static void leaveQueue(
       StreamSession session, LeaveQueue message, ByteBuf frame, ClientAccess access) {
-    session.streams().queue(message.getStreamId()).leave();
+    queue(session, message.getStreamId()).leave();
   }
 
   /** Closes a stream. */
@@ -97,26 +128,26 @@ final class SubscriptionHandlers {
 
   /** Grants a stream more credit. */
   static void credit(StreamSession session, Credit message, ByteBuf frame, ClientAccess access) {
-    session.streams().grant(message.getStreamId(), message.getRecords(), message.getBytes());
+    session.streams().find(message.getStreamId()).grant(message.getRecords(), message.getBytes());
   }
 
   /** Pauses a stream or some of its partitions. */
   static void pause(StreamSession session, Pause message, ByteBuf frame, ClientAccess access) {
-    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    StreamSubscription subscription = subscription(session, message.getStreamId());
     subscription.onActivity();
     subscription.stream().pause(message.getPartitions());
   }
 
   /** Resumes a stream or some of its partitions. */
   static void resume(StreamSession session, Resume message, ByteBuf frame, ClientAccess access) {
-    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    StreamSubscription subscription = subscription(session, message.getStreamId());
     subscription.onActivity();
     subscription.stream().resume(message.getPartitions());
   }
 
   /** Moves a stream's position. */
   static void seek(StreamSession session, Seek message, ByteBuf frame, ClientAccess access) {
-    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    StreamSubscription subscription = subscription(session, message.getStreamId());
     StartSpec start = StartSpec.of(message);
     subscription.onActivity();
     Request request = Request.begin(session, message, frame.readableBytes());
@@ -129,7 +160,7 @@ final class SubscriptionHandlers {
   /** Returns a stream's position and resume token, after all seeks before it have been done. */
   static void getPosition(
       StreamSession session, GetPosition message, ByteBuf frame, ClientAccess access) {
-    StreamSubscription subscription = session.streams().get(message.getStreamId());
+    StreamSubscription subscription = subscription(session, message.getStreamId());
     if (subscription.isMoving()) {
       Request request = Request.begin(session, message, frame.readableBytes());
       request.answer(subscription.whenMoved(), moved -> reply(message, subscription.stream()));
@@ -146,7 +177,7 @@ final class SubscriptionHandlers {
   /** Commits the positions of a stream in a group. */
   static void commit(StreamSession session, Commit message, ByteBuf frame, ClientAccess access) {
     OffsetCommitter committer =
-        session.streams().get(message.getStreamId()).requireGroup().committer();
+        subscription(session, message.getStreamId()).requireGroup().committer();
     List<OffsetCommit> offsets = committer.toCommit(message.getOffsets());
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
@@ -157,6 +188,24 @@ final class SubscriptionHandlers {
   /** Lets the group assign revoked partitions to others, since the client has released them. */
   static void released(
       StreamSession session, Released message, ByteBuf frame, ClientAccess access) {
-    session.streams().get(message.getStreamId()).requireGroup().released(message.getPartitions());
+    subscription(session, message.getStreamId()).requireGroup().released(message.getPartitions());
+  }
+
+  private static StreamSubscription subscription(StreamSession session, int id) {
+    if (session.streams().find(id) instanceof StreamSubscription stream) {
+      return stream;
+    }
+    throw new StreamException(
+        ErrorCode.INVALID_REQUEST,
+        "stream " + id + " is that of a queue, which takes acknowledge, credit and unsubscribe");
+  }
+
+  private static QueueStream queue(StreamSession session, int id) {
+    if (session.streams().find(id) instanceof QueueStream stream) {
+      return stream;
+    }
+    throw new StreamException(
+        ErrorCode.INVALID_REQUEST,
+        "stream " + id + " is not that of a queue; open one with subscribeQueue");
   }
 }

@@ -1,0 +1,115 @@
+package io.millrace.endpoint.session.group;
+
+import io.millrace.endpoint.access.GroupAccess;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.read.StartResolver;
+import io.millrace.endpoint.session.read.StartSpec;
+import io.millrace.endpoint.session.read.StreamCursor;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupReply.CommittedOffset;
+import io.millrace.model.group.GroupReply.OffsetsFetched;
+import io.millrace.model.group.GroupRequest;
+import io.millrace.model.group.GroupRequest.FetchOffsets;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.ResumeToken;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The lookup of the positions at which a member starts to read its partitions: the group's
+ * committed offset; without one, the start of the subscription; in partitions that were created
+ * after the subscription, their beginning, so that no record is missed.
+ *
+ * <p>Threading: its session's.
+ */
+final class GroupStartResolver {
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final GroupAccess groups;
+  private final String group;
+  private final StartSpec start;
+  private final Map<TopicId, Integer> knownPartitions = new HashMap<>();
+
+  GroupStartResolver(
+      StreamSession session,
+      GroupAccess groups,
+      String group,
+      StartSpec start,
+      List<TopicImage> topics) {
+    this.session = session;
+    this.loop = session.loop();
+    this.groups = groups;
+    this.group = group;
+    this.start = start;
+    topics.forEach(topic -> knownPartitions.put(topic.id(), topic.partitions().size()));
+  }
+
+  /**
+   * Start positions.
+   *
+   * @param committed positions that the group has; a partition that is missing has none
+   */
+  record Found(
+      Map<PartitionId, StartResolver.StartPosition> positions,
+      Map<PartitionId, ResumeToken.Position> committed) {
+    StartResolver.StartPosition place(PartitionId partition) {
+      return Objects.requireNonNull(
+          positions.get(partition), "a start position that was requested");
+    }
+  }
+
+  /**
+   * Finds the start positions; fails with StreamException if the coordinator or a partition cannot
+   * answer.
+   */
+  Future<Found> find(List<StreamCursor> cursors) {
+    List<TopicPartition> names = cursors.stream().map(StreamCursor::name).toList();
+    FetchOffsets request = new FetchOffsets(group, null, GroupRequest.NO_GENERATION, names, true);
+    return groups
+        .ask(request, loop.requestDeadline())
+        .answer()
+        .compose(fetched -> resolve(cursors, fetched));
+  }
+
+  private Future<Found> resolve(List<StreamCursor> cursors, OffsetsFetched fetched) {
+    if (fetched.error().isError()) {
+      throw new StreamException(fetched.error().code(), fetched.error().reason());
+    }
+    Map<PartitionId, ResumeToken.Position> committed = new HashMap<>();
+    List<StreamCursor> resumed = new ArrayList<>();
+    List<StreamCursor> asked = new ArrayList<>();
+    for (int i = 0; i < cursors.size(); i++) {
+      StreamCursor cursor = cursors.get(i);
+      CommittedOffset found = fetched.offsets().get(i);
+      boolean isNowhere = found.error().code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      if (found.error().isError() && !isNowhere) {
+        throw new StreamException(found.error().code(), found.error().reason());
+      }
+      PartitionId partition = cursor.partition;
+      if (found.offset() >= 0) {
+        committed.put(
+            partition, new ResumeToken.Position(partition, found.offset(), found.leaderEpoch()));
+      }
+      // Resuming without a position reads a partition from its beginning.
+      boolean isNew = partition.partition() >= knownPartitions.getOrDefault(partition.topicId(), 0);
+      (found.offset() >= 0 || isNew ? resumed : asked).add(cursor);
+    }
+    StartResolver resolver = new StartResolver(session);
+    Map<PartitionId, StartResolver.StartPosition> positions = new HashMap<>();
+    return resolver
+        .resolve(new StartSpec.Resume(loop.image().clusterId(), committed), resumed)
+        .onSuccess(positions::putAll)
+        .compose(done -> resolver.resolve(start, asked))
+        .onSuccess(positions::putAll)
+        .map(done -> new Found(positions, committed));
+  }
+}

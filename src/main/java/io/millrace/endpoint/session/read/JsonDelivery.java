@@ -1,0 +1,97 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.SessionTransport;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.JsonRecords;
+import io.millrace.protocol.stream.RecordsEncoder;
+import io.millrace.protocol.stream.RecordsRange;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.record.RecordSlice;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The delivery of a slice's records as JSON, record by record, until the credit is used up or the
+ * socket is full. No state is kept: the next read starts at the position that was reached.
+ */
+final class JsonDelivery {
+  private JsonDelivery() {}
+
+  /** Delivers the records of a slice, which stays the caller's. */
+  static void deliver(RecordStream stream, StreamCursor cursor, RecordSlice slice)
+      throws IOException {
+    SessionLoop loop = stream.session().loop();
+    ByteBuffer batches = read(loop, slice);
+    RecordSchemas.View schemas = stream.session().decoder(stream.id());
+    try (JsonRecords records =
+        new JsonRecords(
+            batches,
+            cursor.position,
+            slice.nextOffset(),
+            loop.decompressionBudgetBytes(),
+            schemas == null ? null : schemas.of(cursor.topic))) {
+      while (stream.mayRead() && records.hasMore()) {
+        deliverOne(stream, cursor, records, stream.session().recordsMaxBytes());
+      }
+      if (!records.hasMore() && cursor.position < slice.nextOffset()) {
+        stream.delivered(cursor, slice.nextOffset(), 0, 0);
+      }
+    }
+  }
+
+  private static void deliverOne(
+      RecordStream stream, StreamCursor cursor, JsonRecords records, int messageMaxBytes) {
+    SessionTransport transport = stream.session().transport();
+    ByteBuf frame = transport.newFrame(1_024);
+    RecordsRange range;
+    try {
+      RecordsEncoder.encodePrefix(WireFormat.JSON, stream.id(), frame);
+      range =
+          records.writeBody(
+              cursor.topic.value(),
+              cursor.topicIdText,
+              cursor.partition.partition(),
+              cursor.leaderEpoch,
+              stream.credit().records(),
+              Math.min(messageMaxBytes, stream.credit().bytes()),
+              frame);
+    } catch (StreamException e) {
+      frame.release();
+      stream.gap(cursor, records.skipDamaged(), "damaged");
+      return;
+    } catch (RuntimeException e) {
+      frame.release();
+      throw e;
+    }
+    transport.write(frame);
+    stream.delivered(cursor, range.nextOffset(), range.creditRecords(), range.creditBytes());
+  }
+
+  /** Writes a message without records, which has the cursor's position. */
+  static void deliverNone(RecordStream stream, StreamCursor cursor) {
+    SessionTransport transport = stream.session().transport();
+    ByteBuf frame = transport.newFrame(256);
+    RecordsEncoder.encodePrefix(WireFormat.JSON, stream.id(), frame);
+    try (JsonRecords none = new JsonRecords(ByteBuffer.allocate(0), cursor.position, 0)) {
+      none.writeBody(
+          cursor.topic.value(),
+          cursor.topicIdText,
+          cursor.partition.partition(),
+          cursor.leaderEpoch,
+          0,
+          0,
+          frame);
+    }
+    transport.write(frame);
+  }
+
+  /** A slice's bytes, valid until the loop's scratch memory is used again. */
+  static ByteBuffer read(SessionLoop loop, RecordSlice slice) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(loop.scratch(slice.sizeBytes()), 0, slice.sizeBytes());
+    slice.readFully(bytes, 0);
+    return bytes.flip();
+  }
+}

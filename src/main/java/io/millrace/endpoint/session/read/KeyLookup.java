@@ -1,0 +1,211 @@
+package io.millrace.endpoint.session.read;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.bus.client.LatestRecord;
+import io.millrace.bus.client.LatestRecord.Found;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.filter.Query;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.TopicImage;
+import io.millrace.model.quota.QuotaKey;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.JsonRecordWriter;
+import io.millrace.record.BufferSlice;
+import io.millrace.record.RecordReader;
+import io.millrace.record.RecordSlice;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's lookup of the latest record of a key. A record that its ticket hides is absent.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class KeyLookup {
+  private static final String UNWRITTEN_KEY = UUID.randomUUID().toString();
+
+  private final SessionLoop loop;
+  private final ClientAccess access;
+  private final TopicImage topic;
+  private final Query query;
+  private final long deadlineNanos;
+
+  /**
+   * @param access of a client that may read the topic, {@link ClientAccess#filteringKeys}
+   * @param select paths to which the value is reduced; null for all of it
+   * @param timeoutMs 0 for the default
+   * @throws StreamException INVALID_REQUEST if {@code select} is invalid
+   */
+  public KeyLookup(
+      SessionLoop loop,
+      ClientAccess access,
+      TopicImage topic,
+      @Nullable String select,
+      int timeoutMs) {
+    this.loop = loop;
+    this.access = access;
+    this.topic = topic;
+    this.query = Query.of(null, select).within(access.identity().scope());
+    this.deadlineNanos = Request.deadline(loop, timeoutMs);
+  }
+
+  /**
+   * Finds the record, and counts it for the client's quota.
+   *
+   * @param key must not change until the future completes
+   * @param partition null for all
+   * @return empty if the key is absent or deleted; fails with KEY_IN_SEVERAL_PARTITIONS, or as
+   *     {@link KeyClient#latest} does
+   * @throws StreamException QUOTA_EXCEEDED
+   */
+  public Future<Optional<Found>> find(ByteBuffer key, @Nullable Integer partition) {
+    access.quotas().require(QuotaKey.CONSUMER_BYTE_RATE);
+    return visible(key, partition == null ? OptionalInt.empty() : OptionalInt.of(partition))
+        .map(
+            found -> {
+              access.requireStill(READ, TOPIC, topic.name().value());
+              found.ifPresent(
+                  one -> access.quotas().use(QuotaKey.CONSUMER_BYTE_RATE, one.batch().remaining()));
+              return found;
+            });
+  }
+
+  /** As {@link #find}, without its checks. */
+  public Future<Optional<Found>> visible(ByteBuffer key, OptionalInt partition) {
+    Future<Optional<Found>> found = lookUp(key, partition);
+    if (!access.identity().isLimitedToRecords()) {
+      return found;
+    }
+    return found.transform(
+        result -> {
+          boolean mayBeHidden =
+              result.succeeded()
+                  ? result.result().isEmpty()
+                  : StreamException.of(result.cause()).code() == ErrorCode.KEY_INDEX_INCOMPLETE;
+          return mayBeHidden ? lookUpUnwrittenKey(partition).compose(absent -> found) : found;
+        });
+  }
+
+  /**
+   * Fails as the lookup of an absent key does. An index that could not read a batch answers only
+   * for keys that were written after it, which would tell a hidden key from an absent one. The key
+   * is random so that no client can write it.
+   */
+  private Future<LatestRecord> lookUpUnwrittenKey(OptionalInt partition) {
+    return loop.services()
+        .keys()
+        .latest(topic, partition, StandardCharsets.UTF_8.encode(UNWRITTEN_KEY), deadlineNanos);
+  }
+
+  private Future<Optional<Found>> lookUp(ByteBuffer key, OptionalInt partition) {
+    return loop.services()
+        .keys()
+        .latest(topic, partition, key, deadlineNanos)
+        .compose(
+            latest -> {
+              if (latest instanceof Found found) {
+                return filtered(found);
+              } else if (latest instanceof LatestRecord.Ambiguous several) {
+                return onlyVisible(key, several.partitions());
+              }
+              return Future.succeededFuture(Optional.empty());
+            });
+  }
+
+  private Future<Optional<Found>> filtered(Found found) {
+    if (query.isEverything()) {
+      return Future.succeededFuture(Optional.of(found));
+    }
+    long offset = found.offset();
+    RecordSlice record = BufferSlice.covering(found.batch(), offset, offset + 1, 1);
+    return loop.scans()
+        .scan(new Scan(query, access, topic.name(), record, offset, 1, Integer.MAX_VALUE))
+        .map(
+            left -> {
+              if (left.damagedEndOffset() >= 0) {
+                throw new StreamException(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "the key's record is damaged, or too large to be filtered");
+              }
+              return left.records() == 0
+                  ? Optional.empty()
+                  : Optional.of(new Found(found.partition(), offset, left.batch()));
+            });
+  }
+
+  /** The record of a key that is in several partitions; a ticket may hide it in some, or in all. */
+  private Future<Optional<Found>> onlyVisible(ByteBuffer key, List<Integer> partitions) {
+    if (!access.identity().isLimitedToRecords()) {
+      return Future.failedFuture(inSeveral(partitions));
+    }
+    Future<List<Found>> all = Future.succeededFuture(List.of());
+    for (int partition : partitions) {
+      all =
+          all.compose(
+              before ->
+                  before.size() > 1
+                      ? Future.succeededFuture(before)
+                      : lookUp(key, OptionalInt.of(partition))
+                          .map(one -> Stream.concat(before.stream(), one.stream()).toList()));
+    }
+    return all.compose(
+        found ->
+            found.size() > 1
+                ? Future.failedFuture(inSeveral(found.stream().map(Found::partition).toList()))
+                : Future.succeededFuture(found.stream().findFirst()));
+  }
+
+  private StreamException inSeveral(List<Integer> partitions) {
+    return new StreamException(
+        ErrorCode.KEY_IN_SEVERAL_PARTITIONS,
+        "the key is in the partitions %s of '%s', since its writers chose them differently; name one"
+            .formatted(partitions, topic.name()));
+  }
+
+  /**
+   * The record that was found as a JSON object, with its partition.
+   *
+   * @param decodes whether its key and value are shown by their schemas
+   */
+  public Future<Buffer> toJson(Found found, boolean decodes) {
+    return UnparsedSchemaException.onceParsed(
+        () -> {
+          ContentDecoder decoder = decodes ? loop.schemas().view(access).of(topic.name()) : null;
+          try (RecordReader record = read(found)) {
+            ByteBuf json = Unpooled.buffer();
+            ByteBufUtil.writeAscii(json, "{\"partition\":" + found.partition() + ",");
+            new JsonRecordWriter(decoder, Integer.MAX_VALUE).writeMembers(record, json);
+            return BufferInternal.buffer(json.writeByte('}'));
+          }
+        });
+  }
+
+  /** A reader at the record that was found; the caller closes it. */
+  public static RecordReader read(Found found) {
+    RecordReader record = RecordReader.of(found.batch(), 0, Long.MAX_VALUE);
+    if (!record.advance()) {
+      record.close();
+      throw new IllegalStateException("the batch of offset " + found.offset() + " is empty");
+    }
+    return record;
+  }
+}

@@ -1,0 +1,148 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.PartitionId;
+import io.millrace.record.BatchHeaderIterator;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordSlice;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The search for the offset from which a partition has a number of records up to its end. Markers,
+ * aborted transactions and compaction leave offsets without a record, so it counts by the headers
+ * of batches, in ever wider ranges from the end backwards. Where it may read no more, or cannot, it
+ * takes every offset for a record. A batch that compaction has thinned can add records.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+final class LastRecords {
+  static final int READ_BYTES = 256 << 10;
+  static final int MAX_READS = 32;
+
+  private static final Logger LOG = LoggerFactory.getLogger(LastRecords.class);
+
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final PartitionId partition;
+  private final long logStartOffset;
+  private final long deadlineNanos;
+  private final Promise<Long> found = Promise.promise();
+
+  /** The batches of the range that is being read, the last one first. */
+  private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+
+  private long rangeStart;
+  private long rangeEnd; // The records from here on are counted.
+  private long missing;
+  private int reads;
+
+  private record Batch(long baseOffset, int records) {}
+
+  /**
+   * @param deadlineNanos monotonic; after it nothing more is read
+   */
+  LastRecords(
+      StreamSession session, PartitionId partition, long logStartOffset, long deadlineNanos) {
+    this.session = session;
+    this.loop = session.loop();
+    this.partition = partition;
+    this.logStartOffset = logStartOffset;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** Finds the offset; called once. The future does not fail. */
+  Future<Long> find(long records, long endOffset) {
+    missing = records;
+    rangeEnd = endOffset;
+    beginRange(records);
+    return found.future();
+  }
+
+  private void beginRange(long offsets) {
+    if (missing == 0 || missing >= rangeEnd - logStartOffset) {
+      countOffsets();
+    } else {
+      rangeStart = Math.max(logStartOffset, rangeEnd - offsets);
+      read(rangeStart);
+    }
+  }
+
+  private void countOffsets() {
+    found.complete(Math.max(logStartOffset, rangeEnd - missing));
+  }
+
+  private void read(long offset) {
+    if (reads++ == MAX_READS || deadlineNanos - loop.nowNanos() < 0) {
+      countOffsets();
+      return;
+    }
+    Isolation isolation = loop.readIsolation(session.isolation());
+    FetchRequest.Entry entry = new FetchRequest.Entry(partition, offset, -1, READ_BYTES, isolation);
+    var unused =
+        loop.partitions()
+            .fetch(
+                new FetchRequest(
+                    List.of(entry), 0, READ_BYTES, loop.image().version(), deadlineNanos),
+                reply -> onRead(reply.results().get(0)));
+  }
+
+  private void onRead(ReadResult result) {
+    RecordSlice slice = result.slice().orElse(null);
+    if (slice == null) {
+      // The stream reports what is wrong with the partition when it reads.
+      countOffsets();
+      return;
+    }
+    long nextOffset = slice.nextOffset();
+    boolean isRead = result.error() == ErrorCode.NONE && addBatches(result, slice);
+    slice.release();
+    if (!isRead) {
+      countOffsets();
+    } else if (nextOffset < rangeEnd) {
+      read(nextOffset);
+    } else {
+      endRange();
+    }
+  }
+
+  private boolean addBatches(ReadResult result, RecordSlice slice) {
+    try {
+      BatchHeaderIterator each =
+          new BatchHeaderIterator(loop.visible(session.isolation(), result, slice));
+      while (each.advance()) {
+        long baseOffset = each.nextOffset() - each.offsetCount();
+        if (baseOffset < rangeEnd) {
+          batches.push(new Batch(baseOffset, each.recordCount()));
+          rangeStart = Math.min(rangeStart, baseOffset);
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      LOG.debug("cannot count the records of {}", partition, e);
+      return false;
+    }
+  }
+
+  private void endRange() {
+    for (Batch batch = batches.poll(); batch != null; batch = batches.poll()) {
+      if (batch.records() >= missing) {
+        found.complete(Math.max(logStartOffset, batch.baseOffset() + batch.records() - missing));
+        return;
+      }
+      missing -= batch.records();
+    }
+    long offsets = rangeEnd - rangeStart;
+    rangeEnd = rangeStart;
+    beginRange(Math.max(missing, 4 * offsets));
+  }
+}

@@ -1,0 +1,461 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.CloseCode;
+import io.millrace.endpoint.session.Credit;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.filter.Query;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicPartition;
+import io.millrace.model.group.GroupRequest;
+import io.millrace.protocol.stream.ResumeToken;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Gap;
+import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.Records;
+import io.millrace.protocol.stream.message.StreamPartition;
+import io.millrace.protocol.stream.message.Subscribed;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one subscription on their way to the client, within its credit. Records that wait
+ * for credit stay in the log, not in memory. A cursor that has nothing left to read shares the
+ * partition's {@link Tailer} with all others; a cursor that is behind is read by this stream's
+ * {@link StreamReader}.
+ *
+ * <p>Cursors, credit and reads are in classes of their own; here is what joins them.
+ *
+ * <p>Threading: its session's.
+ */
+public final class RecordStream {
+  private final StreamSession session;
+  private final SharedReads shared;
+  private final int id;
+  private final StreamOptions options;
+  private final StreamCursors cursors;
+  private final Credit credit = new Credit();
+  private final StreamReader reader;
+  private final CaughtUpNotifier caughtUpNotifier;
+  private final Map<StreamCursor, Long> truncations = new LinkedHashMap<>();
+  private @Nullable StreamMember member;
+  private @Nullable StreamFilter filter;
+  private boolean opened;
+  private boolean closed;
+  private boolean paused;
+
+  public RecordStream(
+      StreamSession session,
+      SharedReads shared,
+      int id,
+      StreamOptions options,
+      StreamCursors cursors) {
+    this.session = session;
+    this.shared = shared;
+    this.id = id;
+    this.options = options;
+    this.cursors = cursors;
+    this.reader = new StreamReader(this);
+    this.caughtUpNotifier = new CaughtUpNotifier(this, cursors);
+  }
+
+  /** Tells the group's member of credit, deliveries and moved positions from now on. */
+  public void reportTo(StreamMember groupMember) {
+    member = groupMember;
+  }
+
+  /** Filters the records; call it before the stream opens. */
+  public void filterBy(Query query, ClientAccess access, boolean tellsProgress) {
+    filter = new StreamFilter(this, cursors, query, access, tellsProgress);
+  }
+
+  SharedReads shared() {
+    return shared;
+  }
+
+  @Nullable StreamFilter filter() {
+    return filter;
+  }
+
+  /** Tells the client that the stream is open, and the positions that it has. */
+  public void open() {
+    opened = true;
+    if (filter != null) {
+      shared.progressRounds.add(filter, session.loop().nowNanos());
+    }
+    session.send(new Subscribed(id, positions()));
+  }
+
+  public boolean isOpen() {
+    return opened && !closed;
+  }
+
+  /**
+   * Adds partitions that the group assigned; they are not read before {@link #toBehind}.
+   *
+   * @throws StreamException LIMIT_EXCEEDED if they are too many
+   */
+  public void assign(
+      List<StreamCursor> added, Map<PartitionId, StartResolver.StartPosition> positions) {
+    cursors.add(added);
+    place(positions);
+  }
+
+  /** Sets positions; partitions that the stream does not read any more are left out. */
+  public void place(Map<PartitionId, StartResolver.StartPosition> positions) {
+    positions.forEach(
+        (partition, to) -> {
+          StreamCursor cursor = cursors.find(partition);
+          if (cursor != null) {
+            place(cursor, to);
+          }
+        });
+  }
+
+  private void place(StreamCursor cursor, StartResolver.StartPosition to) {
+    leaveTail(cursor);
+    cursor.position = to.offset();
+    cursor.leaderEpoch = to.leaderEpoch();
+    cursor.proven = to.proven();
+    forgetUntold(cursor);
+    if (to.isTruncated()) {
+      truncations.put(cursor, to.commonEndOffset());
+    }
+  }
+
+  /** Continues at other positions, as the client asked. */
+  public void moveTo(Map<PartitionId, StartResolver.StartPosition> positions) {
+    reader.cancel();
+    place(positions);
+    for (StreamCursor cursor : cursors.all()) {
+      if (positions.containsKey(cursor.partition)) {
+        if (member != null) {
+          member.onMoved(cursor);
+        }
+        cursor.table = null;
+        toBehind(cursor);
+      } else {
+        reader.updateQueue(cursor);
+      }
+    }
+  }
+
+  public void grant(long records, long bytes) {
+    credit.grant(records, bytes);
+    if (member != null) {
+      member.onCredit(records);
+    }
+    pump();
+  }
+
+  /** Pauses the named partitions, or all. */
+  public void pause(List<StreamPartition> partitions) {
+    cursors.named(partitions).forEach(cursor -> cursor.paused = true);
+    paused |= partitions.isEmpty();
+    cursors.all().stream().filter(this::isPaused).forEach(this::leaveTail);
+    reader.cancelFetch();
+    cursors.all().forEach(reader::updateQueue);
+    checkCaughtUp();
+    pump();
+  }
+
+  /** Resumes the named partitions, or all. */
+  public void resume(List<StreamPartition> partitions) {
+    boolean all = partitions.isEmpty();
+    paused &= !all;
+    (all ? cursors.all() : cursors.named(partitions)).forEach(cursor -> cursor.paused = false);
+    cursors.all().forEach(reader::updateQueue);
+    pump();
+  }
+
+  public List<Position> positions() {
+    settle();
+    return cursors.positions();
+  }
+
+  public ResumeToken resumeToken() {
+    settle();
+    return cursors.resumeToken(session.loop().image().clusterId());
+  }
+
+  private void settle() {
+    if (filter != null) {
+      filter.settle();
+    }
+  }
+
+  /** Tells the client of the records that its filter has skipped. */
+  void tellProgress() {
+    if (filter != null) {
+      filter.settle();
+      filter.tellProgress();
+    }
+  }
+
+  /** Whether the client has got only a part of a batch. */
+  boolean isInBatch() {
+    return reader.isInBatch();
+  }
+
+  /** Continues reading if there is something to read and credit and socket allow it. */
+  public void pump() {
+    if (isOpen()) {
+      tellTruncations();
+      reader.pump();
+    }
+  }
+
+  /** Held back until the client knows the positions that it asked for. */
+  private void tellTruncations() {
+    Map<StreamCursor, Long> told = Map.copyOf(truncations);
+    truncations.clear();
+    told.forEach((cursor, end) -> new ReadFailureHandler(this, cursor).truncated(end));
+    told.keySet().forEach(reader::updateQueue);
+  }
+
+  /** Whether records may be sent now. */
+  boolean mayRead() {
+    return !closed
+        && !paused
+        && credit.isOpen()
+        && session.isWritable()
+        && session.throttle().isReceiving();
+  }
+
+  boolean isPaused(StreamCursor cursor) {
+    return paused || cursor.paused;
+  }
+
+  /** Called when records were written to the client. */
+  void delivered(StreamCursor cursor, long nextOffset, long records, long bytes) {
+    long before = cursor.position;
+    cursor.position = nextOffset;
+    cursor.proven = true;
+    credit.use(records, bytes);
+    session.throttle().onDelivered(bytes);
+    session.liveness.onDelivered(bytes);
+    if (options.selfGranting()) {
+      credit.grant(records, bytes);
+    }
+    if (member != null) {
+      member.onDelivered(cursor, records);
+    }
+    if (filter != null && bytes > 0) {
+      filter.onTold(cursor);
+    } else if (filter != null && before < nextOffset) {
+      filter.onUntold(cursor, before);
+    } else if (bytes == 0 && before < nextOffset) {
+      tellOfHidden(cursor, before);
+    }
+  }
+
+  /**
+   * A member that commits has to know of offsets without records, or the group's lag would stay.
+   */
+  private boolean tellsOfHidden() {
+    return session.wantsEmptyRecords() || (member != null && member.isCommittedByClient());
+  }
+
+  /** Sends a message without records for the offsets from {@code before} on, if that is wanted. */
+  void tellOfHidden(StreamCursor cursor, long before) {
+    if (!tellsOfHidden()) {
+      return;
+    } else if (session.format() == WireFormat.JSON) {
+      JsonDelivery.deliverNone(this, cursor);
+      return;
+    }
+    session.send(
+        new Records(
+            id,
+            cursor.topic.value(),
+            cursor.topicIdText,
+            cursor.partition.partition(),
+            before,
+            cursor.position,
+            cursor.leaderEpoch,
+            0L,
+            0L,
+            false,
+            ByteBuffer.allocate(0)));
+  }
+
+  /**
+   * Writes what the tailer read if this cursor can take it; false if the stream must read for it
+   * instead. Moving past records that the client does not see needs no credit.
+   */
+  boolean offer(StreamCursor cursor, TailBatch batch) {
+    boolean fits = mayRead() && credit.covers(batch.records(), batch.sizeBytes());
+    if (!fits && batch.sizeBytes() > 0) {
+      cursor.slow = true;
+      return false;
+    }
+    if (batch.sizeBytes() == 0 && tellsOfHidden() && !session.isWritable()) {
+      return false;
+    }
+    cursor.leaderEpoch = batch.leaderEpoch();
+    batch.writeTo(session, id);
+    delivered(cursor, batch.nextOffset(), batch.records(), batch.sizeBytes());
+    return true;
+  }
+
+  /** Moves the position and reports to the client which offsets are skipped or repeated. */
+  public void gap(StreamCursor cursor, long toOffset, String cause) {
+    boolean back = toOffset < cursor.position;
+    tellGap(cursor, toOffset, cause);
+    cursor.position = toOffset;
+    if (filter != null) {
+      filter.onTold(cursor);
+    }
+    if (member != null && back) {
+      member.onMoved(cursor);
+    } else if (member != null) {
+      member.onDelivered(cursor, 0);
+    }
+  }
+
+  /** Remembers, for {@code why}, that the client wanted records that had been deleted. */
+  void onDeletedRecords(StreamCursor cursor, long logStartOffset) {
+    GroupRequest.ClientOrigin origin = session.origin();
+    session
+        .loop()
+        .services()
+        .journal()
+        .refusals()
+        .onDeletedRecords(
+            origin.clientId(),
+            origin.clientHost(),
+            new TopicPartition(cursor.topic, cursor.partition.partition()),
+            cursor.position,
+            logStartOffset);
+  }
+
+  private void tellGap(StreamCursor cursor, long toOffset, String cause) {
+    session.send(
+        new Gap(
+            id,
+            cursor.topic.value(),
+            cursor.partition.partition(),
+            cursor.position,
+            toOffset,
+            cause));
+  }
+
+  /** Removes a partition whose topic was deleted, and tells the client. */
+  public void onDeleted(StreamCursor cursor) {
+    tellGap(cursor, -1, "deleted");
+    drop(cursor);
+  }
+
+  /** Lets the partition's tailer read for this cursor. */
+  void toTailing(StreamCursor cursor) {
+    cursor.state = StreamCursor.State.TAILING;
+    cursor.slow = false;
+  }
+
+  /** Lets the stream itself read for this cursor. */
+  public void toBehind(StreamCursor cursor) {
+    cursor.state = StreamCursor.State.BEHIND;
+    caughtUpNotifier.fellBehind();
+    reader.updateQueue(cursor);
+  }
+
+  /** A new image has arrived, perhaps with the leader epoch that the partition's leader has. */
+  public void toUnfenced(StreamCursor cursor) {
+    cursor.fenced = false;
+    if (cursor.state == StreamCursor.State.RETRYING) {
+      toBehind(cursor);
+    }
+  }
+
+  /** Reading failed permanently. */
+  void toEnded(StreamCursor cursor) {
+    cursor.state = StreamCursor.State.ENDED;
+    if (cursor.rows != null) {
+      cursor.rows.close();
+    }
+  }
+
+  /** Takes the cursor back from its tailer, if it has one. */
+  void leaveTail(StreamCursor cursor) {
+    if (cursor.state != StreamCursor.State.TAILING) {
+      return;
+    } else if (cursor.tailer != null) {
+      cursor.tailer.remove(cursor);
+    } else {
+      shared.tailers.leave(this, cursor);
+    }
+    toBehind(cursor);
+  }
+
+  /** Stops reading partitions that the group takes away. */
+  public void revoke(List<StreamCursor> revoked) {
+    revoked.forEach(this::drop);
+    checkCaughtUp();
+    pump();
+  }
+
+  private void drop(StreamCursor cursor) {
+    leaveTail(cursor);
+    toEnded(cursor);
+    reader.forget(cursor);
+    cursors.remove(cursor);
+    forgetUntold(cursor);
+  }
+
+  private void forgetUntold(StreamCursor cursor) {
+    truncations.remove(cursor);
+    if (filter != null) {
+      filter.onTold(cursor);
+    }
+  }
+
+  /** Tells the client once when nothing is left to read. */
+  public void checkCaughtUp() {
+    if (isOpen() && !paused) {
+      caughtUpNotifier.check();
+    }
+  }
+
+  public void sendError(StreamException e) {
+    session.sendError(null, id, e.code(), String.valueOf(e.getMessage()));
+  }
+
+  /** Ends the subscription from the server's side. */
+  public void end(String reason) {
+    session.streams().end(id, reason);
+    session.streamGone(CloseCode.SUBSCRIPTION_ENDED, reason);
+  }
+
+  /** Stops reading. */
+  public void close() {
+    closed = true;
+    if (filter != null) {
+      shared.progressRounds.remove(filter);
+    }
+    reader.cancel();
+    for (StreamCursor cursor : cursors.all()) {
+      leaveTail(cursor);
+      toEnded(cursor);
+    }
+  }
+
+  public int id() {
+    return id;
+  }
+
+  public StreamSession session() {
+    return session;
+  }
+
+  public Credit credit() {
+    return credit;
+  }
+
+  StreamOptions options() {
+    return options;
+  }
+}

@@ -1,0 +1,38 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.endpoint.session.SessionLoop;
+
+/**
+ * The parts that all record streams of one event loop share: tailers, live views and the rounds of
+ * progress reports.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class SharedReads {
+  final Tailers tailers;
+  final FilteredTailers filteredTailers;
+  final LiveViews liveViews;
+  final ProgressRounds progressRounds = new ProgressRounds();
+
+  /**
+   * @param tableMemory shared by all loops of the node
+   */
+  public SharedReads(SessionLoop loop, TableMemory tableMemory) {
+    this.tailers = new Tailers(loop);
+    this.liveViews = new LiveViews(tableMemory);
+    this.filteredTailers = new FilteredTailers(loop, liveViews);
+  }
+
+  /** The number of tailers, filtered or not. */
+  public int tailerCount() {
+    return tailers.size() + filteredTailers.size();
+  }
+
+  public void tick(long nowNanos) {
+    progressRounds.tick(nowNanos);
+  }
+
+  public void close() {
+    tailers.close();
+  }
+}

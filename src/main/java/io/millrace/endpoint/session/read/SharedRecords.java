@@ -1,0 +1,88 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.ContentDecoder;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.record.RecordSlice;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records that a tailer offers to several streams, encoded once for each form in which they are
+ * wanted. Close it when all have had them.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+final class SharedRecords implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedRecords.class);
+
+  private final SessionLoop loop;
+  private final RecordSlice slice;
+  private final long fromOffset;
+  private final int leaderEpoch;
+  private final Map<Form, TailBatch> encoded = new EnumMap<>(Form.class);
+  private RecordSchemas.@Nullable View schemas;
+
+  private enum Form {
+    AVRO,
+    JSON,
+    JSON_BY_SCHEMAS
+  }
+
+  /**
+   * @param slice stays the caller's
+   */
+  SharedRecords(SessionLoop loop, RecordSlice slice, long fromOffset, int leaderEpoch) {
+    this.loop = loop;
+    this.slice = slice;
+    this.fromOffset = fromOffset;
+    this.leaderEpoch = leaderEpoch;
+  }
+
+  /**
+   * Writes the records to a stream; false if it must read them for itself.
+   *
+   * @throws UnparsedSchemaException if they cannot be shown yet
+   */
+  boolean offer(RecordStream stream, StreamCursor cursor) {
+    if (slice.sizeBytes() > loop.limits().tailBufferBytes()) {
+      return false;
+    }
+    WireFormat format = stream.session().format();
+    RecordSchemas.View own = stream.session().decoder(stream.id());
+    Form form =
+        format == WireFormat.AVRO ? Form.AVRO : own == null ? Form.JSON : Form.JSON_BY_SCHEMAS;
+    TailBatch batch = encoded.get(form);
+    try {
+      if (batch == null) {
+        ContentDecoder decoder = own == null ? null : schemas().of(cursor.topic);
+        batch = TailBatch.encode(loop, format, decoder, cursor, fromOffset, slice, leaderEpoch);
+        encoded.put(form, batch);
+      }
+    } catch (IOException | StreamException e) {
+      // Each follower then reads for itself and reports the error to its client.
+      LOG.debug("cannot share the records of {} from offset {}", cursor.partition, fromOffset, e);
+      return false;
+    }
+    // A client that may not see one of the schemas reads these records for itself.
+    return (own == null || own.covers(schemas())) && stream.offer(cursor, batch);
+  }
+
+  private RecordSchemas.View schemas() {
+    if (schemas == null) {
+      schemas = loop.schemas().sharedView();
+    }
+    return schemas;
+  }
+
+  @Override
+  public void close() {
+    encoded.values().forEach(TailBatch::release);
+  }
+}

@@ -1,0 +1,185 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.bus.request.OffsetsRequest;
+import io.millrace.endpoint.BoundedCalls;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.OffsetResult;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.ResumeToken;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lookup of start positions in partitions: it asks the partitions for offsets where necessary.
+ * The position of an earlier reader is compared with the present log, which may have been truncated
+ * (KIP-320).
+ *
+ * <p>Threading: its loop's event loop.
+ */
+public final class StartResolver {
+  /** The time for counting the last records of all partitions together. */
+  private static final int COUNT_TIMEOUT_MS = 2_000;
+
+  private static final int PARTITIONS_AT_ONCE = 4;
+
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final Isolation isolation;
+
+  public StartResolver(StreamSession session) {
+    this.session = session;
+    this.loop = session.loop();
+    this.isolation = loop.readIsolation(session.isolation());
+  }
+
+  /**
+   * The start position in one partition.
+   *
+   * @param leaderEpoch of the leader that served the record before it, -1 if unknown
+   * @param proven whether the records before it are known to have existed
+   * @param commonEndOffset up to here the log is unchanged since then, if that is below the offset
+   */
+  public record StartPosition(long offset, int leaderEpoch, boolean proven, long commonEndOffset) {
+    static StartPosition at(long offset) {
+      return new StartPosition(offset, -1, false, Long.MAX_VALUE);
+    }
+
+    private static StartPosition had(ResumeToken.Position position, long commonEndOffset) {
+      return new StartPosition(
+          position.nextOffset(), position.leaderEpoch(), true, commonEndOffset);
+    }
+
+    boolean isTruncated() {
+      return commonEndOffset < offset;
+    }
+  }
+
+  /** An offset request for one partition. */
+  private record PartitionQuery(StreamCursor cursor, OffsetsRequest.Entry entry) {}
+
+  /**
+   * Finds the start position in each of the partitions; fails with StreamException if one of them
+   * cannot answer.
+   */
+  public Future<Map<PartitionId, StartPosition>> resolve(
+      StartSpec start, Collection<StreamCursor> cursors) {
+    if (start instanceof StartSpec.Resume resume) {
+      requireThisCluster(resume.clusterId());
+    }
+    List<PartitionQuery> open = new ArrayList<>();
+    Map<PartitionId, StartPosition> positions = new LinkedHashMap<>();
+    for (StreamCursor cursor : cursors) {
+      StartPosition known = known(start, cursor);
+      if (known == null) {
+        open.add(new PartitionQuery(cursor, question(start, cursor)));
+      } else {
+        positions.put(cursor.partition, known);
+      }
+    }
+    return open.isEmpty() ? Future.succeededFuture(positions) : ask(start, open, positions);
+  }
+
+  /** The start position, if it needs no request. */
+  private static @Nullable StartPosition known(StartSpec start, StreamCursor cursor) {
+    if (start instanceof StartSpec.Offsets offsets) {
+      Long offset = offsets.find(cursor.topic.value(), cursor.partition.partition());
+      return offset == null
+          ? null
+          : new StartPosition(offset, -1, offsets.goesOn(), Long.MAX_VALUE);
+    } else if (start instanceof StartSpec.Resume resume) {
+      ResumeToken.Position position = resume.positions().get(cursor.partition);
+      return position == null || position.leaderEpoch() >= 0
+          ? null
+          : StartPosition.had(position, Long.MAX_VALUE);
+    }
+    return null;
+  }
+
+  private OffsetsRequest.Entry question(StartSpec start, StreamCursor cursor) {
+    PartitionId partition = cursor.partition;
+    if (start instanceof StartSpec.Earliest
+        || (start instanceof StartSpec.Offsets offsets && offsets.goesOn())) {
+      return new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST);
+    } else if (start instanceof StartSpec.Timestamp timestamp) {
+      return new OffsetsRequest.Entry(partition, timestamp.timestampMs(), -1, isolation);
+    } else if (start instanceof StartSpec.Resume resume) {
+      ResumeToken.Position position = resume.positions().get(partition);
+      // A partition that was created after the token is read from its beginning, so that no record
+      // is missed.
+      return position == null
+          ? new OffsetsRequest.Entry(partition, OffsetsRequest.EARLIEST)
+          : new OffsetsRequest.Entry(
+              partition, OffsetsRequest.END_OF_EPOCH, position.leaderEpoch());
+    }
+    return new OffsetsRequest.Entry(partition, OffsetsRequest.LATEST, -1, isolation);
+  }
+
+  private void requireThisCluster(String clusterId) {
+    String mine = loop.image().clusterId();
+    if (!clusterId.equals(mine)) {
+      throw new StreamException(
+          ErrorCode.INVALID_RESUME_TOKEN,
+          "the resume token is from cluster '" + clusterId + "', this cluster is '" + mine + "'");
+    }
+  }
+
+  private Future<Map<PartitionId, StartPosition>> ask(
+      StartSpec start, List<PartitionQuery> open, Map<PartitionId, StartPosition> positions) {
+    List<OffsetsRequest.Entry> entries = open.stream().map(PartitionQuery::entry).toList();
+    return loop.offsets(entries)
+        .compose(
+            reply -> {
+              for (int i = 0; i < open.size(); i++) {
+                PartitionId partition = open.get(i).cursor.partition;
+                positions.put(partition, place(start, partition, reply.results().get(i)));
+              }
+              return start instanceof StartSpec.Last last
+                  ? moveBack(last.records(), open, reply.results(), positions)
+                  : Future.succeededFuture(positions);
+            });
+  }
+
+  /** Moves from the end of each partition back by a number of records. */
+  private Future<Map<PartitionId, StartPosition>> moveBack(
+      long records,
+      List<PartitionQuery> open,
+      List<OffsetResult> ends,
+      Map<PartitionId, StartPosition> positions) {
+    long deadlineNanos = loop.inMs(COUNT_TIMEOUT_MS);
+    return BoundedCalls.forEach(
+            IntStream.range(0, open.size()).boxed().toList(),
+            PARTITIONS_AT_ONCE,
+            i -> {
+              PartitionId partition = open.get(i).cursor.partition;
+              OffsetResult end = ends.get(i);
+              return new LastRecords(session, partition, end.logStartOffset(), deadlineNanos)
+                  .find(records, end.offset())
+                  .onSuccess(offset -> positions.put(partition, StartPosition.at(offset)));
+            })
+        .map(positions);
+  }
+
+  private static StartPosition place(StartSpec start, PartitionId partition, OffsetResult result) {
+    if (result.error() != ErrorCode.NONE) {
+      throw new StreamException(result.error(), result.reason());
+    }
+    if (start instanceof StartSpec.Resume resume) {
+      ResumeToken.Position position = resume.positions().get(partition);
+      if (position != null) {
+        return StartPosition.had(position, result.offset());
+      }
+    }
+    // No record is that new: start with the next one.
+    return StartPosition.at(result.offset() >= 0 ? result.offset() : result.highWatermark());
+  }
+}

@@ -1,0 +1,164 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.ResumeToken;
+import io.millrace.protocol.stream.message.Seek;
+import io.millrace.protocol.stream.message.StartOffset;
+import io.millrace.protocol.stream.message.Subscribe;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The start that a client asks for, validated. */
+public sealed interface StartSpec {
+  /** Continues with the positions of an earlier reader. */
+  String CONTINUE = "continue";
+
+  /**
+   * Starts a table: at the beginning of the log, or at the offsets or the token of an earlier one.
+   */
+  String TABLE = "table";
+
+  /** Starts at the first offset in the log. */
+  record Earliest() implements StartSpec {}
+
+  /** Starts with the next new record. */
+  record Latest() implements StartSpec {}
+
+  /**
+   * Starts at these offsets, by topic name and partition.
+   *
+   * @param goesOn whether an earlier reader continues from them, so that a partition without an
+   *     offset is newer and is read from its beginning; otherwise such a partition starts with the
+   *     next new record
+   */
+  record Offsets(Map<String, Map<Integer, Long>> byTopic, boolean goesOn) implements StartSpec {
+    @Nullable Long find(String topic, int partition) {
+      Map<Integer, Long> ofTopic = byTopic.get(topic);
+      return ofTopic == null ? null : ofTopic.get(partition);
+    }
+  }
+
+  /** Starts at the first record with this timestamp or a later one. */
+  record Timestamp(long timestampMs) implements StartSpec {}
+
+  /** Starts at the positions of a resume token. */
+  record Resume(String clusterId, Map<PartitionId, ResumeToken.Position> positions)
+      implements StartSpec {}
+
+  /** Starts this many offsets before the end. */
+  record Last(long records) implements StartSpec {}
+
+  /**
+   * @throws StreamException INVALID_START_OFFSET or INVALID_RESUME_TOKEN
+   */
+  static StartSpec of(Subscribe message) {
+    String start = message.getStart();
+    if (start.equals(TABLE) && message.getResumeToken() != null) {
+      start = "resume";
+    } else if (start.equals(TABLE)) {
+      start = message.getOffsets().isEmpty() ? "earliest" : CONTINUE;
+    }
+    return of(
+        start,
+        message.getOffsets(),
+        message.getTimestampMs(),
+        message.getResumeToken(),
+        message.getLastRecords());
+  }
+
+  /**
+   * @throws StreamException INVALID_START_OFFSET or INVALID_RESUME_TOKEN
+   */
+  static StartSpec of(Seek message) {
+    if (message.getStart().equals(CONTINUE) || message.getStart().equals(TABLE)) {
+      throw invalid(
+          "start '" + message.getStart() + "' is for subscribe only; seek with start 'offsets'");
+    }
+    return of(
+        message.getStart(),
+        message.getOffsets(),
+        message.getTimestampMs(),
+        message.getResumeToken(),
+        message.getLastRecords());
+  }
+
+  private static StartSpec of(
+      String start,
+      List<StartOffset> offsets,
+      @Nullable Long timestampMs,
+      @Nullable String resumeToken,
+      @Nullable Long lastRecords) {
+    StartSpec spec =
+        switch (start) {
+          case "earliest" -> new Earliest();
+          case "latest" -> new Latest();
+          case "offsets" -> offsets(offsets, false);
+          case CONTINUE -> offsets(offsets, true);
+          case "timestamp" -> new Timestamp(required(timestampMs, "timestampMs"));
+          case "resume" -> {
+            if (resumeToken == null) {
+              throw invalid("start 'resume' needs resumeToken");
+            }
+            ResumeToken token = ResumeToken.parse(resumeToken);
+            Map<PartitionId, ResumeToken.Position> positions = new HashMap<>();
+            token.positions().forEach(position -> positions.put(position.partition(), position));
+            yield new Resume(token.clusterId(), positions);
+          }
+          case "last" -> new Last(required(lastRecords, "lastRecords"));
+          default ->
+              throw invalid(
+                  "start is '"
+                      + (start.length() > 40 ? start.substring(0, 40) + "..." : start)
+                      + "', expected earliest, latest, offsets, continue, timestamp, resume, last or table");
+        };
+    refuseIf(
+        !offsets.isEmpty() && !(spec instanceof Offsets), "offsets", "'offsets' or 'continue'");
+    refuseIf(timestampMs != null && !(spec instanceof Timestamp), "timestampMs", "'timestamp'");
+    refuseIf(lastRecords != null && !(spec instanceof Last), "lastRecords", "'last'");
+    refuseIf(
+        resumeToken != null && !resumeToken.isEmpty() && !(spec instanceof Resume),
+        "resumeToken",
+        "'resume'");
+    return spec;
+  }
+
+  private static void refuseIf(boolean isUnused, String member, String starts) {
+    if (isUnused) {
+      throw invalid(
+          member + " has no effect with this start; leave it out, or use start " + starts);
+    }
+  }
+
+  private static Offsets offsets(List<StartOffset> offsets, boolean goesOn) {
+    Map<String, Map<Integer, Long>> byTopic = new HashMap<>();
+    for (StartOffset offset : offsets) {
+      if (offset.getOffset() < 0) {
+        throw invalid(
+            "offset "
+                + offset.getOffset()
+                + " of partition "
+                + offset.getPartition()
+                + " is negative");
+      }
+      byTopic
+          .computeIfAbsent(offset.getTopic(), topic -> new HashMap<>())
+          .put(offset.getPartition(), offset.getOffset());
+    }
+    return new Offsets(byTopic, goesOn);
+  }
+
+  private static long required(@Nullable Long value, String field) {
+    if (value == null || value < 0) {
+      throw invalid("this start needs " + field + ", 0 or larger");
+    }
+    return value;
+  }
+
+  private static StreamException invalid(String message) {
+    return new StreamException(ErrorCode.INVALID_START_OFFSET, message);
+  }
+}

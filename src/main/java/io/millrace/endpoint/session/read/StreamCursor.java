@@ -1,0 +1,105 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.model.PartitionId;
+import io.millrace.model.TopicName;
+import io.millrace.model.TopicPartition;
+import io.millrace.protocol.stream.message.Position;
+import io.millrace.protocol.stream.message.StreamPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream's position in one partition, and how it is read.
+ *
+ * <pre>
+ *   BEHIND -- nothing left below the last stable offset --> TAILING
+ *   TAILING -- cannot take a delivery, is paused or moved --> BEHIND
+ *   BEHIND -- a block is filtered --> SCANNING --> BEHIND
+ *   BEHIND -- read failed, retriable --> RETRYING -- after a delay --> BEHIND
+ *   any -- topic deleted, or reading failed permanently --> ENDED
+ * </pre>
+ */
+public final class StreamCursor {
+  /** How the cursor is read. */
+  enum State {
+    BEHIND,
+    TAILING,
+    SCANNING,
+    RETRYING,
+    ENDED
+  }
+
+  public final PartitionId partition;
+  final TopicName topic;
+  final String topicIdText;
+  public long position;
+  public int leaderEpoch = -1;
+
+  /**
+   * Whether the records before the position are known to have existed: they were delivered, now or
+   * earlier.
+   */
+  boolean proven;
+
+  State state = State.BEHIND;
+  boolean paused;
+
+  /** Whether the tailer stopped reading for it because its client did not keep up. */
+  boolean slow;
+
+  /** Whether it waits until this node learns of another leader epoch. */
+  public boolean fenced;
+
+  /** The number of consecutive failed reads. */
+  int failures;
+
+  /** Whether the client has heard of those failures. */
+  boolean isFailureTold;
+
+  /** The tailer of a filtered cursor, whose position counts if it is larger than this one. */
+  @Nullable FilteredTailer tailer;
+
+  /** The last stable offset at the last read of a filtered cursor. */
+  long endOffset;
+
+  /** Whether a filtered cursor must get past a block before a tailer reads for it again. */
+  boolean scansAlone;
+
+  @Nullable TableCursor table;
+
+  /** The rows that the client has, if its table is filtered by value. */
+  LiveViews.@Nullable Rows rows;
+
+  public StreamCursor(PartitionId partition, TopicName topic, long position) {
+    this.partition = partition;
+    this.topic = topic;
+    this.topicIdText = partition.topicId().toString();
+    this.position = position;
+  }
+
+  /** Whether it is in the first pass of a table. */
+  boolean isInFirstPass() {
+    return table != null && position < table.endOffset();
+  }
+
+  /** Whether new records are delivered to it at once. */
+  boolean isAtEnd() {
+    return state == State.TAILING && position >= endOffset;
+  }
+
+  public TopicPartition name() {
+    return new TopicPartition(topic, partition.partition());
+  }
+
+  /** Whether a client means this partition. */
+  public boolean is(StreamPartition named) {
+    return partition.partition() == named.getPartition() && topic.value().equals(named.getTopic());
+  }
+
+  public StreamPartition toPartition() {
+    return new StreamPartition(topic.value(), partition.partition());
+  }
+
+  public Position toMessage() {
+    return new Position(topic.value(), topicIdText, partition.partition(), position, leaderEpoch);
+  }
+}

@@ -1,0 +1,237 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.RecordSchemas;
+import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.filter.Filtered;
+import io.millrace.filter.Query;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.message.Progress;
+import io.millrace.record.RecordSlice;
+import io.vertx.core.Future;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The filter of one stream. A cursor that is behind is scanned on a worker, one block at a time;
+ * near the end, or if many are behind, it follows a {@link FilteredTailer}. Skipped records use no
+ * credit, and the client hears of them every few seconds.
+ *
+ * <p>Threading: its session's.
+ */
+final class StreamFilter {
+  /** A table's first pass drops most records after the scan, so small credit does not limit it. */
+  private static final int MIN_TABLE_RECORDS = 1_000;
+
+  private final RecordStream stream;
+  private final StreamCursors cursors;
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final Query query;
+  private final ClientAccess access;
+  private final boolean tellsProgress;
+
+  /** The position at which each cursor began to skip records that the client has not heard of. */
+  private final Map<StreamCursor, Long> untold = new LinkedHashMap<>();
+
+  private long undecodable;
+  private long toldUndecodable;
+
+  /**
+   * @param tellsProgress whether the client knows the message; not if only its ticket filters
+   */
+  StreamFilter(
+      RecordStream stream,
+      StreamCursors cursors,
+      Query query,
+      ClientAccess access,
+      boolean tellsProgress) {
+    this.stream = stream;
+    this.cursors = cursors;
+    this.session = stream.session();
+    this.loop = session.loop();
+    this.query = query;
+    this.access = access;
+    this.tellsProgress = tellsProgress;
+  }
+
+  Query query() {
+    return query;
+  }
+
+  /** Whether a tailer had better read these records than the stream itself. */
+  boolean shouldShare(StreamCursor cursor, RecordSlice slice, boolean isCrowded) {
+    return !cursor.scansAlone
+        && !cursor.isInFirstPass()
+        && (isCrowded || slice.nextOffset() >= cursor.endOffset);
+  }
+
+  /** Lets a tailer read for the cursor. */
+  void share(StreamCursor cursor) {
+    stream.toTailing(cursor);
+    cursor.scansAlone = false;
+    cursor.failures = 0;
+    stream.shared().filteredTailers.join(this, cursor, session.isolation());
+  }
+
+  /** Filters a block as far as the credit goes, and releases it. */
+  Future<Filtered> scan(StreamCursor cursor, RecordSlice slice) {
+    TableCursor table = cursor.isInFirstPass() ? cursor.table : null;
+    long credit = stream.credit().records();
+    long blockEnd = slice.nextOffset();
+    Scan scan =
+        new Scan(
+            query,
+            access,
+            cursor.topic,
+            slice,
+            cursor.position,
+            table == null ? Long.MAX_VALUE : table.endOffset(),
+            table == null ? credit : Math.max(credit, MIN_TABLE_RECORDS),
+            (int) Math.min(Scan.BLOCK_BYTES, stream.credit().bytes()),
+            table == null && cursor.rows != null ? cursor.rows.keys() : null);
+    return loop.scans()
+        .scan(scan)
+        .compose(
+            filtered -> {
+              cursor.scansAlone &= filtered.nextOffset() < blockEnd;
+              return table == null
+                  ? Future.succeededFuture(filtered)
+                  : table.rowsOf(filtered).map(rows -> filtered.keeping(rows, credit));
+            });
+  }
+
+  /** Called when the records of a scan were written, as far as the socket took them. */
+  void onScanned(StreamCursor cursor, Filtered filtered) {
+    undecodable += filtered.undecodable();
+    // A batch that was begun is sent to its end.
+    updateRows(cursor, filtered, stream.isInBatch() ? filtered.nextOffset() : cursor.position);
+    if (cursor.position < filtered.nextOffset() || !stream.isOpen()) {
+      return;
+    }
+    if (filtered.damagedEndOffset() >= 0) {
+      stream.gap(cursor, filtered.damagedEndOffset(), "damaged");
+    }
+    if (cursor.table != null && cursor.table.nextWanted(cursor.position) > cursor.position) {
+      onSkipped(cursor, cursor.table.nextWanted(cursor.position), cursor.leaderEpoch);
+    }
+  }
+
+  /** Follows the rows of a live view, and ends the stream if there is no memory for them. */
+  private void updateRows(StreamCursor cursor, Filtered delivered, long endOffsetExclusive) {
+    if (cursor.rows == null) {
+      return;
+    }
+    try {
+      cursor.rows.onDelivered(delivered, endOffsetExclusive);
+    } catch (StreamException e) {
+      stream.sendError(e);
+      stream.end(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Moves a cursor past records that do not match. */
+  void onSkipped(StreamCursor cursor, long nextOffset, int leaderEpoch) {
+    cursor.leaderEpoch = leaderEpoch;
+    stream.delivered(cursor, nextOffset, 0, 0);
+  }
+
+  /** Notes that a cursor has moved from this offset without a message. */
+  void onUntold(StreamCursor cursor, long fromOffset) {
+    untold.putIfAbsent(cursor, fromOffset);
+  }
+
+  /** Notes that the client knows where the cursor is, or need not. */
+  void onTold(StreamCursor cursor) {
+    untold.remove(cursor);
+  }
+
+  /** Counts what a tailer has done for the stream. */
+  void onWorked(long undecodableRecords, long nanos) {
+    undecodable += undecodableRecords;
+    access.quotas().useTime(nanos);
+  }
+
+  /** Writes a tailer's matches; false if the stream must read for itself instead. */
+  boolean offer(StreamCursor cursor, SharedRecords records) {
+    try {
+      return records.offer(stream, cursor);
+    } catch (UnparsedSchemaException e) {
+      return false;
+    }
+  }
+
+  /** The same for the changes of a live view. */
+  boolean offerChanges(StreamCursor cursor, Filtered changes, int leaderEpoch) {
+    try (SharedRecords records =
+        new SharedRecords(loop, changes.slice(), changes.fromOffset(), leaderEpoch)) {
+      if (!offer(cursor, records)) {
+        return false;
+      }
+    }
+    undecodable += changes.undecodable();
+    updateRows(cursor, changes, changes.nextOffset());
+    return true;
+  }
+
+  /** Whether the client may see the schemas by which a tailer has decoded. */
+  boolean maySee(RecordSchemas.View used) {
+    return loop.schemas().view(access).covers(used);
+  }
+
+  /**
+   * Takes a cursor back from its tailer.
+   *
+   * @param scansAlone whether it must get past the next records before it shares again
+   */
+  void dismiss(StreamCursor cursor, boolean scansAlone) {
+    stream.leaveTail(cursor);
+    cursor.scansAlone = scansAlone;
+    // It has not been too slow for records that it has only just asked for.
+    cursor.slow &= cursor.position >= cursor.endOffset;
+    stream.pump();
+  }
+
+  /** Called when a tailer has reached the end for one of the cursors. */
+  void onArrived() {
+    stream.checkCaughtUp();
+  }
+
+  /** Brings the positions of all cursors up to date. */
+  void settle() {
+    for (StreamCursor cursor : cursors.all()) {
+      if (cursor.tailer != null) {
+        cursor.tailer.settle(cursor);
+      }
+    }
+  }
+
+  /** Reports the progress, and leaves the tailers if the client has used up a quota. */
+  void onRound() {
+    settle();
+    if (session.isWritable()) {
+      tellProgress();
+    }
+    session.throttle().onFiltered();
+    if (!session.throttle().isReceiving()) {
+      cursors.all().forEach(stream::leaveTail);
+    }
+  }
+
+  /** Tells the client of skipped and undecodable records, if there are new ones. */
+  void tellProgress() {
+    if ((untold.isEmpty() && undecodable == toldUndecodable) || stream.isInBatch()) {
+      return;
+    } else if (tellsProgress) {
+      String token = stream.resumeToken().toText();
+      session.send(new Progress(stream.id(), cursors.positions(), token, undecodable));
+    } else {
+      Map.copyOf(untold).forEach(stream::tellOfHidden);
+    }
+    untold.clear();
+    toldUndecodable = undecodable;
+  }
+}

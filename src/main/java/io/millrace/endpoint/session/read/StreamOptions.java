@@ -1,0 +1,47 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.message.Subscribe;
+
+/**
+ * The options of a stream.
+ *
+ * @param skipWhenSlow whether a client that does not keep up skips records
+ * @param whenOutOfRange what to do if the position is not in the log
+ * @param selfGranting whether the server renews the credit as it is used
+ */
+public record StreamOptions(boolean skipWhenSlow, OutOfRange whenOutOfRange, boolean selfGranting) {
+  enum OutOfRange {
+    EARLIEST,
+    LATEST,
+    ERROR
+  }
+
+  /**
+   * @throws StreamException INVALID_REQUEST for a word that is not known
+   */
+  public static StreamOptions of(Subscribe message, boolean selfGranting) {
+    boolean skip =
+        switch (message.getOnSlow()) {
+          case "wait" -> false;
+          case "skip" -> true;
+          default -> throw invalid("onSlow", message.getOnSlow(), "wait or skip");
+        };
+    OutOfRange outOfRange =
+        switch (message.getOnOutOfRange()) {
+          case "earliest" -> OutOfRange.EARLIEST;
+          case "latest" -> OutOfRange.LATEST;
+          case "error" -> OutOfRange.ERROR;
+          default ->
+              throw invalid("onOutOfRange", message.getOnOutOfRange(), "earliest, latest or error");
+        };
+    return new StreamOptions(skip, outOfRange, selfGranting);
+  }
+
+  private static StreamException invalid(String field, String value, String expected) {
+    String shown = value.length() > 40 ? value.substring(0, 40) + "..." : value;
+    return new StreamException(
+        ErrorCode.INVALID_REQUEST, field + " is '" + shown + "', expected " + expected);
+  }
+}

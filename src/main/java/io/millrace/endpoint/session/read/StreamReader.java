@@ -1,0 +1,332 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.FetchReply;
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.endpoint.session.Pump;
+import io.millrace.endpoint.session.Scan;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.UnparsedSchemaException;
+import io.millrace.filter.Filtered;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.StreamException;
+import io.millrace.protocol.stream.WireFormat;
+import io.millrace.record.ReadResult;
+import io.millrace.record.RecordSlice;
+import io.vertx.core.AsyncResult;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reader for those cursors of one stream that are behind: one fetch at a time, for several
+ * cursors in turn, never more than the credit allows, and only while the socket keeps up. Records
+ * that cannot be delivered are dropped and read again later.
+ *
+ * <p>Threading: its session's.
+ */
+final class StreamReader {
+  private static final int MAX_CURSORS_PER_FETCH = 64;
+  private static final int RETRY_MS = 100;
+  private static final int MAX_RETRY_MS = 5_000;
+
+  private final RecordStream stream;
+  private final SessionLoop loop;
+  private final Pump pump = new Pump(this::step);
+  private final Set<StreamCursor> wanting = new LinkedHashSet<>();
+  private PartitionClient.@Nullable Waiting fetch;
+  private boolean fetching;
+  private @Nullable AvroDelivery unfinished;
+  private int scans;
+
+  StreamReader(RecordStream stream) {
+    this.stream = stream;
+    this.loop = stream.session().loop();
+  }
+
+  /** Queues a cursor if it is behind and not paused, otherwise removes it. */
+  void updateQueue(StreamCursor cursor) {
+    if (cursor.state == StreamCursor.State.BEHIND && !stream.isPaused(cursor)) {
+      wanting.add(cursor);
+    } else {
+      wanting.remove(cursor);
+    }
+  }
+
+  void forget(StreamCursor cursor) {
+    wanting.remove(cursor);
+    AvroDelivery delivery = unfinished;
+    if (delivery != null && delivery.cursor() == cursor) {
+      unfinished = null;
+      delivery.abandon();
+    }
+  }
+
+  /** Cancels the fetch and the delivery in progress; the cursors concerned must be queued again. */
+  void cancel() {
+    cancelFetch();
+    AvroDelivery delivery = unfinished;
+    unfinished = null;
+    if (delivery != null) {
+      delivery.abandon();
+    }
+  }
+
+  /** Cancels only the fetch; a batch that was begun is sent to its end. */
+  void cancelFetch() {
+    fetching = false;
+    PartitionClient.Waiting waiting = fetch;
+    fetch = null;
+    if (waiting != null) {
+      waiting.cancel();
+    }
+  }
+
+  boolean isInBatch() {
+    return unfinished != null;
+  }
+
+  void pump() {
+    pump.run();
+  }
+
+  private void step() {
+    AvroDelivery delivery = unfinished;
+    if (delivery != null) {
+      proceed(delivery);
+    }
+    if (fetching || scans > 0 || unfinished != null || wanting.isEmpty() || !stream.mayRead()) {
+      return;
+    }
+    List<StreamCursor> cursors = takeTurn();
+    int maxBytes = maxBytes();
+    List<FetchRequest.Entry> entries = new ArrayList<>(cursors.size());
+    Isolation isolation = loop.readIsolation(stream.session().isolation());
+    for (StreamCursor cursor : cursors) {
+      entries.add(
+          new FetchRequest.Entry(
+              cursor.partition,
+              cursor.position,
+              loop.leaderEpoch(cursor.partition),
+              maxBytes,
+              isolation));
+    }
+    long deadline = loop.requestDeadline();
+    FetchRequest request = new FetchRequest(entries, 0, maxBytes, loop.image().version(), deadline);
+    fetching = true;
+    PartitionClient.Waiting waiting =
+        loop.partitions().fetch(request, reply -> onReply(cursors, entries, reply));
+    // The reply may have arrived already.
+    if (fetching) {
+      fetch = waiting;
+    }
+  }
+
+  /** Takes the cursors that have waited longest. */
+  private List<StreamCursor> takeTurn() {
+    List<StreamCursor> cursors = wanting.stream().limit(MAX_CURSORS_PER_FETCH).toList();
+    cursors.forEach(wanting::remove);
+    return cursors;
+  }
+
+  /** Without a filter, no more than the credit; JSON is built in memory, so at most one message. */
+  private int maxBytes() {
+    int fetchMaxBytes = loop.limits().fetchMaxBytes();
+    if (stream.filter() != null) {
+      return Math.min(Scan.BLOCK_BYTES, fetchMaxBytes);
+    }
+    int most =
+        stream.session().format() == WireFormat.AVRO
+            ? fetchMaxBytes
+            : Math.min(stream.session().recordsMaxBytes(), fetchMaxBytes);
+    return (int) Math.min(most, stream.credit().bytes());
+  }
+
+  private void onReply(
+      List<StreamCursor> cursors, List<FetchRequest.Entry> entries, FetchReply reply) {
+    fetching = false;
+    fetch = null;
+    boolean anySlice = reply.results().stream().anyMatch(result -> result.slice().isPresent());
+    boolean isCrowded = loop.scans().isCrowded();
+    List<StreamCursor> served = new ArrayList<>();
+    for (int i = 0; i < cursors.size(); i++) {
+      StreamCursor cursor = cursors.get(i);
+      ReadResult result = reply.results().get(i);
+      long before = entries.get(i).offset();
+      boolean current =
+          cursor.state == StreamCursor.State.BEHIND
+              && cursor.position == before
+              && !stream.isPaused(cursor);
+      if (current) {
+        take(cursor, result, anySlice, isCrowded);
+      } else {
+        result.slice().ifPresent(RecordSlice::release);
+      }
+      if (cursor.position == before) {
+        updateQueue(cursor);
+      } else {
+        served.add(cursor);
+      }
+    }
+    // After those that got nothing: the first cursor can use up all the credit.
+    served.forEach(this::updateQueue);
+    stream.checkCaughtUp();
+    pump();
+  }
+
+  private void take(StreamCursor cursor, ReadResult result, boolean anySlice, boolean isCrowded) {
+    if (result.error() != ErrorCode.NONE) {
+      result.slice().ifPresent(RecordSlice::release);
+      new ReadFailureHandler(stream, cursor).handle(result, this::retryLater);
+      return;
+    }
+    StreamFilter filter = stream.filter();
+    if (filter != null) {
+      cursor.endOffset = result.lastStableOffset();
+    }
+    if (result.slice().isPresent()) {
+      takeRecords(cursor, result, result.slice().get(), isCrowded);
+    } else if (cursor.position >= result.lastStableOffset() && !cursor.isInFirstPass()) {
+      if (filter == null) {
+        stream.shared().tailers.join(stream, cursor, result.lastStableOffset());
+      } else {
+        filter.share(cursor);
+      }
+    } else if (!anySlice) {
+      // There should be records, but no cursor got any: wait, to avoid a busy loop.
+      retryLater(cursor);
+    }
+  }
+
+  private void takeRecords(
+      StreamCursor cursor, ReadResult result, RecordSlice read, boolean isCrowded) {
+    StreamFilter filter = stream.filter();
+    RecordSlice slice;
+    try {
+      if (cursor.table != null && cursor.table.mayMissTombstone(read, cursor.position)) {
+        cursor.table.onAtEnd(loop.nowNanos());
+        stream.gap(cursor, cursor.position, "compaction");
+      }
+      slice = loop.visible(stream.session().isolation(), result, read);
+    } catch (IOException e) {
+      read.release();
+      retryLater(cursor);
+      return;
+    }
+    if (filter == null) {
+      cursor.failures = 0;
+    }
+    if (slice.sizeBytes() == 0) {
+      slice.release();
+      cursor.leaderEpoch = result.leaderEpoch();
+      stream.delivered(cursor, Math.max(cursor.position, slice.nextOffset()), 0, 0);
+    } else if (cursor.slow && stream.options().skipWhenSlow()) {
+      slice.release();
+      cursor.slow = false;
+      stream.gap(cursor, Math.max(cursor.position, result.lastStableOffset()), "skipped");
+    } else if (unfinished != null || !stream.mayRead()) {
+      slice.release();
+    } else if (filter == null) {
+      cursor.leaderEpoch = result.leaderEpoch();
+      if (slice.baseOffset() > cursor.position) {
+        stream.gap(cursor, slice.baseOffset(), "compaction");
+      }
+      deliver(cursor, slice);
+    } else if (filter.shouldShare(cursor, slice, isCrowded)) {
+      slice.release();
+      filter.share(cursor);
+    } else {
+      cursor.state = StreamCursor.State.SCANNING;
+      scans++;
+      filter
+          .scan(cursor, slice)
+          .onComplete(done -> onScanned(filter, cursor, result.leaderEpoch(), done));
+    }
+  }
+
+  private void onScanned(
+      StreamFilter filter, StreamCursor cursor, int leaderEpoch, AsyncResult<Filtered> done) {
+    scans--;
+    // Otherwise it was moved or dropped meanwhile.
+    if (cursor.state == StreamCursor.State.SCANNING) {
+      cursor.state = StreamCursor.State.BEHIND;
+      if (done.failed()) {
+        StreamException cause = StreamException.of(done.cause());
+        new ReadFailureHandler(stream, cursor)
+            .handle(
+                ReadResult.failed(cause.code(), String.valueOf(cause.getMessage())),
+                this::retryLater);
+      } else if (unfinished == null && stream.mayRead() && !stream.isPaused(cursor)) {
+        cursor.failures = 0;
+        cursor.leaderEpoch = leaderEpoch;
+        deliver(cursor, done.result());
+        filter.onScanned(cursor, done.result());
+      }
+      updateQueue(cursor);
+    }
+    // Only now, or a quota below one block would let nothing through.
+    stream.session().throttle().onFiltered();
+    stream.checkCaughtUp();
+    pump();
+  }
+
+  private void deliver(StreamCursor cursor, Filtered filtered) {
+    if (filtered.records() == 0) {
+      stream.delivered(cursor, filtered.nextOffset(), 0, 0);
+    } else {
+      deliver(cursor, filtered.slice());
+    }
+  }
+
+  private void deliver(StreamCursor cursor, RecordSlice slice) {
+    if (stream.session().format() == WireFormat.AVRO) {
+      proceed(new AvroDelivery(stream, cursor, slice));
+      return;
+    }
+    try {
+      JsonDelivery.deliver(stream, cursor, slice);
+    } catch (UnparsedSchemaException e) {
+      cursor.state = StreamCursor.State.RETRYING;
+      e.whenParsed(() -> retry(cursor));
+    } catch (StreamException e) {
+      new ReadFailureHandler(stream, cursor)
+          .handle(ReadResult.failed(e.code(), String.valueOf(e.getMessage())), this::retryLater);
+    } catch (IOException e) {
+      retryLater(cursor);
+    } finally {
+      slice.release();
+    }
+  }
+
+  private void proceed(AvroDelivery delivery) {
+    unfinished = delivery;
+    try {
+      if (delivery.proceed()) {
+        unfinished = null;
+      }
+    } catch (IOException e) {
+      unfinished = null;
+      delivery.abandon();
+      retryLater(delivery.cursor());
+    }
+  }
+
+  /** Retries after a delay that grows with each failure. */
+  private void retryLater(StreamCursor cursor) {
+    cursor.state = StreamCursor.State.RETRYING;
+    cursor.failures++;
+    long delayMs = Math.min(MAX_RETRY_MS, (long) RETRY_MS << Math.min(cursor.failures - 1, 6));
+    loop.after(delayMs, () -> retry(cursor));
+  }
+
+  private void retry(StreamCursor cursor) {
+    if (cursor.state == StreamCursor.State.RETRYING) {
+      stream.toBehind(cursor);
+      stream.pump();
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.bus.client.KeyClient;
+import io.millrace.endpoint.BoundedCalls;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.read.StartResolver.StartPosition;
+import io.millrace.filter.Query;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.Subscribe;
+import io.vertx.core.Future;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The start of a stream that is a table: afresh, or where an earlier one stopped.
+ *
+ * <p>Threading: its session's.
+ */
+public final class TableStart {
+  private static final int PARTITIONS_AT_ONCE = 16;
+
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final LiveViews liveViews;
+  private final Query query;
+  private final Map<TopicName, TopicImage> topics = new HashMap<>();
+
+  /**
+   * @throws StreamException INVALID_REQUEST if the subscription does not allow a table
+   */
+  public TableStart(
+      StreamSession session,
+      SharedReads shared,
+      Subscribe message,
+      SubscribedTopics subscribed,
+      Query query) {
+    if (message.getGroup() != null || message.getPattern() != null) {
+      throw new StreamException(
+          ErrorCode.INVALID_REQUEST, "a table needs named topics, and cannot be read in a group");
+    }
+    this.session = session;
+    this.loop = session.loop();
+    this.liveViews = shared.liveViews;
+    this.query = query;
+    for (TopicImage topic : subscribed.topics()) {
+      KeyClient.requireIndex(topic);
+      topics.put(topic.name(), topic);
+    }
+  }
+
+  /** Whether a row can stop matching, so that the server has to know the client's rows. */
+  public boolean isLiveView() {
+    return !query.testsOnlyKeys();
+  }
+
+  /** Whether the client wants to continue, but has to forget its rows, which nobody else knows. */
+  public boolean resets(StartSpec from) {
+    return isLiveView() && !(from instanceof StartSpec.Earliest);
+  }
+
+  /**
+   * Finds the start positions, and gives each cursor the state of its table.
+   *
+   * @param from the beginning of the log, or where an earlier table stopped
+   */
+  public Future<Map<PartitionId, StartPosition>> resolve(
+      StartSpec from, Collection<StreamCursor> cursors) {
+    if (resets(from)) {
+      return resolve(new StartSpec.Earliest(), cursors);
+    }
+    Future<Map<PartitionId, StartPosition>> found =
+        new StartResolver(session).resolve(from, cursors);
+    if (from instanceof StartSpec.Earliest) {
+      return found.compose(
+          positions -> listedKeys().compose(keys -> begin(List.copyOf(cursors), keys, positions)));
+    }
+    for (StreamCursor cursor : cursors) {
+      cursor.table = TableCursor.resumed(loop, topicOf(cursor), cursor.partition.partition());
+    }
+    return found;
+  }
+
+  /** Follows the settings of the topics. */
+  public void onImage(SubscribedTopics subscribed) {
+    subscribed.topics().forEach(topic -> topics.put(topic.name(), topic));
+  }
+
+  /** The index has keys as they are stored, so it cannot find those that a schema decodes. */
+  private Future<Optional<List<ByteBuffer>>> listedKeys() {
+    Optional<List<ByteBuffer>> keys = query.listedKeys();
+    return keys.isEmpty()
+        ? Future.succeededFuture(keys)
+        : loop.readSchemas()
+            .map(read -> topics.keySet().stream().anyMatch(loop.schemas()::hasKeySchema))
+            .map(areDecoded -> areDecoded ? Optional.empty() : keys);
+  }
+
+  private Future<Map<PartitionId, StartPosition>> begin(
+      List<StreamCursor> cursors,
+      Optional<List<ByteBuffer>> keys,
+      Map<PartitionId, StartPosition> positions) {
+    return BoundedCalls.forEach(
+            cursors,
+            PARTITIONS_AT_ONCE,
+            cursor ->
+                TableCursor.begin(loop, topicOf(cursor), cursor.partition.partition(), keys)
+                    .onSuccess(
+                        table -> {
+                          cursor.table = table;
+                          cursor.rows = isLiveView() ? liveViews.open(session, cursor) : null;
+                          positions.computeIfPresent(
+                              cursor.partition,
+                              (id, first) -> StartPosition.at(table.nextWanted(first.offset())));
+                        }))
+        .map(positions);
+  }
+
+  private Supplier<TopicImage> topicOf(StreamCursor cursor) {
+    return () -> Objects.requireNonNull(topics.get(cursor.topic));
+  }
+}

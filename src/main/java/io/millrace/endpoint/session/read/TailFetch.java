@@ -1,0 +1,76 @@
+package io.millrace.endpoint.session.read;
+
+import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.request.FetchReply;
+import io.millrace.bus.request.FetchRequest;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
+import io.millrace.model.PartitionId;
+import io.millrace.record.ReadResult;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fetch of a tailer, which waits for the next records of its partition.
+ *
+ * <p>Threading: its loop's event loop.
+ */
+final class TailFetch {
+  private static final int WAIT_MS = 30_000;
+
+  private final SessionLoop loop;
+  private final PartitionId partition;
+  private final Isolation isolation;
+  private PartitionClient.@Nullable Waiting fetch;
+  private boolean isWaiting;
+
+  TailFetch(SessionLoop loop, PartitionId partition, Isolation isolation) {
+    this.loop = loop;
+    this.partition = partition;
+    this.isolation = isolation;
+  }
+
+  /**
+   * Fetches from an offset.
+   *
+   * @param onResult called once, possibly before this returns; a result with an error has no
+   *     records
+   */
+  void begin(long offset, int maxBytes, Consumer<ReadResult> onResult) {
+    Isolation readAs = loop.readIsolation(isolation);
+    FetchRequest request =
+        new FetchRequest(
+            List.of(
+                new FetchRequest.Entry(
+                    partition, offset, loop.leaderEpoch(partition), maxBytes, readAs)),
+            1,
+            maxBytes,
+            loop.image().version(),
+            loop.inMs(WAIT_MS));
+    isWaiting = true;
+    PartitionClient.Waiting waiting =
+        loop.partitions().fetch(request, reply -> onResult.accept(usable(reply, readAs)));
+    if (isWaiting) {
+      fetch = waiting;
+    }
+  }
+
+  private ReadResult usable(FetchReply reply, Isolation readAs) {
+    isWaiting = false;
+    fetch = null;
+    ReadResult result = reply.results().get(0);
+    // If transactions have been offered since it began to wait, the records may be of one.
+    boolean isUsable = result.error() == ErrorCode.NONE && readAs == loop.readIsolation(isolation);
+    return isUsable ? result : result.releaseRecords();
+  }
+
+  void cancel() {
+    PartitionClient.Waiting waiting = fetch;
+    fetch = null;
+    if (waiting != null) {
+      waiting.cancel();
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package io.millrace.endpoint.session.write;
+
+import static io.millrace.model.access.Operation.READ;
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.bus.client.KeyClient;
+import io.millrace.bus.client.LatestRecord;
+import io.millrace.endpoint.access.ClientAccess;
+import io.millrace.endpoint.session.KeyPartitions;
+import io.millrace.endpoint.session.KeyedWrites;
+import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.read.KeyLookup;
+import io.millrace.model.Acks;
+import io.millrace.model.ClientCondition;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.Feature;
+import io.millrace.model.KeyOffsets;
+import io.millrace.model.KeyResult;
+import io.millrace.model.StreamException;
+import io.millrace.model.image.TopicImage;
+import io.millrace.protocol.stream.message.ConditionFailed;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProduceIf;
+import io.millrace.protocol.stream.message.Produced;
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
+
+/**
+ * One produceIf request. A conflict tells a key's offset, so that condition needs the right to
+ * read, and a key that the client's ticket hides is reported as absent.
+ *
+ * <p>Threading: its session's.
+ */
+public final class ConditionalRequest {
+  private static final ClientCondition BEHIND_TOMBSTONE =
+      new ClientCondition.KeyOffset(KeyResult.DELETED);
+
+  private final EndpointProducers producers;
+  private final StreamSession session;
+  private final SessionLoop loop;
+  private final ClientAccess access;
+  private final ProduceIf message;
+  private final TopicImage topic;
+
+  /**
+   * @throws StreamException if the client lacks a right, or there is no such topic
+   */
+  public ConditionalRequest(
+      StreamSession session, EndpointProducers producers, ProduceIf message, ClientAccess access) {
+    this.producers = producers;
+    this.session = session;
+    this.loop = session.loop();
+    this.access = access.filteringKeys();
+    this.message = message;
+    this.topic = WrittenKeys.requireTopic(access, message.getTopic(), message.getRecords());
+    if (message.getIfKeyOffset() != null) {
+      this.access.require(READ, TOPIC, message.getTopic());
+    }
+  }
+
+  /**
+   * Passes the records on; the frame that they are views of is kept until they have a result.
+   *
+   * @throws StreamException if the request is invalid
+   */
+  public void begin(ByteBuf frame) {
+    loop.image().require(Feature.KEY_INDEX, "write under a condition");
+    session.requireNotDraining();
+    Promise<PlainPart> done = Promise.promise();
+    ClientCondition condition = condition();
+    long deadlineNanos = Request.deadline(loop, message.getTimeoutMs());
+    IntFunction<PlainPart> newPart =
+        partition -> {
+          PlainPart part = new PlainPart(partition, Acks.ALL, deadlineNanos, done::complete);
+          part.require(condition);
+          return part;
+        };
+    PlainPart usual = onlyPart(newPart);
+    long costBytes = PlainRequest.costBytes(frame.readableBytes(), message.getRecords().size());
+    producers.reserve(costBytes);
+    Request request = Request.begin(session, message, frame.readableBytes());
+    frame.retain();
+    Runnable release =
+        () -> {
+          producers.giveBack(costBytes);
+          frame.release();
+        };
+    done.future().onSuccess(settled -> answer(settled, request, release));
+    List<PlainRecord> records = message.getRecords();
+    boolean isNamed = records.stream().anyMatch(record -> record.getPartition() != null);
+    KeyPartitions keys = new KeyPartitions(loop, topic, isNamed ? List.of() : records, true);
+    Promise<Boolean> turn = Promise.promise();
+    turn.future()
+        .map(
+            isMoved -> {
+              access.requireStill(WRITE, TOPIC, message.getTopic());
+              PlainPart part = isMoved ? onlyPart(newPart) : usual;
+              part.require(guarded(condition, keys));
+              return part;
+            })
+        .onSuccess(part -> producers.of(topic.partitionId(part.partition)).add(part))
+        .onFailure(
+            cause -> {
+              release.run();
+              request.fail(cause);
+              done.tryFail(cause);
+            });
+    KeyedWrites keyed = session.streams().writes;
+    if (keyed.concerns(topic)) {
+      keyed.add(List.of(keys), deadlineNanos, done.future(), turn);
+    } else {
+      turn.complete(false);
+    }
+  }
+
+  /**
+   * The condition for the partition that was chosen. Once that forgets the key's tombstone, other
+   * writers create the key in another partition, so this one must not create it too.
+   */
+  private ClientCondition guarded(ClientCondition condition, KeyPartitions keys) {
+    return condition.offset() == KeyOffsets.ABSENT
+            && keys.hasMisplacedKey()
+            && loop.image().supports(Feature.DELETED_KEYS)
+        ? BEHIND_TOMBSTONE
+        : condition;
+  }
+
+  private ClientCondition condition() {
+    Long keyOffset = message.getIfKeyOffset();
+    Long endOffset = message.getIfEndOffset();
+    List<PlainRecord> records = message.getRecords();
+    if (records.isEmpty()) {
+      throw invalid("a conditional write has no records");
+    } else if (keyOffset != null && endOffset == null) {
+      KeyClient.requireIndex(topic);
+      ByteBuffer key = records.get(0).getKey();
+      if (key == null || !records.stream().allMatch(record -> key.equals(record.getKey()))) {
+        throw invalid("with ifKeyOffset, all records need one and the same key");
+      }
+      return ClientCondition.KeyOffset.given(keyOffset);
+    } else if (keyOffset == null && endOffset != null) {
+      if (topic.partitions().size() > 1
+          && records.stream().anyMatch(record -> record.getPartition() == null)) {
+        throw invalid("with ifEndOffset, each record has to name its partition");
+      }
+      return new ClientCondition.EndOffset(endOffset);
+    }
+    throw invalid("expected either ifKeyOffset or ifEndOffset");
+  }
+
+  private PlainPart onlyPart(IntFunction<PlainPart> newPart) {
+    Map<Integer, PlainPart> parts =
+        PlainRequest.split(producers, topic, message.getRecords(), newPart);
+    if (parts.size() > 1) {
+      throw invalid("the records are for the partitions " + parts.keySet() + ", expected one");
+    }
+    return parts.values().iterator().next();
+  }
+
+  private static StreamException invalid(String text) {
+    return new StreamException(ErrorCode.INVALID_REQUEST, text);
+  }
+
+  private void answer(PlainPart part, Request request, Runnable release) {
+    producers.settled(part);
+    if (part.error() == ErrorCode.APPEND_CONDITION_FAILED) {
+      if (BEHIND_TOMBSTONE.equals(part.condition()) && part.actualOffset() == KeyOffsets.ABSENT) {
+        release.run();
+        request.fail(
+            new StreamException(
+                ErrorCode.KEY_INDEX_BEHIND,
+                at(part) + "the key has just left this partition; nothing was written, so retry"));
+        return;
+      }
+      request.answer(
+          Future.succeededFuture().compose(begun -> shownOffset(part)),
+          offset -> conflict(part, offset),
+          release);
+      return;
+    }
+    release.run();
+    if (part.error() == ErrorCode.NONE) {
+      request.succeed(new Produced(message.getRequestId(), PlainRequest.ranges(List.of(part))));
+    } else {
+      request.refuseRecords(
+          topic.name().value(), new StreamException(part.error(), at(part) + part.reason()));
+    }
+  }
+
+  private Future<Long> shownOffset(PlainPart part) {
+    if (message.getIfKeyOffset() == null) {
+      return Future.succeededFuture(part.actualOffset());
+    }
+    access.requireStill(READ, TOPIC, message.getTopic());
+    return access.identity().scope() != null
+        ? new KeyLookup(loop, access, topic, null, message.getTimeoutMs())
+            .visible(message.getRecords().get(0).getKey(), OptionalInt.of(part.partition))
+            .map(found -> found.map(LatestRecord.Found::offset).orElse(-1L))
+        : Future.succeededFuture(part.actualOffset());
+  }
+
+  private ConditionFailed conflict(PlainPart part, long offset) {
+    String reason =
+        message.getIfKeyOffset() != null && access.identity().scope() != null
+            ? "the key's latest offset is not " + message.getIfKeyOffset() + "; nothing was written"
+            : part.reason();
+    return new ConditionFailed(message.getRequestId(), part.partition, offset, at(part) + reason);
+  }
+
+  private String at(PlainPart part) {
+    return "partition " + part.partition + " of '" + topic.name() + "': ";
+  }
+}

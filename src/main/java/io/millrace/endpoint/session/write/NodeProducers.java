@@ -1,0 +1,105 @@
+package io.millrace.endpoint.session.write;
+
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.StreamException;
+import io.millrace.model.TopicId;
+import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.StreamSettings;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that the {@link EndpointProducers} of all event loops share: the limit on the bytes
+ * that wait, each topic's turn, and the producer ids that no loop is using. A partition thus has as
+ * many ids as loops have written to it at the same moment.
+ *
+ * <p>Invariant: {@code 0 <= waitingBytes <= limitBytes}, unless one request alone is larger.
+ *
+ * <p>Threading: thread-safe.
+ */
+public final class NodeProducers {
+  private static final long MIN_DEFAULT_BYTES = 32L << 20;
+
+  private final long limitBytes;
+  private final AtomicLong waitingBytes = new AtomicLong();
+  private final Map<TopicId, OfTopic> topics = new ConcurrentHashMap<>();
+
+  /** A producer id without a batch in flight, and the sequence that its partition expects. */
+  record IdleId(long producerId, int nextSequence) {}
+
+  private static final class OfTopic {
+    private final AtomicInteger turn = new AtomicInteger();
+    private final Map<Integer, ArrayDeque<IdleId>> idle = new HashMap<>();
+
+    synchronized void push(int partition, IdleId id) {
+      idle.computeIfAbsent(partition, first -> new ArrayDeque<>(1)).push(id);
+    }
+
+    synchronized @Nullable IdleId poll(int partition) {
+      ArrayDeque<IdleId> ids = idle.get(partition);
+      return ids == null ? null : ids.poll();
+    }
+  }
+
+  public NodeProducers(SettingValues settings) {
+    int given = settings.get(StreamSettings.STREAM_BATCH_BUFFER_BYTES);
+    this.limitBytes =
+        given > 0 ? given : Math.max(MIN_DEFAULT_BYTES, Runtime.getRuntime().maxMemory() / 8);
+  }
+
+  /** See {@link EndpointProducers#reserve}. */
+  void reserve(long sizeBytes) {
+    long before;
+    do {
+      before = waitingBytes.get();
+      if (before > 0 && before + sizeBytes > limitBytes) {
+        throw new StreamException(
+            ErrorCode.THROTTLED,
+            before
+                + " bytes of records wait to be written, the limit is "
+                + limitBytes
+                + " (stream.batch.buffer.bytes); send the records again later");
+      }
+    } while (!waitingBytes.compareAndSet(before, before + sizeBytes));
+  }
+
+  void release(long sizeBytes) {
+    waitingBytes.addAndGet(-sizeBytes);
+  }
+
+  long waitingBytes() {
+    return waitingBytes.get();
+  }
+
+  int nextTurn(TopicId topic) {
+    return of(topic).turn.incrementAndGet();
+  }
+
+  /**
+   * Takes the id that was released last, which is then the caller's alone; null if none is idle.
+   */
+  @Nullable IdleId takeId(PartitionId partition) {
+    OfTopic topic = topics.get(partition.topicId());
+    return topic == null ? null : topic.poll(partition.partition());
+  }
+
+  void releaseId(PartitionId partition, IdleId id) {
+    of(partition.topicId()).push(partition.partition(), id);
+  }
+
+  private OfTopic of(TopicId topic) {
+    return topics.computeIfAbsent(topic, first -> new OfTopic());
+  }
+
+  /** The topics with a turn or idle ids; removing one forgets both. */
+  Set<TopicId> topics() {
+    return topics.keySet();
+  }
+}

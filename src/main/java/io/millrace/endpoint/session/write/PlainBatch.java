@@ -1,0 +1,211 @@
+package io.millrace.endpoint.session.write;
+
+import io.millrace.bus.request.OwnedBuffer;
+import io.millrace.bus.request.ProduceRequest;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
+import io.millrace.model.ErrorCode;
+import io.millrace.model.PartitionId;
+import io.millrace.model.config.TopicSettings;
+import io.millrace.protocol.stream.message.PlainHeader;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.CompressionType;
+import io.millrace.record.RecordBatchBuilder;
+import io.millrace.record.RecordHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A batch built from the plain records of one or more requests, kept until its result is known so
+ * that it can be resent with the same sequence.
+ */
+final class PlainBatch {
+  private static final int MAX_BYTES = 1 << 20;
+
+  /** A number of consecutive records of one request. */
+  private record Run(PlainPart part, int count) {}
+
+  private final List<Run> runs;
+  private final ByteBuffer batch;
+  private final int recordCount;
+  private final Acks acks;
+  private final long deadlineNanos;
+  private boolean mayBeWritten;
+
+  private PlainBatch(
+      List<Run> runs, ByteBuffer batch, int recordCount, Acks acks, long deadlineNanos) {
+    this.runs = runs;
+    this.batch = batch;
+    this.recordCount = recordCount;
+    this.acks = acks;
+    this.deadlineNanos = deadlineNanos;
+  }
+
+  /** The largest batch that the server builds for a partition. */
+  static int maxBytes(SessionLoop loop, PartitionId partition) {
+    return loop.image()
+        .topic(partition.topicId())
+        .map(topic -> loop.settings().ofTopic(topic).get(TopicSettings.MAX_MESSAGE_BYTES))
+        .map(max -> Math.min(max, MAX_BYTES))
+        .orElse(MAX_BYTES);
+  }
+
+  /**
+   * Takes as many records from the queue as fit, at least one; parts without remaining records are
+   * removed. A part with a condition is a batch by itself, whatever its size.
+   *
+   * @param nowMs the timestamp for records that have none
+   * @param ofOneRequest whether it takes the records of the first request only
+   */
+  static PlainBatch of(
+      ArrayDeque<PlainPart> queue, int maxBytes, long nowMs, boolean ofOneRequest) {
+    List<Run> runs = new ArrayList<>();
+    Acks acks = Acks.LEADER;
+    long deadlineNanos = queue.getFirst().deadlineNanos;
+    try (RecordBatchBuilder builder = new RecordBatchBuilder(CompressionType.NONE, 1_024)) {
+      while (!queue.isEmpty()) {
+        PlainPart part = queue.getFirst();
+        boolean isConditional = part.condition() != null;
+        if (isConditional && !runs.isEmpty()) {
+          break;
+        }
+        int count = takeFrom(part, builder, isConditional ? Integer.MAX_VALUE : maxBytes, nowMs);
+        if (count > 0) {
+          runs.add(new Run(part, count));
+          acks = part.acks == Acks.ALL ? Acks.ALL : acks;
+          boolean later = part.deadlineNanos - deadlineNanos > 0;
+          deadlineNanos = later ? part.deadlineNanos : deadlineNanos;
+        }
+        if (part.hasNext()) {
+          break;
+        }
+        queue.removeFirst();
+        if ((ofOneRequest || isConditional) && count > 0) {
+          break;
+        }
+      }
+      int recordCount = builder.recordCount();
+      return new PlainBatch(runs, builder.build(), recordCount, acks, deadlineNanos);
+    }
+  }
+
+  private static int takeFrom(
+      PlainPart part, RecordBatchBuilder builder, int maxBytes, long nowMs) {
+    int count = 0;
+    if (part.isKeptTogether()
+        && builder.recordCount() > 0
+        && builder.sizeBytes() + part.sizeBytes() > maxBytes) {
+      return 0;
+    }
+    while (part.hasNext()) {
+      PlainRecord record = part.peek();
+      List<RecordHeader> headers = headers(record);
+      boolean fits = builder.sizeWithBytes(record.getKey(), record.getValue(), headers) <= maxBytes;
+      if (!fits && builder.recordCount() > 0) {
+        break;
+      }
+      Long timestampMs = record.getTimestampMs();
+      builder.append(
+          timestampMs == null ? nowMs : timestampMs, record.getKey(), record.getValue(), headers);
+      part.take();
+      count++;
+    }
+    return count;
+  }
+
+  static List<RecordHeader> headers(PlainRecord record) {
+    List<PlainHeader> headers = record.getHeaders();
+    return headers.isEmpty()
+        ? List.of()
+        : headers.stream()
+            .map(header -> new RecordHeader(header.getName(), header.getValue()))
+            .toList();
+  }
+
+  /** The only part of a conditional batch; null for other batches. */
+  @Nullable PlainPart conditionalPart() {
+    PlainPart first = runs.get(0).part;
+    return first.condition() == null ? null : first;
+  }
+
+  /** The entry of a produce request, with a {@link #copy}. */
+  ProduceRequest.Entry entry(PartitionId partition) {
+    ClientCondition condition = runs.get(0).part.condition();
+    return condition == null
+        ? new ProduceRequest.Entry(partition, copy())
+        : new ProduceRequest.Entry(partition, copy(), condition);
+  }
+
+  /** The number of requests with records in the batch. */
+  int requestCount() {
+    return runs.size();
+  }
+
+  /** Returns the records to the queue, because the batch will not be written. */
+  void giveBack(ArrayDeque<PlainPart> queue) {
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      Run run = runs.get(i);
+      run.part.giveBack(run.count);
+      if (queue.peekFirst() != run.part) {
+        queue.addFirst(run.part);
+      }
+    }
+  }
+
+  /** Sets the producer's id and sequence. */
+  void stamp(long producerId, int firstSequence) {
+    BatchHeader.setProducer(batch, 0, producerId, (short) 0, firstSequence);
+    BatchHeader.updateCrc(batch, 0);
+  }
+
+  ByteBuffer bytes() {
+    return batch;
+  }
+
+  /** A copy to send: an earlier attempt may still be being read. */
+  OwnedBuffer copy() {
+    ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(batch.remaining());
+    return new OwnedBuffer(copy.writeBytes(batch.duplicate()));
+  }
+
+  int recordCount() {
+    return recordCount;
+  }
+
+  Acks acks() {
+    return acks;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Whether an attempt ended without a definite result. */
+  boolean mayBeWritten() {
+    return mayBeWritten;
+  }
+
+  void noteUnclearAttempt() {
+    mayBeWritten = true;
+  }
+
+  void appended(BatchResult result) {
+    long offset = result.baseOffset();
+    for (Run run : runs) {
+      run.part.appended(run.count, offset, result.logAppendTimeMs());
+      offset += run.count;
+    }
+  }
+
+  void failed(ErrorCode error, String reason) {
+    runs.forEach(run -> run.part.failed(error, reason));
+  }
+}

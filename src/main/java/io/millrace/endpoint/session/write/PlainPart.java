@@ -1,0 +1,187 @@
+package io.millrace.endpoint.session.write;
+
+import io.millrace.model.Acks;
+import io.millrace.model.BatchResult;
+import io.millrace.model.ClientCondition;
+import io.millrace.model.ErrorCode;
+import io.millrace.protocol.stream.message.PlainRecord;
+import io.millrace.protocol.stream.message.ProducedRange;
+import io.millrace.record.BatchHeader;
+import io.millrace.record.RecordBatchBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one produceRecords request for one partition. It gets one result: when all records
+ * are appended, when the first of them fails, or at the deadline.
+ *
+ * <p>Invariant: {@code settled <= taken <= records}.
+ *
+ * <p>Threading: its session's.
+ */
+final class PlainPart {
+  final int partition;
+  final Acks acks;
+  private long sizeBytes;
+  final long deadlineNanos;
+  private final List<PlainRecord> records = new ArrayList<>();
+  private final List<Integer> indexes = new ArrayList<>();
+  private final List<ProducedRange> ranges = new ArrayList<>();
+  private @Nullable Consumer<PlainPart> whenDone;
+  private int taken;
+  private int settled;
+  private boolean done;
+  private boolean isKeptTogether;
+  private @Nullable ClientCondition condition;
+  private int deferrals;
+  private long actualOffset = -1;
+  private ErrorCode error = ErrorCode.NONE;
+  private String reason = "";
+
+  /**
+   * @param whenDone called once, when the result is known
+   */
+  PlainPart(int partition, Acks acks, long deadlineNanos, Consumer<PlainPart> whenDone) {
+    this.partition = partition;
+    this.acks = acks;
+    this.deadlineNanos = deadlineNanos;
+    this.whenDone = whenDone;
+  }
+
+  void add(PlainRecord record, int index) {
+    records.add(record);
+    sizeBytes += sizeBytes(record);
+    indexes.add(index);
+  }
+
+  /** The approximate memory that a record uses while it waits. */
+  private static long sizeBytes(PlainRecord record) {
+    return RecordBatchBuilder.recordSizeUpperBoundBytes(
+        record.getKey(), record.getValue(), PlainBatch.headers(record));
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** Puts all records into the same batch, if they fit into one of this size. */
+  boolean keepTogether(int maxBatchBytes) {
+    isKeptTogether = BatchHeader.SIZE_BYTES + sizeBytes <= maxBatchBytes;
+    return isKeptTogether;
+  }
+
+  boolean isKeptTogether() {
+    return isKeptTogether;
+  }
+
+  /** Makes the records a batch of their own, which is appended only under this condition. */
+  void require(ClientCondition required) {
+    condition = required;
+  }
+
+  @Nullable ClientCondition condition() {
+    return condition;
+  }
+
+  /** The leader cannot decide the condition yet; returns how often that was so before. */
+  int onDeferred() {
+    return deferrals++;
+  }
+
+  /** The condition does not hold. */
+  void conflicted(BatchResult result) {
+    actualOffset = result.actualOffset();
+    failed(result.error(), result.reason());
+  }
+
+  /** The offset that the leader found in place of the condition's. */
+  long actualOffset() {
+    return actualOffset;
+  }
+
+  /** Whether there are records that are not in a batch yet. */
+  boolean hasNext() {
+    return !done && taken < records.size();
+  }
+
+  PlainRecord peek() {
+    return records.get(taken);
+  }
+
+  void take() {
+    taken++;
+  }
+
+  /** Returns the last {@code count} records that were taken, so that they go into another batch. */
+  void giveBack(int count) {
+    taken -= count;
+  }
+
+  /** The number of records in batches without a result. */
+  int inFlight() {
+    return taken - settled;
+  }
+
+  /** The next {@code count} records in flight were appended. */
+  void appended(int count, long baseOffset, long logAppendTimeMs) {
+    if (done) {
+      return;
+    }
+    List<Integer> which = List.copyOf(indexes.subList(settled, settled + count));
+    settled += count;
+    ranges.add(new ProducedRange(partition, baseOffset, count, logAppendTimeMs, which));
+    if (settled == records.size()) {
+      finish();
+    }
+  }
+
+  /** Records failed, or their result is unknown. */
+  void failed(ErrorCode code, String why) {
+    if (!done) {
+      error = code;
+      reason = why;
+      finish();
+    }
+  }
+
+  /** The deadline has passed. */
+  void expire() {
+    if (inFlight() > 0) {
+      failed(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNKNOWN_OUTCOME.sentence());
+    } else {
+      failed(
+          ErrorCode.REQUEST_TIMED_OUT, "timed out while waiting for earlier records to be written");
+    }
+  }
+
+  /** Releases the records: a batch in flight may reference this part for a long time. */
+  private void finish() {
+    done = true;
+    records.clear();
+    indexes.clear();
+    Consumer<PlainPart> told = whenDone;
+    whenDone = null;
+    if (told != null) {
+      told.accept(this);
+    }
+  }
+
+  /** The error; NONE if all records were appended. */
+  ErrorCode error() {
+    return error;
+  }
+
+  String reason() {
+    return reason;
+  }
+
+  int appendedCount() {
+    return ranges.stream().mapToInt(ProducedRange::getCount).sum();
+  }
+
+  List<ProducedRange> ranges() {
+    return ranges;
+  }
+}
