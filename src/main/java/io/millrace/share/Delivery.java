@@ -21,7 +21,7 @@ final class Delivery {
   /** A smaller batch is sent whole, however few of its records the worker gets. */
   private static final int MIN_TRIMMED_BYTES = 2_048;
 
-  private final Taker taker;
+  private final PendingFetch fetch;
   private final List<RecordSlice> slices = new ArrayList<>(1);
   private final List<Part> parts = new ArrayList<>();
   private final List<AcquiredRecords> locked = new ArrayList<>(2);
@@ -43,12 +43,12 @@ final class Delivery {
     }
   }
 
-  Delivery(Taker taker) {
-    this.taker = taker;
+  Delivery(PendingFetch fetch) {
+    this.fetch = fetch;
   }
 
-  Taker taker() {
-    return taker;
+  PendingFetch fetch() {
+    return fetch;
   }
 
   boolean isEmpty() {
@@ -79,7 +79,7 @@ final class Delivery {
     return lockMs;
   }
 
-  /** Adds records of these batches, and counts them against the demand. */
+  /** Adds records of these batches, and counts them against the budget. */
   void add(RecordSlice slice, List<Batch> batches, List<AcquiredRecords> records, int durationMs) {
     slices.add(slice.retain());
     locked.addAll(records);
@@ -105,7 +105,7 @@ final class Delivery {
     }
     parts
         .subList(firstPart, parts.size())
-        .forEach(part -> taker.demand().take(part.givenCount(), part.batch().sizeBytes()));
+        .forEach(part -> fetch.budget().take(part.givenCount(), part.batch().sizeBytes()));
   }
 
   private void addRange(AcquiredRecords range, boolean beginsBatch) {
@@ -113,7 +113,7 @@ final class Delivery {
     if (before != null
         && before.lastOffset() + 1 == range.firstOffset()
         && before.deliveryCount() == range.deliveryCount()
-        && !(beginsBatch && before.count() >= taker.demand().limits().rangeSize())) {
+        && !(beginsBatch && before.count() >= fetch.budget().limits().rangeSize())) {
       ranges.set(
           ranges.size() - 1,
           new AcquiredRecords(before.firstOffset(), range.lastOffset(), range.deliveryCount()));

@@ -30,11 +30,11 @@ final class Dispatcher {
   private final BatchReader reader;
   private final ShareLog log;
   private final ShareContext context;
-  private final Set<Taker> takers = new LinkedHashSet<>();
-  private final Set<Taker> watchers = new LinkedHashSet<>();
+  private final Set<PendingFetch> fetches = new LinkedHashSet<>();
+  private final Set<PendingFetch> watchers = new LinkedHashSet<>();
 
   /** Those in line that were not told yet that there is nothing. */
-  private final Set<Taker> arrivals = new LinkedHashSet<>();
+  private final Set<PendingFetch> arrivals = new LinkedHashSet<>();
 
   private @Nullable Delivery turn;
   private boolean isReading;
@@ -60,24 +60,24 @@ final class Dispatcher {
     this.context = context;
   }
 
-  void add(Taker taker) {
-    (taker.demand().onlyWatches() ? watchers : takers).add(taker);
-    arrivals.add(taker);
+  void add(PendingFetch fetch) {
+    (fetch.budget().onlyWatches() ? watchers : fetches).add(fetch);
+    arrivals.add(fetch);
     serve();
   }
 
   /** Takes a fetch out of the line; it still gets the records that are locked for it. */
-  void remove(Taker taker) {
-    takers.remove(taker);
-    watchers.remove(taker);
-    arrivals.remove(taker);
-    if (turn != null && turn.taker() == taker) {
+  void remove(PendingFetch fetch) {
+    fetches.remove(fetch);
+    watchers.remove(fetch);
+    arrivals.remove(fetch);
+    if (turn != null && turn.fetch() == fetch) {
       endTurn();
     }
   }
 
-  boolean hasTakers() {
-    return !takers.isEmpty() || !watchers.isEmpty();
+  boolean hasFetches() {
+    return !fetches.isEmpty() || !watchers.isEmpty();
   }
 
   /** Gives out what there is; called after whatever may have made records available. */
@@ -88,7 +88,7 @@ final class Dispatcher {
     isServing = true;
     try {
       boolean goesOn = true;
-      while (goesOn && !isReading && hasTakers()) {
+      while (goesOn && !isReading && hasFetches()) {
         goesOn = step();
       }
     } finally {
@@ -109,31 +109,31 @@ final class Dispatcher {
     if (delivery == null) {
       if (!watchers.isEmpty() && plan(0, 1, end.offset()) != null) {
         // One at a time: the next hears of what this one leaves.
-        Taker first = watchers.iterator().next();
+        PendingFetch first = watchers.iterator().next();
         remove(first);
         first.onAvailable();
       }
       return idle();
     }
-    Demand demand = delivery.taker().demand();
+    FetchBudget budget = delivery.fetch().budget();
     ShareScan.Plan plan =
-        demand.isOpen() ? plan(delivery.nextOffset(), demand.recordsLeft(), end.offset()) : null;
+        budget.isOpen() ? plan(delivery.nextOffset(), budget.recordsLeft(), end.offset()) : null;
     if (plan != null) {
       turn = delivery;
       isReading = true;
       reader.read(
-          plan, demand.bytesLeft(), partition.config(), new Read(delivery, plan, end.offset()));
+          plan, budget.bytesLeft(), partition.config(), new Read(delivery, plan, end.offset()));
       return true;
     }
     boolean hasRecords = !delivery.isEmpty();
     endTurn();
-    return hasRecords || !demand.isOpen() || idle();
+    return hasRecords || !budget.isOpen() || idle();
   }
 
   private @Nullable Delivery nextTurn() {
-    for (Taker taker : takers) {
-      if (taker.demand().isOpen()) {
-        return new Delivery(taker);
+    for (PendingFetch fetch : fetches) {
+      if (fetch.budget().isOpen()) {
+        return new Delivery(fetch);
       }
     }
     return null;
@@ -159,9 +159,9 @@ final class Dispatcher {
             serve();
           });
     }
-    List<Taker> told = List.copyOf(arrivals);
+    List<PendingFetch> told = List.copyOf(arrivals);
     arrivals.clear();
-    told.forEach(Taker::onIdle);
+    told.forEach(PendingFetch::onIdle);
     return !arrivals.isEmpty();
   }
 
@@ -169,8 +169,8 @@ final class Dispatcher {
     Delivery delivery = turn;
     turn = null;
     if (delivery != null && !delivery.isEmpty()) {
-      remove(delivery.taker());
-      delivery.taker().onTaken();
+      remove(delivery.fetch());
+      delivery.fetch().onTaken();
       writer.whenWritten(failure -> onWritten(delivery, failure));
     }
   }
@@ -207,32 +207,32 @@ final class Dispatcher {
     }
     delivery.release();
     partition.onSent(delivery.locked(), delivery.lockMs());
-    delivery.taker().onDelivered(slice, delivery.ranges(), delivery.lockMs());
+    delivery.fetch().onDelivered(slice, delivery.ranges(), delivery.lockMs());
   }
 
   private void fail(Delivery delivery, StreamException cause) {
     delivery.release();
     partition.onUnsent(delivery.locked());
     writer.flushSoon();
-    Taker taker = delivery.taker();
-    if (writer.closedBy() != null && taker.demand().limits().hand() != Hand.UNKNOWN) {
-      taker.onUnsent(cause, delivery.locked());
+    PendingFetch fetch = delivery.fetch();
+    if (writer.closedBy() != null && fetch.budget().limits().hand() != Hand.UNKNOWN) {
+      fetch.onUnsent(cause, delivery.locked());
     } else {
-      taker.onFailed(cause);
+      fetch.onFailed(cause);
     }
   }
 
   /** Empties the line, and returns those that have got no records. */
-  List<Taker> takeAll() {
+  List<PendingFetch> takeAll() {
     endTurn();
-    List<Taker> all = new ArrayList<>(takers);
+    List<PendingFetch> all = new ArrayList<>(fetches);
     all.addAll(watchers);
     all.forEach(this::remove);
     return all;
   }
 
   private void failAll(StreamException cause) {
-    takeAll().forEach(taker -> taker.onFailed(cause));
+    takeAll().forEach(fetch -> fetch.onFailed(cause));
   }
 
   /** One read of a turn, which may have ended meanwhile. */
@@ -258,11 +258,11 @@ final class Dispatcher {
       boolean isNew = batches.get(batches.size() - 1).lastOffset() >= partition.backlog().end();
       scan.apply(plan.firstOffset(), batches);
       if (turn == delivery && !take(slice, batches, isNew)) {
-        Taker taker = delivery.taker();
+        PendingFetch fetch = delivery.fetch();
         boolean hasRecords = !delivery.isEmpty();
-        remove(taker);
+        remove(fetch);
         if (!hasRecords) {
-          taker.onIdle();
+          fetch.onIdle();
         }
       }
       done();
@@ -273,17 +273,17 @@ final class Dispatcher {
      * slice needs no copy.
      */
     private boolean take(RecordSlice slice, List<Batch> batches, boolean isNew) {
-      Demand demand = delivery.taker().demand();
+      FetchBudget budget = delivery.fetch().budget();
       boolean fits =
-          demand.isOpen() && (demand.isEmpty() || batches.get(0).sizeBytes() <= demand.bytesLeft());
+          budget.isOpen() && (budget.isEmpty() || batches.get(0).sizeBytes() <= budget.bytesLeft());
       List<AcquiredRecords> locked =
-          fits ? partition.lock(demand, plan.firstOffset(), scan.lastToGive(), batches) : List.of();
-      if (locked.isEmpty() && fits && demand.hasMetLastAttempt()) {
-        remove(delivery.taker());
-        delivery.taker().onLastAttemptIsNext();
+          fits ? partition.lock(budget, plan.firstOffset(), scan.lastToGive(), batches) : List.of();
+      if (locked.isEmpty() && fits && budget.hasMetLastAttempt()) {
+        remove(delivery.fetch());
+        delivery.fetch().onLastAttemptIsNext();
         return true; // It has left the line with its answer.
       } else if (locked.isEmpty()) {
-        return demand.isEmpty();
+        return budget.isEmpty();
       }
       delivery.add(slice, batches, locked, partition.config().lockMs());
       return (!isNew || partition.config().parses()) && delivery.readCount() < MAX_READS;
@@ -307,9 +307,9 @@ final class Dispatcher {
                   "at offset %s: %s".formatted(plan.firstOffset(), cause.getMessage()));
         }
         boolean hasRecords = !delivery.isEmpty();
-        remove(delivery.taker());
+        remove(delivery.fetch());
         if (!hasRecords) {
-          delivery.taker().onFailed(cause);
+          delivery.fetch().onFailed(cause);
         }
       }
       done();

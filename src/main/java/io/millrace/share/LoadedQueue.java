@@ -328,7 +328,7 @@ final class LoadedQueue implements StateWriter.Listener {
     }
     writer.tick();
     mover.run();
-    if (dispatcher.hasTakers()) {
+    if (dispatcher.hasFetches()) {
       if (writer.isIdle() && context.hasPassed(writer.answeredNanos() + CHECK_NANOS)) {
         writer.check();
       }
@@ -356,13 +356,13 @@ final class LoadedQueue implements StateWriter.Listener {
   /** Whether it has nothing that only lives here, and nothing to do. */
   boolean isIdle() {
     Runs runs = partition.backlog().runs();
-    return !dispatcher.hasTakers()
+    return !dispatcher.hasFetches()
         && writer.isIdle()
         && runs.count(RecordState.GIVEN) + runs.count(RecordState.MOVING) == 0;
   }
 
   /** Fails all that wait for a write, after it has moved the fetches that are still in line. */
-  void close(StreamException cause, Set<Taker> line) {
+  void close(StreamException cause, Set<PendingFetch> line) {
     line.addAll(dispatcher.takeAll());
     writer.close(cause);
     account.close();

@@ -1,6 +1,7 @@
 package io.millrace.share;
 
 import io.millrace.log.LogTask;
+import io.millrace.log.Workers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
@@ -25,7 +26,7 @@ public record ShareContext(
     NodeSettings settings,
     Supplier<ClusterImage> image,
     SharePeers peers,
-    ShareThreads threads,
+    Workers threads,
     Executor afterwards,
     TimeSource time,
     StateMemory memory,

@@ -50,7 +50,7 @@ public final class ShareLeader {
   private final PartitionId id;
   private final ShareLog log;
   private final ShareContext context;
-  private final Set<Taker> takers = new LinkedHashSet<>();
+  private final Set<PendingFetch> fetches = new LinkedHashSet<>();
   private final List<Waiting> requests = new ArrayList<>();
   private @Nullable LoadedQueue loaded;
   private @Nullable StreamException closed;
@@ -99,23 +99,23 @@ public final class ShareLeader {
   }
 
   /** Puts a fetch in line. The first one makes the queue begin in the partition. */
-  public void add(Taker taker) {
+  public void add(PendingFetch fetch) {
     if (closed != null) {
-      taker.onFailed(closed);
+      fetch.onFailed(closed);
     } else if (loaded != null) {
-      loaded.dispatcher().add(taker);
+      loaded.dispatcher().add(fetch);
     } else {
-      takers.add(taker);
+      fetches.add(fetch);
       load();
     }
   }
 
   /** Takes a fetch out of the line; it still gets the records that are locked for it. */
-  public void remove(Taker taker) {
+  public void remove(PendingFetch fetch) {
     unusedNanos = context.inMs(UNUSED_MS);
-    takers.remove(taker);
+    fetches.remove(fetch);
     if (loaded != null) {
-      loaded.dispatcher().remove(taker);
+      loaded.dispatcher().remove(fetch);
     }
   }
 
@@ -193,7 +193,7 @@ public final class ShareLeader {
   private void load() {
     if (loaded == null
         && !isLoading
-        && !(takers.isEmpty() && requests.isEmpty())
+        && !(fetches.isEmpty() && requests.isEmpty())
         && context.hasPassed(loadNanos)) {
       isLoading = true;
       new StateLoad(groupId, id, log, context, new Loading()).start();
@@ -210,7 +210,7 @@ public final class ShareLeader {
     }
 
     private @Nullable ShareLimits waitingLimits() {
-      return takers.isEmpty() ? null : takers.iterator().next().demand().limits();
+      return fetches.isEmpty() ? null : fetches.iterator().next().budget().limits();
     }
 
     @Override
@@ -238,9 +238,9 @@ public final class ShareLeader {
       List<Waiting> waited = List.copyOf(requests);
       requests.clear();
       waited.forEach(request -> request.whenLoaded().accept(queue));
-      while (!takers.isEmpty()) {
-        Taker next = takers.iterator().next();
-        takers.remove(next);
+      while (!fetches.isEmpty()) {
+        PendingFetch next = fetches.iterator().next();
+        fetches.remove(next);
         add(next);
       }
     }
@@ -276,11 +276,11 @@ public final class ShareLeader {
 
   private void failWaiting(StreamException cause) {
     List<Waiting> waited = List.copyOf(requests);
-    List<Taker> inLine = List.copyOf(takers);
+    List<PendingFetch> inLine = List.copyOf(fetches);
     requests.clear();
-    takers.clear();
+    fetches.clear();
     waited.forEach(request -> request.whenFailed().accept(cause));
-    inLine.forEach(taker -> taker.onFailed(cause));
+    inLine.forEach(fetch -> fetch.onFailed(cause));
   }
 
   private void onFenced(StreamException cause) {
@@ -292,7 +292,7 @@ public final class ShareLeader {
     LoadedQueue queue = loaded;
     loaded = null;
     if (queue != null) {
-      queue.close(cause, takers);
+      queue.close(cause, fetches);
     }
   }
 
@@ -315,7 +315,7 @@ public final class ShareLeader {
   /** Whether it has no state or has not been used for a while, and can be closed without a loss. */
   public boolean isUnused() {
     return loaded == null
-        ? context.hasPassed(loadNanos) && !isLoading && takers.isEmpty() && requests.isEmpty()
+        ? context.hasPassed(loadNanos) && !isLoading && fetches.isEmpty() && requests.isEmpty()
         : context.hasPassed(unusedNanos) && loaded.isIdle();
   }
 

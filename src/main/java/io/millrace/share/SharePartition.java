@@ -183,27 +183,27 @@ final class SharePartition {
   }
 
   /** Locks available records of these batches for a fetch. The locks begin with {@link #onSent}. */
-  List<AcquiredRecords> lock(Demand demand, long from, long until, List<Batch> batches) {
+  List<AcquiredRecords> lock(FetchBudget budget, long from, long until, List<Batch> batches) {
     long last = Math.min(until, batches.get(batches.size() - 1).lastOffset());
     List<Run> available = backlog.runs().find(RecordState.AVAILABLE, from, last, Long.MAX_VALUE);
     List<AcquiredRecords> locked = new ArrayList<>(2);
-    for (Run run : demand.choose(letters.withAttempts(available), batches, config, freeLocks())) {
-      locked.add(lock(demand, run));
+    for (Run run : budget.choose(letters.withAttempts(available), batches, config, freeLocks())) {
+      locked.add(lock(budget, run));
     }
     return locked;
   }
 
-  private AcquiredRecords lock(Demand demand, Run run) {
+  private AcquiredRecords lock(FetchBudget budget, Run run) {
     long last = run.lastOffset();
     // The limit may be lowered while the record has neighbours.
-    boolean isSpared = demand.limits().hand() != Hand.UNKNOWN && !demand.hasMetLastAttempt();
+    boolean isSpared = budget.limits().hand() != Hand.UNKNOWN && !budget.hasMetLastAttempt();
     int count =
         Math.min(
             letters.earlierDeliveries(run.firstOffset()) + run.deliveryCount() + 1,
             RunCodec.MAX_DELIVERY_COUNT);
     longestLockMs = locks.size() == 0 ? config.lockMs() : Math.max(longestLockMs, config.lockMs());
     backlog.runs().put(new Run(run.firstOffset(), last, RecordState.GIVEN, count));
-    locks.put(new Lock(run.firstOffset(), last, count, isSpared, demand.worker(), false, 0, 0));
+    locks.put(new Lock(run.firstOffset(), last, count, isSpared, budget.worker(), false, 0, 0));
     return new AcquiredRecords(run.firstOffset(), last, count);
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.log.Workers;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -2,6 +2,7 @@ package io.millrace.tier;
 
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
+import io.millrace.log.Workers;
 import io.millrace.model.image.TierPointer;
 import java.io.IOException;
 import java.util.HashMap;

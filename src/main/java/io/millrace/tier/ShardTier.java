@@ -1,5 +1,6 @@
 package io.millrace.tier;
 
+import io.millrace.log.Workers;
 import io.millrace.model.config.LogSettings;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;

@@ -1,6 +1,7 @@
 package io.millrace.tier;
 
 import io.millrace.log.LogTask;
+import io.millrace.log.Workers;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;

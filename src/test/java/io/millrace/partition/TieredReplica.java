@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.LogTask;
 import io.millrace.log.ReadOutcome;
+import io.millrace.log.Workers;
 import io.millrace.log.compaction.Compactor;
 import io.millrace.log.compaction.NodeCompaction;
 import io.millrace.log.segment.LastStop;
@@ -31,7 +32,6 @@ import io.millrace.tier.NodeTier;
 import io.millrace.tier.ShardTier;
 import io.millrace.tier.TestTiers;
 import io.millrace.tier.TierLimits;
-import io.millrace.tier.Workers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

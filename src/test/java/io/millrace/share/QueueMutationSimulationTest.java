@@ -44,8 +44,8 @@ class QueueMutationSimulationTest {
           new Mutant(
               "a record becomes available during its write",
               "share/SharePartition",
-              "demand.worker(), false, 0, 0)",
-              "demand.worker(), true, 0, inMs(0))"),
+              "budget.worker(), false, 0, 0)",
+              "budget.worker(), true, 0, inMs(0))"),
           new Mutant(
               "a read without records finishes offsets",
               "share/Dispatcher",
@@ -88,7 +88,7 @@ class QueueMutationSimulationTest {
               "lock.deliveryCount()"),
           new Mutant(
               "a busy worker gets a last attempt",
-              "share/Demand",
+              "share/FetchBudget",
               "limits.hand() == Hand.HOLDING",
               "false"),
           new Mutant(

@@ -5,6 +5,7 @@ import static io.millrace.share.QueueModel.require;
 import io.millrace.bus.request.ShareRequest;
 import io.millrace.bus.request.ShareResult;
 import io.millrace.log.LogTask;
+import io.millrace.log.Workers;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.Metrics;
@@ -205,7 +206,7 @@ final class QueueNode {
     require(stateBytes() == 0, "StateWithinBudget", "closed queues keep " + stateBytes());
   }
 
-  private final class Threads implements ShareThreads {
+  private final class Threads implements Workers {
     @Override
     public <T> void run(LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
       after(

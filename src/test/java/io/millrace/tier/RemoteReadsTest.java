@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.log.ManualTime;
 import io.millrace.log.PartitionLog;
 import io.millrace.log.ReadOutcome;
+import io.millrace.log.Workers;
 import io.millrace.model.TopicId;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.BatchHeader;

@@ -3,6 +3,7 @@ package io.millrace.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.LogTask;
+import io.millrace.log.Workers;
 import io.millrace.log.retention.RetentionClock;
 import io.millrace.log.simulation.SimulatedDisk;
 import io.millrace.model.AbortedTransaction;

@@ -2,6 +2,7 @@ package io.millrace.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.log.Workers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

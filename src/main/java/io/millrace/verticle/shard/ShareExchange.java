@@ -10,9 +10,9 @@ import io.millrace.model.StreamException;
 import io.millrace.model.share.Acknowledgement;
 import io.millrace.model.share.AcquiredRecords;
 import io.millrace.record.RecordSlice;
-import io.millrace.share.Demand;
+import io.millrace.share.FetchBudget;
+import io.millrace.share.PendingFetch;
 import io.millrace.share.ShareLeader;
-import io.millrace.share.Taker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShareExchange {
   private final ShareRequest request;
-  private final Demand demand;
+  private final FetchBudget budget;
   private final Executor afterwards;
   private final Consumer<List<ShareResult>> whenDone;
   private final List<Entry> entries = new ArrayList<>();
@@ -49,7 +49,7 @@ final class ShareExchange {
       Executor afterwards,
       Consumer<List<ShareResult>> whenDone) {
     this.request = request;
-    this.demand = new Demand(request.worker(), request.limits());
+    this.budget = new FetchBudget(request.worker(), request.limits());
     this.afterwards = afterwards;
     this.whenDone = whenDone;
     this.waitUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(request.maxWaitMs());
@@ -98,7 +98,7 @@ final class ShareExchange {
   }
 
   private boolean wantsMore() {
-    return !hasFound || demand.isOpen();
+    return !hasFound || budget.isOpen();
   }
 
   /** Ends the wait if its time is over. */
@@ -113,7 +113,7 @@ final class ShareExchange {
   void close() {
     if (!isClosed) {
       isClosed = true;
-      demand.close();
+      budget.close();
       entries.forEach(Entry::leaveLine);
       done();
     }
@@ -129,7 +129,7 @@ final class ShareExchange {
   }
 
   /** One partition. */
-  private final class Entry implements Taker {
+  private final class Entry implements PendingFetch {
     private final ShareRequest.Entry asked;
     private final @Nullable ShareLeader leader;
     private Acknowledged acknowledged = Acknowledged.NOTHING;
@@ -189,8 +189,8 @@ final class ShareExchange {
     }
 
     @Override
-    public Demand demand() {
-      return demand;
+    public FetchBudget budget() {
+      return budget;
     }
 
     @Override
@@ -225,7 +225,7 @@ final class ShareExchange {
               records,
               lockMs,
               false,
-              demand.hasMetLastAttempt());
+              budget.hasMetLastAttempt());
       done();
     }
 

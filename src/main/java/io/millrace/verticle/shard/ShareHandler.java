@@ -4,7 +4,6 @@ import io.millrace.bus.request.Caller;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.bus.request.ShareRequest;
-import io.millrace.log.LogTask;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
@@ -20,9 +19,7 @@ import io.millrace.share.ShareContext;
 import io.millrace.share.ShareLeader;
 import io.millrace.share.ShareMeters;
 import io.millrace.share.SharePeers;
-import io.millrace.share.ShareThreads;
 import io.millrace.verticle.Outbox;
-import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,20 +68,13 @@ final class ShareHandler {
     this.outbox = outbox;
     this.self = environment.self();
     this.maxWaiting = environment.settings().get(ServerSettings.SHARD_WAITING_FETCHES);
-    ShareThreads threads =
-        new ShareThreads() {
-          @Override
-          public <T> void run(
-              LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {
-            tasks.run(Tasks.Pool.READ, task, whenDone, whenFailed);
-          }
-        };
+
     this.context =
         new ShareContext(
             NodeSettings.of(environment.settings(), environment::self, partitions::latestImage),
             partitions::latestImage,
             peers,
-            threads,
+            tasks.on(Tasks.Pool.READ),
             afterwards,
             environment.time(),
             environment.shares().memory(),

@@ -1,7 +1,7 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.log.LogTask;
-import io.millrace.tier.Workers;
+import io.millrace.log.Workers;
 import java.io.IOException;
 import java.util.function.Consumer;
 

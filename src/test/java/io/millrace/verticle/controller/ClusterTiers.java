@@ -2,6 +2,7 @@ package io.millrace.verticle.controller;
 
 import static io.millrace.partition.ReplicationHistory.check;
 
+import io.millrace.log.Workers;
 import io.millrace.metadata.ControllerDriver;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -24,7 +25,6 @@ import io.millrace.tier.NodeTier;
 import io.millrace.tier.ShardTier;
 import io.millrace.tier.TestTiers;
 import io.millrace.tier.TierLimits;
-import io.millrace.tier.Workers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -12,13 +12,13 @@ import java.util.List;
  * <p>Threading: called on the partition's thread, possibly before it is added or removed
  * completely.
  */
-public interface Taker {
-  Demand demand();
+public interface PendingFetch {
+  FetchBudget budget();
 
   /** Called once if its turn has found nothing. */
   void onIdle();
 
-  /** Called for a demand that only watches: there may be records now. */
+  /** Called if it only watches: there may be records now. */
   void onAvailable();
 
   /** Called when records are locked for it; {@link #onDelivered} or {@link #onFailed} follows. */
@@ -27,7 +27,7 @@ public interface Taker {
   /**
    * Called when the delivery is committed and the locks have begun.
    *
-   * @param slice the taker releases it; it may have further records, which are not the worker's
+   * @param slice the fetch releases it; it may have further records, which are not the worker's
    */
   void onDelivered(RecordSlice slice, List<AcquiredRecords> records, int lockMs);
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /** The records that one fetch still wants, from all of its partitions together. */
-public final class Demand {
+public final class FetchBudget {
   private final Worker worker;
   private final ShareLimits limits;
   private int records;
@@ -17,7 +17,7 @@ public final class Demand {
   private boolean isClosed;
   private boolean hasMetLastAttempt;
 
-  public Demand(Worker worker, ShareLimits limits) {
+  public FetchBudget(Worker worker, ShareLimits limits) {
     this.worker = worker;
     this.limits = limits;
   }

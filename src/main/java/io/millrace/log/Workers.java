@@ -1,13 +1,12 @@
-package io.millrace.tier;
+package io.millrace.log;
 
-import io.millrace.log.LogTask;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool for tasks that wait for the store. Exactly one of the two callbacks is called, on the
- * caller's thread, after {@link #run} has returned.
+ * A pool for tasks that block. Exactly one of the two callbacks is called, on the caller's thread,
+ * after {@link #run} has returned.
  */
 public interface Workers {
   <T extends @Nullable Object> void run(
