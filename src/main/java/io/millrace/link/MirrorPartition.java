@@ -254,7 +254,7 @@ public final class MirrorPartition {
     } else if (start >= log.endOffset() && provesNothing(promotedAt, start)) {
       throw MirrorWriter.stop(
           "offsets %s to %s here cannot be compared: the source starts at %s, and does not tell how far it had copied before its promotion; only this cluster may have them"
-              .formatted(partition.tier().startOffset(), log.endOffset() - 1, start));
+              .formatted(partition.logStartOffset(), log.endOffset() - 1, start));
     }
   }
 
@@ -267,7 +267,7 @@ public final class MirrorPartition {
         partition.isCompacted()
             && !hasFetched
             && checkedEpoch - partition.tier().latestEpoch() >= PROMOTION_EPOCHS;
-    return partition.tier().startOffset() < end
+    return partition.logStartOffset() < end
         && filledEnd != end
         && (mayBeEmptied || !lastBatch.isHole())
         && mirror.gaps().stream()

@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: its owner thread.
  */
 public final class Partition {
-
   private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
   private final PartitionId id;
@@ -191,6 +190,11 @@ public final class Partition {
   /** Why the partition is offline, if it is. */
   public Optional<String> offline() {
     return offline;
+  }
+
+  /** The first offset that clients can read; the local log of a tiered topic may begin later. */
+  public long logStartOffset() {
+    return tier.startOffset();
   }
 
   /** The high watermark as far as this replica knows it. */

@@ -72,7 +72,7 @@ public final class PartitionMirror {
     }
     long copiedEnd = ending.ends().get(index).endOffset();
     return copiedEnd < 0
-        ? Math.max(firstKnown, partition.tier().startOffset())
+        ? Math.max(firstKnown, partition.logStartOffset())
         : Math.min(firstKnown, copiedEnd);
   }
 

@@ -119,7 +119,7 @@ public final class PartitionReader {
     LogDescription local = log.describe();
     return new LogDescription(
         local.sizeBytes(),
-        partition.tier().startOffset(),
+        partition.logStartOffset(),
         local.logEndOffset(),
         local.lastEpoch(),
         local.producers());
@@ -137,8 +137,7 @@ public final class PartitionReader {
       return ready(ErrorCode.STORAGE_ERROR, unreadable.reason(), Optional.empty());
     }
     if (outcome instanceof ReadOutcome.OutOfRange range) {
-      if (partition.tier().keepsHistory()
-          && range.logStartOffset() > partition.tier().startOffset()) {
+      if (partition.tier().keepsHistory() && range.logStartOffset() > partition.logStartOffset()) {
         return ready(ErrorCode.OFFSET_NOT_AVAILABLE, PartitionTier.MOVED, Optional.empty());
       }
       String reason =
@@ -161,7 +160,7 @@ public final class PartitionReader {
         reason,
         slice,
         isLeading() || isFollowing() ? partition.highWatermark() : -1,
-        partition.tier().startOffset(),
+        partition.logStartOffset(),
         isLeading() ? partition.leaderEpoch() : -1);
   }
 
@@ -195,14 +194,14 @@ public final class PartitionReader {
   public OffsetResult earliest() {
     return refuse(-1, false)
         .map(PartitionReader::failedLookup)
-        .orElseGet(() -> found(partition.tier().startOffset()));
+        .orElseGet(() -> found(partition.logStartOffset()));
   }
 
   /** The first offset of the local log. */
   public OffsetResult earliestLocal() {
     return refuse(-1, false)
         .map(PartitionReader::failedLookup)
-        .orElseGet(() -> found(Math.max(log.startOffset(), partition.tier().startOffset())));
+        .orElseGet(() -> found(Math.max(log.startOffset(), partition.logStartOffset())));
   }
 
   /**
@@ -214,7 +213,7 @@ public final class PartitionReader {
     PartitionTier tier = partition.tier();
     if (refused.isPresent()) {
       return failedLookup(refused.get());
-    } else if (offset < tier.startOffset() || offset >= log.startOffset()) {
+    } else if (offset < partition.logStartOffset() || offset >= log.startOffset()) {
       return notFound(isolation);
     }
     return new OffsetResult(
@@ -223,7 +222,7 @@ public final class PartitionReader {
         offset,
         tier.timeAt(offset),
         -1,
-        tier.startOffset(),
+        partition.logStartOffset(),
         visibleEnd(isolation));
   }
 
@@ -306,7 +305,7 @@ public final class PartitionReader {
 
   private OffsetResult notFound(Isolation isolation) {
     return new OffsetResult(
-        ErrorCode.NONE, "", -1, -1, -1, partition.tier().startOffset(), visibleEnd(isolation));
+        ErrorCode.NONE, "", -1, -1, -1, partition.logStartOffset(), visibleEnd(isolation));
   }
 
   private OffsetResult found(long offset) {
@@ -321,7 +320,7 @@ public final class PartitionReader {
         offset,
         timestampMs,
         epoch,
-        partition.tier().startOffset(),
+        partition.logStartOffset(),
         partition.highWatermark());
   }
 

@@ -38,7 +38,7 @@ record PartitionRetention(Partition partition) {
       return new RecordDeletion.ByPointer(target);
     }
     PartitionLog log = partition.log();
-    long start = Math.max(target, Math.min(stable, partition.tier().startOffset()));
+    long start = Math.max(target, Math.min(stable, partition.logStartOffset()));
     LogTask<?> task = log.deleteRecordsBefore(start, Trim.DELETE_RECORDS);
     LeaderRole leading = partition.leading();
     if (leading != null) {
@@ -61,7 +61,7 @@ record PartitionRetention(Partition partition) {
     LogTask<?> task =
         log.enforceRetention(
             nowMs, Math.min(partition.lastStableOffset(), tier.uploadedEnd()), neededOffset);
-    partition.consumerFetches().onLogStart(tier.startOffset());
+    partition.consumerFetches().onLogStart(partition.logStartOffset());
     partition.changed();
     if (log.retentionAwaitsFlush()) {
       partition.requestFlush();

@@ -189,8 +189,8 @@ public final class PartitionTier {
             && (partition.isCompacted() || !pointer.hasRecords()));
   }
 
-  /** The log start offset. */
-  public long startOffset() {
+  /** See {@link Partition#logStartOffset}. */
+  long startOffset() {
     if (pointer == null || partition.isCompacted()) {
       return log.startOffset();
     }

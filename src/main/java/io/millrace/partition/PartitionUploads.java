@@ -78,7 +78,7 @@ final class PartitionUploads {
     this.folder = folder();
     this.backoff = new Backoff(shard.node());
     this.firstOwnOffset = partition.tier().pointer().map(TierPointer::endOffset).orElse(0L);
-    if (partition.tier().startOffset() < firstOwnOffset
+    if (partition.logStartOffset() < firstOwnOffset
         && firstOwnOffset < log.startOffset()
         && !partition.isCompacted()) {
       LOG.warn(
@@ -155,7 +155,7 @@ final class PartitionUploads {
   }
 
   long wantedStart() {
-    return Math.max(wantedStart, partition.tier().startOffset());
+    return Math.max(wantedStart, partition.logStartOffset());
   }
 
   void onNeededByQueues(long offset) {
@@ -232,7 +232,7 @@ final class PartitionUploads {
   /** A compacted log may have lost the tombstones for older objects, so it keeps none of them. */
   private boolean losesAllObjects() {
     return firstLostOffset()
-        .filter(first -> partition.isCompacted() || first == partition.tier().startOffset())
+        .filter(first -> partition.isCompacted() || first == partition.logStartOffset())
         .isPresent();
   }
 
@@ -245,7 +245,7 @@ final class PartitionUploads {
   }
 
   private boolean hasAllRecords() {
-    return partition.tier().localStart() <= partition.tier().startOffset();
+    return partition.tier().localStart() <= partition.logStartOffset();
   }
 
   private boolean isCheckDue() {

@@ -54,7 +54,7 @@ final class StoreSight {
 
   /** The flaws of the last look, oldest first, as far as they concern records from an offset on. */
   List<Flaw> flawsFrom(long offset) {
-    long from = Math.max(offset, partition.tier().startOffset());
+    long from = Math.max(offset, partition.logStartOffset());
     return flaws.stream()
         .map(flaw -> new Flaw(Math.max(from, flaw.baseOffset()), flaw.nextOffset(), flaw.problem()))
         .filter(flaw -> flaw.baseOffset() < flaw.nextOffset())

@@ -261,7 +261,7 @@ final class AppendHandler {
 
     /** Sets a result; it includes the log start offset, also on error. */
     void done(int index, Partition partition, BatchResult result) {
-      set(index, result.withLogStartOffset(partition.tier().startOffset()));
+      set(index, result.withLogStartOffset(partition.logStartOffset()));
     }
 
     void failed(int index, Partition partition, ErrorCode error, String reason) {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class InSyncReplicaCheck {
+final class InSyncReplicaCheck implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(InSyncReplicaCheck.class);
   private static final long LOOK_NANOS = 100_000_000;
   private static final long ASK_AGAIN_NANOS = 500_000_000;
@@ -49,7 +49,8 @@ final class InSyncReplicaCheck {
     this.lastAskedAgainNanos = lastLookNanos;
   }
 
-  void onTick() {
+  @Override
+  public void onTick() {
     long now = time.monotonicNanos();
     if (now - lastLookNanos < LOOK_NANOS) {
       return;

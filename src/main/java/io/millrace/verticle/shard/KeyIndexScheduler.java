@@ -6,6 +6,7 @@ import io.millrace.log.keys.NodeKeyIndexes;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.TopicSettings;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.partition.KeyIndex;
 import io.millrace.partition.Partition;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import java.util.function.Predicate;
  *
  * <p>Threading: the shard's thread.
  */
-final class KeyIndexScheduler {
+final class KeyIndexScheduler implements ShardListener {
   private final NodeKeyIndexes node;
   private final Tasks tasks;
   private final TimeSource time;
@@ -41,8 +42,9 @@ final class KeyIndexScheduler {
     this.isCompacting = isCompacting;
   }
 
-  /** Called when a partition has applied an image, and with it the settings of its topic. */
-  void onFollowed(Partition partition) {
+  @Override
+  public void onFollowed(HostedPartition followed, PartitionImage image) {
+    Partition partition = followed.partition();
     KeyIndex index = partition.keyIndex();
     boolean isEnabled = partition.settings().get(TopicSettings.KEY_INDEX_ENABLE);
     if (isEnabled && index == null) {
@@ -62,16 +64,17 @@ final class KeyIndexScheduler {
     }
   }
 
-  void onClosing(Partition partition) {
-    KeyIndex index = partition.keyIndex();
+  @Override
+  public void onClosing(HostedPartition closing) {
+    KeyIndex index = closing.partition().keyIndex();
     if (index != null) {
       index.close();
     }
-    watched.remove(partition);
+    watched.remove(closing.partition());
   }
 
-  /** Called every few milliseconds. */
-  void onTick() {
+  @Override
+  public void onTick() {
     if (!changed.isEmpty()) {
       due.addAll(changed);
       changed.clear();

@@ -6,6 +6,7 @@ import io.millrace.link.SourceReply;
 import io.millrace.link.SourceRequest;
 import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.link.MirrorImage;
 import io.millrace.partition.Partition;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class MirrorFetcher {
+final class MirrorFetcher implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(MirrorFetcher.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -74,7 +75,8 @@ final class MirrorFetcher {
     this.handBack = handBack;
   }
 
-  void onFollowed(HostedPartition hosted) {
+  @Override
+  public void onFollowed(HostedPartition hosted, PartitionImage partition) {
     MirrorImage image = hosted.partition().mirror().led().orElse(null);
     if (image == null) {
       onClosing(hosted);
@@ -110,7 +112,8 @@ final class MirrorFetcher {
         });
   }
 
-  void onClosing(HostedPartition hosted) {
+  @Override
+  public void onClosing(HostedPartition hosted) {
     Copy copy = copies.remove(hosted.partition().id());
     if (copy != null) {
       waiting.remove(copy);
@@ -118,8 +121,8 @@ final class MirrorFetcher {
     }
   }
 
-  /** Called every few milliseconds. */
-  void onTick() {
+  @Override
+  public void onTick() {
     if (!waiting.isEmpty()) {
       long nowNanos = time.monotonicNanos();
       waiting.stream()

@@ -51,7 +51,7 @@ final class RepairEnds {
                         logs.endRepair(
                             id,
                             replica.image().leaderUnclean(),
-                            replica.hosted().partition().tier().startOffset())),
+                            replica.hosted().partition().logStartOffset())),
                 done -> {},
                 failure -> onFailed(replica, failure));
       }

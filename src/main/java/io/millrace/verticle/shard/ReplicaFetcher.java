@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class ReplicaFetcher {
+final class ReplicaFetcher implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaFetcher.class);
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -77,13 +77,14 @@ final class ReplicaFetcher {
     this.addingBudget = addingBudget;
   }
 
-  void onSettings(SettingValues broker) {
+  @Override
+  public void onSettings(SettingValues broker) {
     addingBudget.setRate(
         broker.get(ReplicationSettings.REPLICATION_THROTTLE_BYTES_PER_SEC), time.monotonicNanos());
   }
 
-  /** Called when a partition has applied an image: it may have another leader now, or none. */
-  void onFollowed(HostedPartition hosted, PartitionImage image) {
+  @Override
+  public void onFollowed(HostedPartition hosted, PartitionImage image) {
     PartitionId id = hosted.partition().id();
     FollowedPartition known = followed.get(id);
     if (known != null && known.state() == FollowedPartition.State.BUSY) {
@@ -122,7 +123,8 @@ final class ReplicaFetcher {
     }
   }
 
-  void onClosing(HostedPartition closing) {
+  @Override
+  public void onClosing(HostedPartition closing) {
     FollowedPartition known = followed.get(closing.partition().id());
     if (known != null) {
       forget(known);

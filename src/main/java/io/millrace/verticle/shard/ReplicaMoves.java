@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the shard's thread.
  */
-final class ReplicaMoves {
+final class ReplicaMoves implements ShardListener {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaMoves.class);
 
   /** Keeps a command, and the proposal that it causes, small. */
@@ -72,7 +72,8 @@ final class ReplicaMoves {
     this.measuredNanos = environment.time().monotonicNanos();
   }
 
-  void onFollowed(HostedPartition followed, PartitionImage image) {
+  @Override
+  public void onFollowed(HostedPartition followed, PartitionImage image) {
     PartitionId id = followed.partition().id();
     hosted.put(id, followed);
     if (!image.isMoving()) {
@@ -88,7 +89,8 @@ final class ReplicaMoves {
     }
   }
 
-  void onClosing(HostedPartition closing) {
+  @Override
+  public void onClosing(HostedPartition closing) {
     hosted.remove(closing.partition().id());
     end(closing.partition().id());
   }
@@ -106,10 +108,9 @@ final class ReplicaMoves {
         && cluster.get().supports(Feature.SAFE_REMOVAL);
   }
 
-  /**
-   * Begins verifications, and repeats failed reads and confirmations; called about every second.
-   */
-  void onUpkeepTick() {
+  /** Begins verifications, and repeats failed reads and confirmations. */
+  @Override
+  public void onUpkeepTick() {
     List<VerifiedReplica> verified = new ArrayList<>();
     unverified.clear();
     for (Move move : moves.values()) {

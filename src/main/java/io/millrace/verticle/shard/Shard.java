@@ -4,7 +4,6 @@ import io.millrace.bus.request.ImageUpdate;
 import io.millrace.bus.request.MetadataReply;
 import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
-import io.millrace.model.PartitionId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaSettings;
 import io.millrace.model.config.ReplicationSettings;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +40,6 @@ final class Shard {
   private final TimeSource time;
   private final ShardPartitions partitions;
   private final FlushScheduler flushes;
-  private final ShardMaintenance upkeep;
   private final AppendHandler appends;
   private final ReadHandler reads;
   private final WatchedSessions sessions;
@@ -53,10 +50,7 @@ final class Shard {
   private final DescriptionHandler descriptions;
   private final ReplicaFetchHandler replicaFetches;
   private final ReplicaFetcher fetcher;
-  private final MirrorFetcher mirrors;
-  private final TierScheduler tiers;
-  private final ReplicaMoves moves;
-  private final @Nullable InSyncReplicaCheck inSync;
+  private final List<ShardListener> parts = new ArrayList<>();
   private final ArrayDeque<Runnable> afterwards = new ArrayDeque<>();
   private List<ShardRequest> parked = new ArrayList<>();
   private List<ReplicaFetchRequest> parkedFetches = new ArrayList<>();
@@ -85,27 +79,13 @@ final class Shard {
     this.outbox = outbox;
     this.time = environment.time();
     this.flushes = flushScheduler(environment);
-    this.upkeep = new ShardMaintenance(environment, tasks, flushes);
+    this.partitions = new ShardPartitions(environment, tasks, verifier(transactions));
+    ShardMaintenance upkeep = new ShardMaintenance(environment, tasks, flushes);
+    KeyIndexScheduler keyIndexes =
+        new KeyIndexScheduler(environment.keyIndexes(), tasks, time, upkeep::isCompacting);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
     this.fetcher = fetcher(environment, peers, replies);
-    this.mirrors = new MirrorFetcher(environment, tasks, flushes, replies, handBack);
-    this.tiers = new TierScheduler(environment, tasks, this::partitions, upkeep, replies, handBack);
-    this.moves = new ReplicaMoves(environment, tasks, () -> partitions().latestImage());
-    this.partitions =
-        new ShardPartitions(
-            environment,
-            tasks,
-            new PartitionListeners(upkeep, fetcher, mirrors, tiers, moves, this::closeQueues),
-            verifier(transactions));
-    this.appends =
-        new AppendHandler(
-            partitions,
-            flushes,
-            outbox,
-            time,
-            environment.check(),
-            environment.keyIndexes(),
-            onWrite);
+    this.appends = appendHandler(environment, onWrite);
     this.reads =
         new ReadHandler(
             partitions,
@@ -122,8 +102,7 @@ final class Shard {
     upkeep.afterRetention(
         new QueueRetention(partitions, sharePeers, upkeep, environment.settings())::run);
     this.offsets = new OffsetsHandler(partitions, tasks, outbox);
-    this.keys =
-        new KeysHandler(partitions, upkeep.keyIndexes(), environment.keyIndexes(), tasks, outbox);
+    this.keys = new KeysHandler(partitions, keyIndexes, environment.keyIndexes(), tasks, outbox);
     PendingDeletions pendingDeletions = new PendingDeletions(partitions, outbox, time);
     this.replicaFetches =
         new ReplicaFetchHandler(
@@ -134,9 +113,18 @@ final class Shard {
             time,
             afterwards::add,
             !environment.settings().get(KafkaSettings.REPLICA_SELECTOR_CLASS).isEmpty());
-    this.inSync = environment.isAlone() ? null : inSyncCheck(environment, handBack);
     this.deletions = new DeletionHandler(partitions, logs, flushes, pendingDeletions, time);
     this.descriptions = new DescriptionHandler(partitions, outbox);
+    // Tiers come first: a tiered partition needs its host before another part uses it.
+    parts.add(new TierScheduler(environment, tasks, partitions, upkeep, replies, handBack));
+    parts.addAll(List.of(keyIndexes, upkeep, fetcher));
+    parts.add(new MirrorFetcher(environment, tasks, flushes, replies, handBack));
+    parts.add(new ReplicaMoves(environment, tasks, partitions::latestImage));
+    parts.add(shares);
+    if (!environment.isAlone()) {
+      parts.add(inSyncCheck(environment, handBack));
+    }
+    partitions.reportTo(parts);
   }
 
   private static FlushScheduler flushScheduler(ShardEnvironment environment) {
@@ -147,7 +135,11 @@ final class Shard {
         environment.limits().appendFiles());
   }
 
-  /** A single-node cluster has no other replicas, and needs none. */
+  private AppendHandler appendHandler(ShardEnvironment environment, LongConsumer onWrite) {
+    return new AppendHandler(
+        partitions, flushes, outbox, time, environment.check(), environment.keyIndexes(), onWrite);
+  }
+
   private InSyncReplicaCheck inSyncCheck(
       ShardEnvironment environment, Consumer<Runnable> handBack) {
     return new InSyncReplicaCheck(
@@ -168,7 +160,7 @@ final class Shard {
         peers,
         replies,
         environment.replication().brokerEpoch(),
-        this::imageVersion);
+        partitions::imageVersion);
   }
 
   /** By the new protocol, the first batch of a transaction adds the partition to it. */
@@ -181,23 +173,11 @@ final class Shard {
               ? new TransactionRequest.AddPartitions(
                   id,
                   batch.producer(),
-                  List.of(new TransactionPartition(partition, imageVersion())))
+                  List.of(new TransactionPartition(partition, partitions.imageVersion())))
               : new TransactionRequest.VerifyPartition(id, batch.producer(), partition),
           nowNanos + (batch.deadlineNanos() - nowNanos) / 2, // Its sender is to hear of a failure.
           whenAnswered);
     };
-  }
-
-  private ShardPartitions partitions() {
-    return partitions;
-  }
-
-  private void closeQueues(PartitionId partition) {
-    shares.close(partition);
-  }
-
-  private long imageVersion() {
-    return partitions.imageVersion();
   }
 
   /**
@@ -288,7 +268,7 @@ final class Shard {
         update.image(),
         () -> {
           outbox.reply(update.replyTo(), new MetadataReply.ImageApplied(update.correlationId()));
-          shares.onImage();
+          parts.forEach(ShardListener::onImage);
           unpark();
         });
   }
@@ -308,14 +288,8 @@ final class Shard {
     flushes.run();
     if (!stopping) {
       partitions.retryPostponed();
-      upkeep.runPieces();
       replicaFetches.expire();
-      mirrors.onTick();
-      tiers.onTick();
-      shares.onTick();
-      if (inSync != null) {
-        inSync.onTick();
-      }
+      parts.forEach(ShardListener::onTick);
     }
   }
 
@@ -327,11 +301,9 @@ final class Shard {
     reads.expire(time.monotonicNanos());
     sessions.expire(time.monotonicNanos());
     unpark();
-    shares.dropUnused();
     partitions.countOffline();
     partitions.retryOffline();
-    upkeep.run();
-    moves.onUpkeepTick();
+    parts.forEach(ShardListener::onUpkeepTick);
   }
 
   /** Closes every partition and stores its progress; calls back with the failures. */

@@ -3,12 +3,20 @@ package io.millrace.verticle.shard;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.PartitionImage;
 
-/** The receiver of the events of a shard's partitions. */
+/**
+ * A part of a shard, such as its fetcher or its queues. {@link Shard} lists the parts. They get
+ * each event in the order of that list, and {@link #onClosing} in reverse.
+ *
+ * <p>Threading: the shard's thread.
+ */
 interface ShardListener {
-  void onOpened(HostedPartition opened);
+  /** Called before the partition's first {@link #onFollowed}. */
+  default void onOpened(HostedPartition opened) {}
 
-  /** Called when the partition has applied an image, which may have changed its role. */
-  void onFollowed(HostedPartition followed, PartitionImage image);
+  /**
+   * Called when the partition has applied an image, which may have changed its role and settings.
+   */
+  default void onFollowed(HostedPartition followed, PartitionImage image) {}
 
   /** Called when the partition has taken another pointer into the object store. */
   default void onPointer(HostedPartition followed) {}
@@ -16,6 +24,15 @@ interface ShardListener {
   /** Called when an image has changed the settings of the broker. */
   default void onSettings(SettingValues broker) {}
 
+  /** Called when all partitions have applied an image. */
+  default void onImage() {}
+
+  /** Called every few milliseconds, until the shard stops. */
+  default void onTick() {}
+
+  /** Called about every second, until the shard stops. */
+  default void onUpkeepTick() {}
+
   /** Called before the partition's waiting requests are answered. */
-  void onClosing(HostedPartition closing);
+  default void onClosing(HostedPartition closing) {}
 }

@@ -46,7 +46,6 @@ final class ShardMaintenance implements ShardListener {
   private final Scrubber scrubber;
   private final ScrubTurns scrubTurns;
   private final CompactionScheduler compaction;
-  private final KeyIndexScheduler keyIndexes;
   private final RepairEnds repairs;
   private final long checkpointNanos;
   private final boolean ownsTrash;
@@ -87,8 +86,6 @@ final class ShardMaintenance implements ShardListener {
     this.scrubTurns = environment.limits().scrubTurns();
     this.compaction =
         new CompactionScheduler(environment.compaction(), tasks, time, this::checkpointedEnd);
-    this.keyIndexes =
-        new KeyIndexScheduler(environment.keyIndexes(), tasks, time, compaction::isCompacting);
   }
 
   /** Sets the receiver of all partitions at each interval of retention. */
@@ -98,10 +95,6 @@ final class ShardMaintenance implements ShardListener {
 
   boolean isCompacting(PartitionId id) {
     return compaction.isCompacting(id);
-  }
-
-  KeyIndexScheduler keyIndexes() {
-    return keyIndexes;
   }
 
   @Override
@@ -148,7 +141,6 @@ final class ShardMaintenance implements ShardListener {
   @Override
   public void onFollowed(HostedPartition followed, PartitionImage image) {
     repairs.onFollowed(followed, image);
-    keyIndexes.onFollowed(followed.partition());
     flushes.touched(followed); // Its settings may have changed.
     updateScrubber(followed.partition());
   }
@@ -167,7 +159,6 @@ final class ShardMaintenance implements ShardListener {
   public void onClosing(HostedPartition closing) {
     compaction.onClosing(closing);
     repairs.onClosing(closing);
-    keyIndexes.onClosing(closing.partition());
     hosted.remove(closing.partition().id());
     checkpointed.remove(closing.partition().id());
     scrubber.remove(closing.partition().id());
@@ -176,8 +167,8 @@ final class ShardMaintenance implements ShardListener {
     flushes.forget(closing);
   }
 
-  /** Runs the tasks that are due. */
-  void run() {
+  @Override
+  public void onUpkeepTick() {
     long now = time.monotonicNanos();
     upkeepRound.tick(this::keepUp);
     repairs.run();
@@ -353,12 +344,9 @@ final class ShardMaintenance implements ShardListener {
     hosted.values().forEach(partition -> partition.partition().onFailed(failure));
   }
 
-  /**
-   * Runs the next step of key indexes, scrubbing and compaction, which limit their own rates;
-   * called every few milliseconds.
-   */
-  void runPieces() {
-    keyIndexes.onTick();
+  /** Runs the next step of scrubbing and compaction, which limit their own rates. */
+  @Override
+  public void onTick() {
     compaction.run();
     scrub();
   }

@@ -46,8 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardPartitions {
   private final ShardEnvironment environment;
   private final Tasks tasks;
-
-  private final ShardListener listener;
+  private final ArrayDeque<ShardListener> parts = new ArrayDeque<>();
   private final Map<PartitionId, HostedPartition> open = new HashMap<>();
   private final List<PartitionRound> rounds = new ArrayList<>();
   private final PartitionRound health = newRound(PartitionRound.A_MINUTE);
@@ -62,17 +61,13 @@ final class ShardPartitions {
   private SettingValues defaults = TopicSettings.of(Map.of());
   private SettingValues imposed = defaults;
 
-  ShardPartitions(
-      ShardEnvironment environment,
-      Tasks tasks,
-      ShardListener listener,
-      TransactionVerifier transactions) {
+  ShardPartitions(ShardEnvironment environment, Tasks tasks, TransactionVerifier transactions) {
+
     this.environment = environment;
     this.tasks = tasks;
     this.nodeSettings =
         NodeSettings.of(environment.settings(), environment::self, this::latestImage);
     this.broker = environment.settings();
-    this.listener = listener;
     this.partitionEnvironment =
         new PartitionEnvironment(
             environment.self(),
@@ -84,6 +79,15 @@ final class ShardPartitions {
     this.removal = new PartitionRemoval(environment.logs(), tasks);
     this.offline =
         new OfflineReplicas(environment.self(), this::activeEpoch, environment.metrics());
+  }
+
+  /** Sets the receivers of the partitions' events; called once, before the first image. */
+  void reportTo(List<ShardListener> listeners) {
+    parts.addAll(listeners);
+  }
+
+  private void announceClosing(HostedPartition hosted) {
+    parts.descendingIterator().forEachRemaining(part -> part.onClosing(hosted));
   }
 
   private OptionalLong activeEpoch(NodeId node) {
@@ -100,12 +104,12 @@ final class ShardPartitions {
     return following == null ? image : following.next;
   }
 
-  /** Tells the listener of a partition whose role or log has changed without an image. */
+  /** Tells the parts of a partition whose role or log has changed without an image. */
   void announce(HostedPartition hosted) {
     latestImage()
         .partition(hosted.partition().id())
         .filter(now -> !hosted.isClosing())
-        .ifPresent(now -> listener.onFollowed(hosted, now));
+        .ifPresent(now -> parts.forEach(part -> part.onFollowed(hosted, now)));
   }
 
   Optional<HostedPartition> get(PartitionId id) {
@@ -139,6 +143,7 @@ final class ShardPartitions {
   void countOffline() {
     List<Partition> unfit = new ArrayList<>();
     health.tick(hosted -> !hosted.partition().canLead() && unfit.add(hosted.partition()));
+    NodeId self = environment.self();
     int failed = 0;
     Map<PartitionId, String> reasons = offline.causes();
     Set<PartitionId> unserved = offline.led();
@@ -147,17 +152,13 @@ final class ShardPartitions {
         failed++;
         reasons.put(partition.id(), partition.offline().get());
       }
-      if (image.partition(partition.id()).filter(this::isLedHere).isPresent()) {
+      if (image.partition(partition.id()).filter(now -> now.isLedBy(self)).isPresent()) {
         unserved.add(partition.id());
       }
     }
     offline.onFailedLater(failed);
     environment.unserved().report(environment.shard(), unserved);
     environment.unserved().reportOffline(environment.shard(), reasons);
-  }
-
-  private boolean isLedHere(PartitionImage partition) {
-    return partition.isLedBy(environment.self());
   }
 
   /** A round of all partitions that are opened from now on. */
@@ -201,7 +202,7 @@ final class ShardPartitions {
     HostedPartition hosted = open.get(id);
     if (hosted != null) {
       hosted.partition().tier().follow(latestImage());
-      listener.onPointer(hosted);
+      parts.forEach(part -> part.onPointer(hosted));
     }
   }
 
@@ -209,7 +210,7 @@ final class ShardPartitions {
     SettingValues before = broker;
     broker = nodeSettings.ofBroker();
     if (!broker.given().equals(before.given())) {
-      listener.onSettings(broker);
+      parts.forEach(part -> part.onSettings(broker));
     }
   }
 
@@ -281,7 +282,7 @@ final class ShardPartitions {
         environment.logs().onTopic(id, topic);
         hosted.partition().mirror().follow(topic.mirror(), latestImage().metadataVersion());
         hosted.partition().follow(partition, settings);
-        listener.onFollowed(hosted, partition);
+        parts.forEach(part -> part.onFollowed(hosted, partition));
       } else if (!offline.follow(id, partition) || offline.hasLostRecords(id)) {
         // A replica that has lost records begins anew once another one leads.
         open(id, name, partition, settings, following);
@@ -295,7 +296,7 @@ final class ShardPartitions {
       next.run();
       return;
     }
-    listener.onClosing(hosted);
+    announceClosing(hosted);
     following.steps++;
     removal.close(
         hosted,
@@ -310,7 +311,7 @@ final class ShardPartitions {
    * acceptance is not one of what it has lost since.
    */
   private boolean isLossAccepted(PartitionId id, PartitionImage now) {
-    return isLedHere(now)
+    return now.isLedBy(environment.self())
         && image
             .partition(id)
             .filter(before -> now.lossAcceptedEpoch() > before.leaderEpoch())
@@ -411,8 +412,8 @@ final class ShardPartitions {
     open.put(id, hosted);
     rounds.forEach(round -> round.add(hosted));
     offline.opened(id);
-    listener.onOpened(hosted);
-    listener.onFollowed(hosted, partition);
+    parts.forEach(part -> part.onOpened(hosted));
+    parts.forEach(part -> part.onFollowed(hosted, partition));
   }
 
   private void closeAll(TopicImage topic, Following following) {
@@ -428,7 +429,7 @@ final class ShardPartitions {
     }
     offline.remove(id);
     if (hosted != null) {
-      listener.onClosing(hosted);
+      announceClosing(hosted);
       following.closing.add(hosted);
     }
   }
@@ -455,7 +456,7 @@ final class ShardPartitions {
     Following last = new Following(image, () -> whenClosed.accept(progress, failures));
     last.steps += closing.size();
     for (HostedPartition hosted : closing) {
-      listener.onClosing(hosted);
+      announceClosing(hosted);
       Partition partition = hosted.partition();
       partition.offline().ifPresent(cause -> failures.add(partition.name() + ": " + cause));
       hosted.close(

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  *
  * <p>Threading: the shard's thread.
  */
-final class ShareHandler {
+final class ShareHandler implements ShardListener {
   private final ShardPartitions partitions;
   private final Tasks tasks;
   private final Outbox outbox;
@@ -177,8 +177,8 @@ final class ShareHandler {
     }
   }
 
-  /** Applies an image that the partitions have applied. */
-  void onImage() {
+  @Override
+  public void onImage() {
     for (PartitionId id : List.copyOf(led.keySet())) {
       if (partitions.latestImage().partition(id).filter(image -> image.isLedBy(self)).isPresent()) {
         Objects.requireNonNull(led.get(id)).values().forEach(each -> each.leader().onImage());
@@ -188,8 +188,13 @@ final class ShareHandler {
     }
   }
 
+  @Override
+  public void onClosing(HostedPartition closing) {
+    close(closing.partition().id());
+  }
+
   /** Ends the queues of a partition that is closed or led by another node. */
-  void close(PartitionId id) {
+  private void close(PartitionId id) {
     Map<String, Led> ended = led.remove(id);
     if (ended != null) {
       ended
@@ -201,8 +206,8 @@ final class ShareHandler {
     }
   }
 
-  /** Called every few milliseconds. */
-  void onTick() {
+  @Override
+  public void onTick() {
     led.values().forEach(queues -> queues.values().forEach(each -> each.leader().tick()));
     if (!exchanges.isEmpty()) {
       long nowNanos = context.time().monotonicNanos();
@@ -211,7 +216,8 @@ final class ShareHandler {
   }
 
   /** Drops the leaders that are not in use; the next request loads their state again. */
-  void dropUnused() {
+  @Override
+  public void onUpkeepTick() {
     for (Map<String, Led> queues : led.values()) {
       for (Iterator<Led> each = queues.values().iterator(); each.hasNext(); ) {
         Led next = each.next();

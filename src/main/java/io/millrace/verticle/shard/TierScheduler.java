@@ -4,6 +4,7 @@ import io.millrace.log.LogTask;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.image.PartitionImage;
 import io.millrace.model.image.TierPointer;
 import io.millrace.partition.FollowerAction;
 import io.millrace.partition.Partition;
@@ -15,19 +16,18 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The scheduler of a shard's tiered partitions, and their host. Other partitions cost it nothing.
  *
  * <p>Threading: the shard's thread.
  */
-final class TierScheduler {
+final class TierScheduler implements ShardListener {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final TierEnvironment environment;
   private final ShardTier shard;
-  private final Supplier<ShardPartitions> partitions;
+  private final ShardPartitions partitions;
   private final ShardMaintenance upkeep;
   private final FollowerReplyHandler logChanges;
   private final Consumer<Runnable> handBack;
@@ -41,7 +41,7 @@ final class TierScheduler {
   TierScheduler(
       ShardEnvironment environment,
       Tasks tasks,
-      Supplier<ShardPartitions> partitions,
+      ShardPartitions partitions,
       ShardMaintenance upkeep,
       FollowerReplyHandler logChanges,
       Consumer<Runnable> handBack) {
@@ -62,8 +62,13 @@ final class TierScheduler {
             handBack::accept);
   }
 
-  /** Called when the partition has taken an image or a pointer. */
-  void onFollowed(HostedPartition hosted) {
+  @Override
+  public void onFollowed(HostedPartition hosted, PartitionImage image) {
+    onPointer(hosted);
+  }
+
+  @Override
+  public void onPointer(HostedPartition hosted) {
     PartitionTier tier = hosted.partition().tier();
     if (tier.needsHost()) {
       tier.attach(new Host(hosted));
@@ -72,19 +77,21 @@ final class TierScheduler {
     }
   }
 
-  void onSettings(SettingValues broker) {
+  @Override
+  public void onSettings(SettingValues broker) {
     shard.onSettings(broker);
   }
 
-  void onClosing(HostedPartition closing) {
+  @Override
+  public void onClosing(HostedPartition closing) {
     if (attached.remove(closing)) {
       shard.node().status().forget(closing.partition().id());
       handBack.accept(() -> closing.partition().tier().proceed()); // It answers reads that wait.
     }
   }
 
-  /** Called every few milliseconds. */
-  void onTick() {
+  @Override
+  public void onTick() {
     long now = shard.node().time().monotonicNanos();
     if (now - tickNanos >= TICK_NANOS) {
       tickNanos = now;
@@ -121,7 +128,7 @@ final class TierScheduler {
 
     @Override
     public boolean ownsStore() {
-      return partitions.get().latestImage().tierOwner().isPresent();
+      return partitions.latestImage().tierOwner().isPresent();
     }
 
     @Override
@@ -150,7 +157,7 @@ final class TierScheduler {
 
     @Override
     public void onChanged() {
-      partitions.get().announce(hosted);
+      partitions.announce(hosted);
     }
   }
 }

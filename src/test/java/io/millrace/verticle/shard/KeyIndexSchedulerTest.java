@@ -8,6 +8,7 @@ import io.millrace.log.keys.TestKeyIndexes;
 import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.KeyIndexStatus;
+import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StateMemory;
@@ -53,10 +54,16 @@ class KeyIndexSchedulerTest {
   }
 
   private void follow(Partition partition, boolean isIndexed) {
+    PartitionImage image =
+        new PartitionImage(0, Optional.of(SELF), 1, 1, List.of(SELF), List.of(SELF));
     partition.follow(
-        new PartitionImage(0, Optional.of(SELF), 1, 1, List.of(SELF), List.of(SELF)),
-        TopicSettings.of(Map.of("key.index.enable", Boolean.toString(isIndexed))));
-    scheduler.onFollowed(partition);
+        image, TopicSettings.of(Map.of("key.index.enable", Boolean.toString(isIndexed))));
+    scheduler.onFollowed(hosted(partition), image);
+  }
+
+  private HostedPartition hosted(Partition partition) {
+    return new HostedPartition(
+        partition, new TopicMeters(Metrics.NONE).acquire(partition.name().topic()), tasks);
   }
 
   private static void append(Partition partition, String record) {
@@ -127,7 +134,7 @@ class KeyIndexSchedulerTest {
     scheduler.onTick();
 
     // when
-    scheduler.onClosing(partition);
+    scheduler.onClosing(hosted(partition));
     tasks.runAll();
 
     // then

@@ -59,8 +59,8 @@ class MirrorFetcherTest {
   void shouldGoOnWithAllPartitionsOfAReplyIfOneFails() {
     // given
     MirrorFetcher fetcher = new MirrorFetcher(environment(), tasks, null, null, events::add);
-    fetcher.onFollowed(mirror(0));
-    fetcher.onFollowed(mirror(1));
+    fetcher.onFollowed(mirror(0), led(0));
+    fetcher.onFollowed(mirror(1), led(1));
     tasks.runAll();
     asking
         .values()
@@ -93,6 +93,10 @@ class MirrorFetcherTest {
             });
   }
 
+  private static PartitionImage led(int number) {
+    return new PartitionImage(number, Optional.of(SELF), 1, 1, List.of(SELF), List.of(SELF));
+  }
+
   private HostedPartition mirror(int number) {
     TopicName name = new TopicName("orders");
     SettingValues settings = TopicSettings.of(Map.of());
@@ -118,9 +122,7 @@ class MirrorFetcherTest {
                     List.of(),
                     Optional.empty())),
             Feature.latestVersion());
-    partition.follow(
-        new PartitionImage(number, Optional.of(SELF), 1, 1, List.of(SELF), List.of(SELF)),
-        settings);
+    partition.follow(led(number), settings);
     return new HostedPartition(partition, new TopicMeters(Metrics.NONE).acquire(name), tasks);
   }
 

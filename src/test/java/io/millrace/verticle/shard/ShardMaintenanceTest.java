@@ -180,7 +180,7 @@ class ShardMaintenanceTest {
 
     // when
     time.advanceMs(100_000);
-    upkeep.run();
+    upkeep.onUpkeepTick();
 
     // then
     assertThat(tasks.pools).contains(Tasks.Pool.MAINTENANCE);
@@ -205,7 +205,7 @@ class ShardMaintenanceTest {
   void shouldCheckRetentionAgainAfterAChangeOrAFailure() {
     // given
     time.advanceMs(100_000);
-    upkeep.run();
+    upkeep.onUpkeepTick();
     tasks.runNext(); // The checkpoint.
 
     // when
@@ -220,7 +220,7 @@ class ShardMaintenanceTest {
 
   private boolean isRetentionChecked() {
     time.advanceMs(100_000);
-    upkeep.run();
+    upkeep.onUpkeepTick();
     boolean isChecked = hosted.isMaintaining();
     tasks.runAll();
     return isChecked;
@@ -232,19 +232,19 @@ class ShardMaintenanceTest {
     append();
     LogTask<Long> flush = hosted.partition().beginFlush();
     hosted.partition().onFlushed(flush.run());
-    upkeep.run();
-    upkeep.runPieces();
+    upkeep.onUpkeepTick();
+    upkeep.onTick();
     assertThat(tasks.waiting()).as("it is hot").isZero();
     log.setCold(true);
 
     // when
-    upkeep.runPieces();
+    upkeep.onTick();
 
     // then
     assertThat(tasks.waiting()).as("it rests").isZero();
     time.advanceMs(10_000);
-    upkeep.runPieces();
-    upkeep.runPieces();
+    upkeep.onTick();
+    upkeep.onTick();
     assertThat(tasks.pools).containsExactly(Tasks.Pool.READ);
     tasks.runAll();
   }
@@ -261,7 +261,7 @@ class ShardMaintenanceTest {
     for (int ms = 0; ms < 10_000; ms += 25) {
       pieces.replaceAll(
           (shard, before) -> {
-            shard.runPieces();
+            shard.onTick();
             int begun = tasks.waiting();
             tasks.runAll();
             return before + begun;
@@ -286,13 +286,13 @@ class ShardMaintenanceTest {
         new ShardMaintenance(
             environment, tasks, new FlushScheduler(time, Metrics.NONE, 2, new AppendFiles(100, 1)));
     shard.onOpened(hosted);
-    shard.run();
+    shard.onUpkeepTick();
     return shard;
   }
 
   private void passCheckpointInterval() {
     time.advanceMs(CHECKPOINT_MS);
-    upkeep.run();
+    upkeep.onUpkeepTick();
   }
 
   private void append() {

@@ -42,7 +42,7 @@ class ShardPartitionsTest {
   private final TopicImage topic = TestNode.topic("flights", 1, 1, Map.of());
   private final PartitionId partition = topic.partitionId(0);
   private final ShardPartitions partitions =
-      new ShardPartitions(environment(), tasks, new NoListener(), TransactionVerifier.NOBODY);
+      new ShardPartitions(environment(), tasks, TransactionVerifier.NOBODY);
 
   private ShardEnvironment environment() {
     return new ShardEnvironment(
@@ -285,16 +285,5 @@ class ShardPartitionsTest {
         new TopicImage(topic.id(), topic.name(), List.of(led), TopicSettings.of(settings), false);
     partitions.follow(ClusterImage.empty().withTopic(next).withVersion(leaderEpoch), () -> {});
     tasks.runAll();
-  }
-
-  private static final class NoListener implements ShardListener {
-    @Override
-    public void onOpened(HostedPartition opened) {}
-
-    @Override
-    public void onFollowed(HostedPartition followed, PartitionImage image) {}
-
-    @Override
-    public void onClosing(HostedPartition closing) {}
   }
 }

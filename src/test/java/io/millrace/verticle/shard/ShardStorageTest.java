@@ -127,19 +127,14 @@ final class ShardStorageTest {
             replies,
             () -> 1,
             () -> 1);
-    partitions =
-        new ShardPartitions(
-            environment,
-            tasks,
-            new PartitionListeners(
-                upkeep,
-                idle,
-                new MirrorFetcher(environment, null, null, null, null),
-                new TierScheduler(
-                    environment, tasks, () -> partitions, upkeep, replies, Runnable::run),
-                new ReplicaMoves(environment, tasks, ClusterImage::empty),
-                closed -> {}),
-            TransactionVerifier.NOBODY);
+    partitions = new ShardPartitions(environment, tasks, TransactionVerifier.NOBODY);
+    partitions.reportTo(
+        List.of(
+            new TierScheduler(environment, tasks, partitions, upkeep, replies, Runnable::run),
+            upkeep,
+            idle,
+            new MirrorFetcher(environment, null, null, null, null),
+            new ReplicaMoves(environment, tasks, ClusterImage::empty)));
   }
 
   @AfterEach
@@ -203,7 +198,7 @@ final class ShardStorageTest {
       reply(3, 2, -1, Optional.empty());
     } else {
       time.advanceMs(300_000);
-      upkeep.run();
+      upkeep.onUpkeepTick();
       tasks.runAll();
     }
   }
@@ -236,11 +231,11 @@ final class ShardStorageTest {
     // when
     reply(0, 0, -1, Optional.empty());
     fetchAll();
-    upkeep.run();
+    upkeep.onUpkeepTick();
     tasks.runAll();
     List<String> whileOutOfSync = disk.list(ROOT.resolve("repair"));
     follow(1, BOTH, false);
-    upkeep.run();
+    upkeep.onUpkeepTick();
     tasks.runAll();
 
     // then
@@ -254,7 +249,7 @@ final class ShardStorageTest {
   void shouldTakeTheNameOfADeletedTopicOnlyWhenItsLogIsClosed() throws IOException {
     // given
     time.advanceMs(300_000);
-    upkeep.run(); // Its retention is about to delete the first segment.
+    upkeep.onUpkeepTick(); // Its retention is about to delete the first segment.
     PartitionId again = new PartitionId(new TopicId(2, 2), 0);
     AtomicBoolean isApplied = new AtomicBoolean();
 
