@@ -2,7 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.LocalMachine;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.log.directory.UnusableDirectory;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -58,7 +58,7 @@ final class DataOption {
 
   /** Files that another user writes here might not be usable by the node. */
   static void requireOwner(Path path, String user) throws IOException {
-    for (String name : List.of(Manifest.FILE, DirectoryIdentity.FILE)) {
+    for (String name : List.of(NodeManifest.FILE, DirectoryIdentity.FILE)) {
       Path file = path.resolve(name);
       boolean hasOwner =
           Files.exists(file)

@@ -2,7 +2,7 @@ package io.millrace.node;
 
 import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.metadata.file.SingleNodeLogFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -28,7 +28,7 @@ record ClusterProperties(
 
   private static final int MAX_BYTES = 16 * 1024;
 
-  static ClusterProperties of(Manifest manifest) {
+  static ClusterProperties of(NodeManifest manifest) {
     return new ClusterProperties(
         manifest.identity().directoryId(),
         manifest.starts(),

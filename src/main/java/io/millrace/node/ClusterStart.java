@@ -1,9 +1,9 @@
 package io.millrace.node;
 
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
-import io.millrace.log.directory.Manifest.Registrations;
-import io.millrace.log.directory.Manifest.SyncedEnd;
+import io.millrace.log.directory.NodeManifest;
+import io.millrace.log.directory.NodeManifest.Registrations;
+import io.millrace.log.directory.NodeManifest.SyncedEnd;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.metadata.file.SingleNodeLogFiles;
@@ -67,7 +67,7 @@ public final class ClusterStart {
   static ClusterStart begin(NodeFiles files, boolean hasPartitions, RandomGenerator random)
       throws IOException {
     NodeDisk place = files.place();
-    Optional<Manifest> known = files.manifest();
+    Optional<NodeManifest> known = files.manifest();
     if (known.isEmpty()) {
       ClusterProperties before = ClusterProperties.read(place.disk(), place.path());
       String id =
@@ -76,7 +76,7 @@ public final class ClusterStart {
           .write(place.disk(), place.path());
       return new ClusterStart(files, id, before.starts() + 1, Optional.empty());
     }
-    Manifest manifest = known.get();
+    NodeManifest manifest = known.get();
     DirectoryIdentity identity = manifest.identity();
     Optional<StoredJournal> journal = Optional.empty();
     try {
@@ -98,7 +98,7 @@ public final class ClusterStart {
    * that has been used never begins an empty log: that would be another cluster under the same id.
    */
   private static String founder(
-      Manifest manifest, NodeDisk place, Optional<StoredJournal> journal, boolean hasPartitions)
+      NodeManifest manifest, NodeDisk place, Optional<StoredJournal> journal, boolean hasPartitions)
       throws IOException {
     String self = NodeFiles.memberOf(manifest.identity()).key();
     String known = manifest.founder();
@@ -140,7 +140,7 @@ public final class ClusterStart {
 
   /** Whether the node needs a working cluster to join, and must not found one. */
   public boolean rejoins() {
-    return files.manifest().filter(Manifest::rejoins).isPresent();
+    return files.manifest().filter(NodeManifest::rejoins).isPresent();
   }
 
   /** The member that began the metadata log; known once the node has a {@link #clusterId}. */
@@ -164,7 +164,8 @@ public final class ClusterStart {
   public void joined(String clusterId, NodeId nodeId, MemberId founder) throws IOException {
     DirectoryIdentity identity = new DirectoryIdentity(clusterId, nodeId, directoryId);
     files.store(
-        new Manifest(identity, founder.key(), false, starts, Registrations.NONE, SyncedEnd.NONE));
+        new NodeManifest(
+            identity, founder.key(), false, starts, Registrations.NONE, SyncedEnd.NONE));
   }
 
   /**
@@ -230,7 +231,7 @@ public final class ClusterStart {
    * has acknowledged. A snapshot of a whole volume is not recognised.
    */
   public boolean isCopy() {
-    String noted = files.manifest().map(Manifest::inodes).orElse("");
+    String noted = files.manifest().map(NodeManifest::inodes).orElse("");
     return !noted.isEmpty() && !inodes.isEmpty() && !noted.equals(inodes);
   }
 
@@ -248,13 +249,13 @@ public final class ClusterStart {
 
       @Override
       public Commit lastCommit() {
-        Manifest.Commit noted = files.commit();
+        NodeManifest.Commit noted = files.commit();
         return new Commit(noted.index(), noted.term());
       }
 
       @Override
       public void onCommit(Commit commit) {
-        files.onCommit(new Manifest.Commit(commit.index(), commit.term()));
+        files.onCommit(new NodeManifest.Commit(commit.index(), commit.term()));
       }
     };
   }
@@ -265,7 +266,7 @@ public final class ClusterStart {
         files, new UUID(random.nextLong(), random.nextLong()).toString());
   }
 
-  private Manifest manifest() {
+  private NodeManifest manifest() {
     return files.manifest().orElseThrow();
   }
 }

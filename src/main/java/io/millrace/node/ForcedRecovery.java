@@ -3,7 +3,7 @@ package io.millrace.node;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.log.segment.PartitionMeta;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataState;
@@ -166,7 +166,7 @@ public final class ForcedRecovery {
     if (node.manifest().isEmpty() || !source.equals(node.place().metadataPath())) {
       return Optional.empty();
     }
-    Manifest known = node.manifest().get();
+    NodeManifest known = node.manifest().get();
     long epoch = state.cluster().broker(self).map(BrokerImage::incarnation).orElse(0L);
     Optional<String> missing = node.place().shortOf(known.metadata());
     return missing.isPresent() || known.registrations().brokerEpoch() <= epoch
@@ -201,7 +201,8 @@ public final class ForcedRecovery {
     disk.syncDirectory(place.path());
     String log = place.newestLog().orElseThrow();
     node.become(
-        Manifest.ofSingleNode(identity, new Manifest.SyncedEnd(log, FrameFile.HEADER_BYTES)));
+        NodeManifest.ofSingleNode(
+            identity, new NodeManifest.SyncedEnd(log, FrameFile.HEADER_BYTES)));
     return old;
   }
 

@@ -4,8 +4,8 @@ import io.millrace.log.Disk;
 import io.millrace.log.DiskFile;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.LocalMachine;
-import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.log.directory.PartitionDirectory;
 import io.millrace.log.directory.PreviousStop;
@@ -82,7 +82,7 @@ public final class NodeBackup {
     if (node.manifest().isPresent()) {
       copy.shortOf(node.manifest().get().metadata()).ifPresent(findings::add);
     } else {
-      findings.add(Manifest.FILE + " is missing or damaged");
+      findings.add(NodeManifest.FILE + " is missing or damaged");
     }
     surveyLogs(copy, findings);
     return findings;
@@ -125,9 +125,9 @@ public final class NodeBackup {
    * Makes the copy's first start need its object store. Inode numbers alone would not: earlier
    * releases note none, and a restore may get those of the deleted original.
    */
-  private void markAsCopy(Manifest original) throws IOException {
-    Manifest marked = original.withComparedInodes(NO_INODES);
-    if (!Files.isWritable(unfinished.resolve(Manifest.FILE))) {
+  private void markAsCopy(NodeManifest original) throws IOException {
+    NodeManifest marked = original.withComparedInodes(NO_INODES);
+    if (!Files.isWritable(unfinished.resolve(NodeManifest.FILE))) {
       ManifestFile.createOffline(disk, unfinished, marked);
       return;
     }

@@ -3,7 +3,7 @@ package io.millrace.node;
 import io.millrace.log.Disk;
 import io.millrace.log.NioDisk;
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.metadata.file.FrameFile;
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
@@ -59,7 +59,7 @@ public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
    * change of the owner changes the times of files, so neither is part of the mark.
    */
   private static String localInodes(Path directory) throws IOException {
-    return numberOf(directory.resolve(Manifest.FILE))
+    return numberOf(directory.resolve(NodeManifest.FILE))
         + ","
         + numberOf(directory.resolve(DirectoryIdentity.FILE));
   }
@@ -83,7 +83,7 @@ public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
    * The reason why the metadata log does not reach this end; empty if it does. A later file is in
    * order: its process ended before it could note that, or was of an earlier release.
    */
-  Optional<String> shortOf(Manifest.SyncedEnd synced) throws IOException {
+  Optional<String> shortOf(NodeManifest.SyncedEnd synced) throws IOException {
     String name = METADATA + "/" + synced.file();
     int order = WatchedDirectory.LOG_ORDER.compare(newestLog().orElse(""), synced.file());
     if (order < 0) {

@@ -4,9 +4,9 @@ import io.millrace.log.Disk;
 import io.millrace.log.TransientDiskException;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
-import io.millrace.log.directory.Manifest.SyncedEnd;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
+import io.millrace.log.directory.NodeManifest.SyncedEnd;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.Membership;
 import io.millrace.metadata.file.DamagedLogException;
@@ -39,19 +39,19 @@ public final class NodeFiles implements Closeable {
 
   private final NodeDisk place;
   private final DataDirectory directory;
-  private @Nullable Manifest manifest;
+  private @Nullable NodeManifest manifest;
   private @Nullable ManifestFile file;
   private SyncedEnd metadataEnd;
   private volatile boolean isSynced = true;
-  private volatile Manifest.Commit commit;
-  private volatile Manifest.Commit syncedCommit;
+  private volatile NodeManifest.Commit commit;
+  private volatile NodeManifest.Commit syncedCommit;
 
-  private NodeFiles(NodeDisk place, DataDirectory directory, Optional<Manifest> checked) {
+  private NodeFiles(NodeDisk place, DataDirectory directory, Optional<NodeManifest> checked) {
     this.place = place;
     this.directory = directory;
     this.manifest = checked.orElse(null);
-    this.metadataEnd = checked.map(Manifest::metadata).orElse(SyncedEnd.NONE);
-    this.commit = checked.map(Manifest::commit).orElse(Manifest.Commit.NONE);
+    this.metadataEnd = checked.map(NodeManifest::metadata).orElse(SyncedEnd.NONE);
+    this.commit = checked.map(NodeManifest::commit).orElse(NodeManifest.Commit.NONE);
     this.syncedCommit = commit;
   }
 
@@ -70,10 +70,10 @@ public final class NodeFiles implements Closeable {
 
   /** The identity of the directory; empty if it has none yet. */
   public Optional<DirectoryIdentity> identity() {
-    return manifest().map(Manifest::identity);
+    return manifest().map(NodeManifest::identity);
   }
 
-  synchronized Optional<Manifest> manifest() {
+  synchronized Optional<NodeManifest> manifest() {
     return Optional.ofNullable(manifest);
   }
 
@@ -85,7 +85,7 @@ public final class NodeFiles implements Closeable {
    */
   public FileMetadataLog openAlone(SettingValues settings, Executor worker, Executor owner)
       throws IOException {
-    Optional<Manifest> known = manifest();
+    Optional<NodeManifest> known = manifest();
     Optional<String> newest = place.newestLog();
     if (newest.orElse("").endsWith(SingleNodeLogFiles.CLUSTERED)
         || known.filter(NodeFiles::hasOtherFounder).isPresent()) {
@@ -105,7 +105,7 @@ public final class NodeFiles implements Closeable {
     }
   }
 
-  private static boolean hasOtherFounder(Manifest known) {
+  private static boolean hasOtherFounder(NodeManifest known) {
     return !known.founder().isEmpty() && !known.founder().equals(memberOf(known.identity()).key());
   }
 
@@ -116,7 +116,7 @@ public final class NodeFiles implements Closeable {
       DirectoryIdentity identity =
           new DirectoryIdentity(
               membership.clusterId(), membership.nodeId(), newDirectoryId(random));
-      store(Manifest.ofSingleNode(identity, metadataEnd));
+      store(NodeManifest.ofSingleNode(identity, metadataEnd));
     }
   }
 
@@ -140,7 +140,7 @@ public final class NodeFiles implements Closeable {
 
   /** Whether the files were copied since {@link #onCompared}, so that the store may be newer. */
   public boolean isUncomparedCopy() throws IOException {
-    String noted = manifest().map(Manifest::comparedInodes).orElse("");
+    String noted = manifest().map(NodeManifest::comparedInodes).orElse("");
     return !noted.isEmpty() && !noted.equals(inodes());
   }
 
@@ -151,12 +151,12 @@ public final class NodeFiles implements Closeable {
     }
   }
 
-  Manifest.Commit commit() {
+  NodeManifest.Commit commit() {
     return commit;
   }
 
   /** Notes a commit for the next write of the manifest; does not block. */
-  void onCommit(Manifest.Commit later) {
+  void onCommit(NodeManifest.Commit later) {
     commit = later;
   }
 
@@ -188,15 +188,15 @@ public final class NodeFiles implements Closeable {
   }
 
   /** Durably replaces the manifest, and brings the files in line that repeat parts of it. */
-  synchronized void store(Manifest next) throws IOException {
+  synchronized void store(NodeManifest next) throws IOException {
     Disk disk = place.disk();
-    Manifest now = next.with(metadataEnd).with(commit);
+    NodeManifest now = next.with(metadataEnd).with(commit);
     if (manifest != null && manifest.rejoins()) {
       // Only while the manifest says that the node rejoins may the two name different clusters.
       directory.establish(now.identity());
     }
     if (file == null) {
-      if (!disk.exists(place.path().resolve(Manifest.FILE))) {
+      if (!disk.exists(place.path().resolve(NodeManifest.FILE))) {
         ManifestFile.create(disk, place.path(), now);
       }
       file = ManifestFile.open(disk, place.path());

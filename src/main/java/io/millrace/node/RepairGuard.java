@@ -1,7 +1,7 @@
 package io.millrace.node;
 
 import io.millrace.log.AtomicFile;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.DamagedLogException;
 import io.millrace.metadata.raft.StoredJournal;
@@ -151,7 +151,7 @@ public final class RepairGuard {
   public void requireMajorityWithout() throws IOException {
     node.requireInCluster();
     if (node.manifest()
-        .filter(known -> known.metadata().equals(Manifest.SyncedEnd.NONE))
+        .filter(known -> known.metadata().equals(NodeManifest.SyncedEnd.NONE))
         .isPresent()) {
       return; // It has no vote to give up.
     }

@@ -3,10 +3,10 @@ package io.millrace.node;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
-import io.millrace.log.directory.Manifest.Registrations;
-import io.millrace.log.directory.Manifest.SyncedEnd;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
+import io.millrace.log.directory.NodeManifest.Registrations;
+import io.millrace.log.directory.NodeManifest.SyncedEnd;
 import io.millrace.log.directory.PreviousStop;
 import io.millrace.metadata.file.SingleNodeLogFiles;
 import java.io.IOException;
@@ -38,15 +38,15 @@ final class StartCheck {
    *
    * @throws StreamException DATA_DIRECTORY_INVALID if something is missing, damaged or outdated
    */
-  Optional<Manifest> run() {
+  Optional<NodeManifest> run() {
     try {
       isInCluster = place.disk().exists(place.path().resolve(ClusterProperties.FILE));
-      Optional<Manifest> stored = ManifestFile.read(place.disk(), place.path());
+      Optional<NodeManifest> stored = ManifestFile.read(place.disk(), place.path());
       if (stored.isPresent()) {
         return Optional.of(checked(stored.get()));
       }
       if (DirectoryIdentity.namesManifest(place.disk(), place.path())) {
-        throw new IOException(Manifest.FILE + " is missing");
+        throw new IOException(NodeManifest.FILE + " is missing");
       }
       Optional<DirectoryIdentity> identity = directory.identity();
       return identity.isEmpty() ? Optional.empty() : Optional.of(first(identity.get()));
@@ -55,7 +55,7 @@ final class StartCheck {
     }
   }
 
-  private Manifest checked(Manifest stored) throws IOException {
+  private NodeManifest checked(NodeManifest stored) throws IOException {
     isInCluster = !stored.founder().isEmpty() && !stored.metadata().file().endsWith(".log");
     DirectoryIdentity known = stored.identity();
     DirectoryIdentity found = directory.identity().orElse(known);
@@ -64,7 +64,8 @@ final class StartCheck {
     if (!found.equals(new DirectoryIdentity(clusterId, known.nodeId(), known.directoryId()))) {
       throw new IOException(
           "%s names %s, but %s names %s"
-              .formatted(DirectoryIdentity.FILE, describe(found), Manifest.FILE, describe(known)));
+              .formatted(
+                  DirectoryIdentity.FILE, describe(found), NodeManifest.FILE, describe(known)));
     }
     requireMetadata(stored.metadata());
     try {
@@ -84,7 +85,7 @@ final class StartCheck {
   }
 
   /** The first manifest of a directory that an earlier release has used. */
-  private Manifest first(DirectoryIdentity identity) throws IOException {
+  private NodeManifest first(DirectoryIdentity identity) throws IOException {
     SyncedEnd end = SyncedEnd.NONE;
     Optional<String> newest = place.newestLog();
     if (newest.isPresent() && directory.previousStop() == PreviousStop.CLEAN) {
@@ -96,11 +97,11 @@ final class StartCheck {
     if (properties.hadLog() && !newest.orElse("").endsWith(SingleNodeLogFiles.CLUSTERED)) {
       throw new IOException(StartRefusal.NO_LOG);
     }
-    return with(Manifest.ofSingleNode(identity, end), properties);
+    return with(NodeManifest.ofSingleNode(identity, end), properties);
   }
 
   /** Earlier releases register with their count of starts, and keep no broker epoch. */
-  private static Manifest with(Manifest manifest, ClusterProperties properties) {
+  private static NodeManifest with(NodeManifest manifest, ClusterProperties properties) {
     String founder = manifest.founder().isEmpty() ? properties.founder() : manifest.founder();
     return manifest
         .joined(manifest.identity(), founder)

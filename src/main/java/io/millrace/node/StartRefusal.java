@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import java.io.IOException;
@@ -44,6 +44,6 @@ final class StartRefusal {
             "data directory %s, or its %s, is an older copy: %s. It may lack records and votes that"
                 + " the node has promised. Put the newer files back, or run 'millrace node rejoin"
                 + " --data %s'",
-            directory, Manifest.FILE, evidence, directory));
+            directory, NodeManifest.FILE, evidence, directory));
   }
 }

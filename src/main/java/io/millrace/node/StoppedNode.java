@@ -4,8 +4,8 @@ import io.millrace.log.AtomicFile;
 import io.millrace.log.Disk;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.HostMachine;
-import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.metadata.file.SingleNodeLogFiles;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -36,7 +36,7 @@ public final class StoppedNode implements Closeable {
 
   private final NodeDisk place;
   private final Closeable lock;
-  private final Optional<Manifest> manifest;
+  private final Optional<NodeManifest> manifest;
   private final DirectoryIdentity identity;
 
   private StoppedNode(NodeDisk place, Closeable lock) throws IOException {
@@ -56,7 +56,7 @@ public final class StoppedNode implements Closeable {
    *     no node's
    */
   public static StoppedNode open(NodeDisk place, HostMachine machine) throws IOException {
-    if (!place.disk().exists(place.path().resolve(Manifest.FILE))
+    if (!place.disk().exists(place.path().resolve(NodeManifest.FILE))
         && !place.disk().exists(place.path().resolve(DirectoryIdentity.FILE))) {
       throw noNode(place);
     }
@@ -69,7 +69,7 @@ public final class StoppedNode implements Closeable {
     }
   }
 
-  private static Optional<Manifest> readableManifest(NodeDisk place) throws IOException {
+  private static Optional<NodeManifest> readableManifest(NodeDisk place) throws IOException {
     try {
       return ManifestFile.read(place.disk(), place.path());
     } catch (ManifestFile.DamagedException e) {
@@ -81,7 +81,7 @@ public final class StoppedNode implements Closeable {
     return new StreamException(
         ErrorCode.DATA_DIRECTORY_INVALID,
         "%s is not the data directory of a node: it has no readable %s and no %s"
-            .formatted(place.path(), Manifest.FILE, DirectoryIdentity.FILE));
+            .formatted(place.path(), NodeManifest.FILE, DirectoryIdentity.FILE));
   }
 
   public DirectoryIdentity identity() {
@@ -92,7 +92,7 @@ public final class StoppedNode implements Closeable {
     return place;
   }
 
-  Optional<Manifest> manifest() {
+  Optional<NodeManifest> manifest() {
     return manifest;
   }
 
@@ -111,7 +111,8 @@ public final class StoppedNode implements Closeable {
             identity.clusterId(), identity.nodeId(), NodeFiles.newDirectoryId(random));
     Path old = setMetadataAside();
     become(
-        new Manifest(renewed, "", true, 0, Manifest.Registrations.NONE, Manifest.SyncedEnd.NONE));
+        new NodeManifest(
+            renewed, "", true, 0, NodeManifest.Registrations.NONE, NodeManifest.SyncedEnd.NONE));
     return old;
   }
 
@@ -158,7 +159,7 @@ public final class StoppedNode implements Closeable {
     }
     place.metadata().sync();
     List<String> names = new ArrayList<>(CLUSTER_FILES);
-    names.addAll(List.of(Manifest.FILE, DirectoryIdentity.FILE));
+    names.addAll(List.of(NodeManifest.FILE, DirectoryIdentity.FILE));
     for (String name : names) {
       Path file = place.path().resolve(name);
       if (disk.exists(file)) {
@@ -173,7 +174,7 @@ public final class StoppedNode implements Closeable {
   }
 
   /** Durably gives the directory another manifest and identity, and no ties to other nodes. */
-  void become(Manifest next) throws IOException {
+  void become(NodeManifest next) throws IOException {
     ManifestFile.createOffline(place.disk(), place.path(), next);
     for (String name : CLUSTER_FILES) {
       place.disk().delete(place.path().resolve(name));

@@ -1,7 +1,7 @@
 package io.millrace.node;
 
-import io.millrace.log.directory.Manifest;
-import io.millrace.log.directory.Manifest.Registrations;
+import io.millrace.log.directory.NodeManifest;
+import io.millrace.log.directory.NodeManifest.Registrations;
 import io.millrace.metadata.RegistrationRecord;
 import io.millrace.model.StreamException;
 import io.millrace.model.image.ProcessIncarnation;
@@ -51,7 +51,7 @@ final class StoredRegistration implements RegistrationRecord {
     // ones.
     long highest = Math.max(brokerEpoch, known(files).brokerEpoch());
     boolean isOwn = process.equals(own);
-    Manifest next =
+    NodeManifest next =
         files
             .manifest()
             .orElseThrow()

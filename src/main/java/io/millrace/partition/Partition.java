@@ -256,7 +256,7 @@ public final class Partition {
       awaitsOtherLeader = true;
     }
     boolean isChosen = image.isLedBy(environment.self());
-    boolean leads = isChosen && canLead() && tier.reachesPointer() && !tier.isHeld();
+    boolean leads = isChosen && canLead() && tier.reachesPointer() && !tier.awaitsTakeover();
     boolean follows = !isChosen && image.leader().isPresent() && offline.isEmpty();
     if (role.isChangedBy(image, leads, follows)) {
       stopRole("the partition's leader changed before the batch was committed");

@@ -46,7 +46,7 @@ public final class PartitionTier {
   private final Partition partition;
   private final PartitionLog log;
   private @Nullable TierPointer pointer;
-  private boolean awaitsTakeover;
+  private boolean clusterAwaitsTakeover;
   private Optional<String> writeRefusal = Optional.empty();
   private OptionalInt storeOwner = OptionalInt.empty();
 
@@ -62,15 +62,15 @@ public final class PartitionTier {
   /** The parts that only a partition needs that is or was tiered. */
   private final class Attached {
     final TierHost host;
-    final StoreCopy copy;
-    final StoreSight sight;
+    final RemoteBootstrap bootstrap;
+    final UploadVisibility visibility;
     final Runnable wake = PartitionTier.this::onDownloaded;
     final List<Runnable> waitingReads = new ArrayList<>();
 
     Attached(TierHost host) {
       this.host = host;
-      this.copy = new StoreCopy(partition, host);
-      this.sight = new StoreSight(partition, host);
+      this.bootstrap = new RemoteBootstrap(partition, host);
+      this.visibility = new UploadVisibility(partition, host);
     }
   }
 
@@ -95,15 +95,15 @@ public final class PartitionTier {
 
   /** Takes the pointer of an image, before the partition follows the rest of it. */
   public void follow(ClusterImage image) {
-    boolean wasHeld = isHeld();
-    awaitsTakeover = image.awaitsStoreTakeover();
+    boolean awaitedTakeover = awaitsTakeover();
+    clusterAwaitsTakeover = image.awaitsStoreTakeover();
     if (attached != null && !storeOwner.equals(image.tierOwner())) {
-      attached.sight.onOwnerChanged();
+      attached.visibility.onOwnerChanged();
     }
     storeOwner = image.tierOwner();
     follow(image.tier(partition.id()));
     writeRefusal = image.tiers().owner().writeRefusal(partition.name().topic(), pointer != null);
-    if (wasHeld) {
+    if (awaitedTakeover) {
       partition.changed();
     }
   }
@@ -114,7 +114,7 @@ public final class PartitionTier {
     }
     if (attached != null
         && !next.map(TierPointer::folder).equals(pointer().map(TierPointer::folder))) {
-      attached.sight.forget();
+      attached.visibility.forget();
     }
     long start = startOffset();
     formerEnd = pointer == null ? 0 : pointer.nextOffset();
@@ -134,7 +134,7 @@ public final class PartitionTier {
       settings =
           instead(settings, TopicSettings.LOCAL_RETENTION_BYTES, TopicSettings.RETENTION_BYTES);
     }
-    if (keepsHistory() && !isOver() && TopicSettings.waitsForQueues(settings)) {
+    if (keepsHistory() && !isLocalOnly() && TopicSettings.waitsForQueues(settings)) {
       // Queues read from the store what has left the local log.
       settings = settings.with(Map.of(TopicSettings.QUEUE_RETENTION_MS.name(), "0"));
     }
@@ -144,7 +144,7 @@ public final class PartitionTier {
   private boolean hasLocalLimits() {
     SettingValues settings = partition.settings();
     return keepsHistory()
-        && !isOver()
+        && !isLocalOnly()
         && (settings.get(TopicSettings.LOCAL_RETENTION_MS) != TopicSettings.AS_RETENTION
             || settings.get(TopicSettings.LOCAL_RETENTION_BYTES) != TopicSettings.AS_RETENTION);
   }
@@ -183,7 +183,7 @@ public final class PartitionTier {
   /**
    * Whether uploads are stopped and the store has no history, so that the local log is on its own.
    */
-  private boolean isOver() {
+  private boolean isLocalOnly() {
     return pointer == null
         || (partition.settings().get(TopicSettings.REMOTE_LOG_COPY_DISABLE)
             && (partition.isCompacted() || !pointer.hasRecords()));
@@ -233,7 +233,7 @@ public final class PartitionTier {
    * one keeps all, since nothing could be compared afterwards.
    */
   long uploadedEnd() {
-    if (pointer == null || isOver()) {
+    if (pointer == null || isLocalOnly()) {
       return Long.MAX_VALUE;
     }
     if (partition.replication().isTruncating()
@@ -241,7 +241,7 @@ public final class PartitionTier {
       return 0;
     }
     return hasLocalLimits()
-        ? Math.max(pointer.startOffset(), attached().sight.seenEnd())
+        ? Math.max(pointer.startOffset(), attached().visibility.seenEnd())
         : pointer.nextOffset();
   }
 
@@ -253,8 +253,8 @@ public final class PartitionTier {
   /**
    * Whether the store may have records behind the pointer, whose offsets must not be given again.
    */
-  boolean isHeld() {
-    return awaitsTakeover && pointer != null;
+  boolean awaitsTakeover() {
+    return clusterAwaitsTakeover && pointer != null;
   }
 
   /** The reason why nothing is appended while the cluster is behind its store. */
@@ -299,7 +299,7 @@ public final class PartitionTier {
   /** The action of a follower in place of the one that its leader's reply asks for; or null. */
   @Nullable FollowerAction insteadOf(ReplicaReply answer, FollowerRole following) {
     return pointer != null && keepsHistory()
-        ? attached().copy.insteadOf(answer, following, pointer)
+        ? attached().bootstrap.insteadOf(answer, following, pointer)
         : null;
   }
 
@@ -426,7 +426,7 @@ public final class PartitionTier {
       uploads = null;
     }
     if (uploads == null && partition.leading() != null) {
-      uploads = new PartitionUploads(partition, attached().host, attached().sight);
+      uploads = new PartitionUploads(partition, attached().host, attached().visibility);
     }
     return uploads;
   }
@@ -439,10 +439,10 @@ public final class PartitionTier {
    */
   public boolean proceed() {
     repeatReads();
-    boolean isCopying = attached().copy.proceed();
+    boolean isBootstrapping = attached().bootstrap.proceed();
     PartitionUploads current = uploads();
-    boolean isLooking = pointer != null && attached().sight.proceed(pointer);
-    return (current != null && current.proceed()) || isCopying || isLooking;
+    boolean isLooking = pointer != null && attached().visibility.proceed(pointer);
+    return (current != null && current.proceed()) || isBootstrapping || isLooking;
   }
 
   /** The state of this replica's work with the store; empty unless it is elected or stalled. */
@@ -451,10 +451,10 @@ public final class PartitionTier {
     if (current != null) {
       return current.status();
     } else if (partition.isChosen()) {
-      return attached().copy.status();
+      return attached().bootstrap.status();
     }
     return attached()
-        .sight
+        .visibility
         .problemFrom(log.startOffset())
         .filter(problem -> hasLocalLimits())
         .map(

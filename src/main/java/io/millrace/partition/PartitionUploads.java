@@ -31,6 +31,17 @@ import org.slf4j.LoggerFactory;
  * first pointer, runs rounds, applies retention to the objects, and commits the results. A pointer
  * counts only once an image has it.
  *
+ * <pre>
+ *   Idle -> Checking                -> Idle
+ *        -> Uploading               -> Idle  (failed)
+ *                     -> Committing -> Idle  (accepted or refused)
+ *                                   -> Unconfirmed -> Committing
+ *        -> Committing              -> Idle  (the first pointer, after any answer)
+ * </pre>
+ *
+ * <p>After a failure, Idle and Unconfirmed last until the backoff is over. The pointer's start is
+ * raised in any state, by commits of its own.
+ *
  * <p>Threading: the partition's owner thread.
  */
 final class PartitionUploads {
@@ -41,7 +52,7 @@ final class PartitionUploads {
   private final PartitionLog log;
   private final TierHost host;
   private final ShardTier shard;
-  private final StoreSight sight;
+  private final UploadVisibility visibility;
   private final @Nullable LeaderRole role;
   private final int leaderEpoch;
   private final Optional<String> folder;
@@ -50,7 +61,7 @@ final class PartitionUploads {
   /** Older objects are never merged, since this log may have lost records that they have. */
   private final long firstOwnOffset;
 
-  private boolean isBusy;
+  private State state = new Idle();
   private boolean wasCheckLast;
   private boolean isRaisingStart;
   private long wantedStart;
@@ -60,15 +71,32 @@ final class PartitionUploads {
 
   private boolean isUntidy;
   private boolean isOutdated;
-  private boolean isMending;
   private OptionalLong checkedNanos = OptionalLong.empty();
   private OptionalLong waitingSinceNanos = OptionalLong.empty();
-  private OptionalLong takenWholeNanos = OptionalLong.empty();
-  private @Nullable UploadRound round;
-  private @Nullable TierPointer uncommitted;
 
-  PartitionUploads(Partition partition, TierHost host, StoreSight sight) {
-    this.sight = sight;
+  private sealed interface State {}
+
+  private record Idle() implements State {}
+
+  /** The manifest is read, to find objects that have expired or should be merged. */
+  private record Checking() implements State {}
+
+  private record Uploading(UploadRound round) implements State {}
+
+  /**
+   * The controller is asked for the next pointer.
+   *
+   * @param isMending whether it replaces objects, which outdates their known flaws
+   * @param restSinceNanos since when the records behind it wait
+   */
+  private record Committing(TierPointer next, boolean isMending, OptionalLong restSinceNanos)
+      implements State {}
+
+  /** A commit may have counted or not, and is repeated before the next check or round. */
+  private record Unconfirmed(Committing commit) implements State {}
+
+  PartitionUploads(Partition partition, TierHost host, UploadVisibility visibility) {
+    this.visibility = visibility;
     this.partition = partition;
     this.log = partition.log();
     this.host = host;
@@ -108,12 +136,12 @@ final class PartitionUploads {
 
   /** Whether a round uploads the whole log, which compaction must not change meanwhile. */
   boolean isReplacing() {
-    return round != null && round.replacesAll();
+    return state instanceof Uploading uploading && uploading.round().replacesAll();
   }
 
   void close() {
-    if (round != null) {
-      round.cancel();
+    if (state instanceof Uploading uploading) {
+      uploading.round().cancel();
     }
   }
 
@@ -121,8 +149,8 @@ final class PartitionUploads {
   boolean proceed() {
     if (folder.isEmpty()) {
       boolean isWanted = partition.settings().get(TopicSettings.REMOTE_STORAGE_ENABLE);
-      if (isWanted && host.ownsStore() && !isBusy && backoff.isOver()) {
-        commit(TierPointer.request(log.startOffset()));
+      if (isWanted && host.ownsStore() && state instanceof Idle && backoff.isOver()) {
+        commit(new Committing(TierPointer.request(log.startOffset()), false, OptionalLong.empty()));
       }
       return isWanted;
     }
@@ -132,9 +160,11 @@ final class PartitionUploads {
       waitingSinceNanos = OptionalLong.of(now());
     }
     moveStart();
-    if (round != null) {
-      round.proceed();
-    } else if (!isBusy && backoff.isOver()) {
+    if (state instanceof Uploading uploading) {
+      uploading.round().proceed();
+    } else if (state instanceof Unconfirmed unconfirmed && backoff.isOver()) {
+      commit(unconfirmed.commit());
+    } else if (state instanceof Idle && backoff.isOver()) {
       beginNext();
     }
     return hasNewRecords() || backoff.failure() != null || wantedStart() > pointer().startOffset();
@@ -143,9 +173,7 @@ final class PartitionUploads {
   /** Checks and rounds alternate if both are always due. */
   private void beginNext() {
     boolean wantsRound = host.ownsStore() && (isRoundDue() || (isUntidy && !hasNewRecords()));
-    if (uncommitted != null) {
-      commit(uncommitted);
-    } else if (isCheckDue() && !(wantsRound && wasCheckLast)) {
+    if (isCheckDue() && !(wantsRound && wasCheckLast)) {
       wasCheckLast = true;
       check();
     } else if (wantsRound) {
@@ -238,7 +266,7 @@ final class PartitionUploads {
 
   /** The beginning of the first object that the store has lost and this log can replace. */
   private Optional<Long> firstLostOffset() {
-    return sight.flawsFrom(0).stream()
+    return visibility.flawsFrom(0).stream()
         .map(ObjectAudit.Flaw::baseOffset)
         .filter(offset -> copies() && offset >= partition.tier().localStart())
         .findFirst();
@@ -264,7 +292,7 @@ final class PartitionUploads {
     long localBytes = log.sizeBytesFrom(log.segmentBoundary(firstNewOffset()));
     long needed = neededOffset;
     neededOffset = 0;
-    isBusy = true;
+    state = new Checking();
     shard
         .uploads()
         .run(
@@ -280,7 +308,7 @@ final class PartitionUploads {
               if (DamagedObjectException.isLasting(failure)) {
                 checkedNanos = OptionalLong.of(now()); // A round may not need that object.
               }
-              onFailed(failure);
+              onFailed(failure, new Idle());
             });
   }
 
@@ -299,59 +327,60 @@ final class PartitionUploads {
             : new PartitionLog.UploadPoint(
                 before.endOffset(), before.lastEpoch(), () -> ByteBuffer.allocate(0));
     long mergeFrom = isCompacted || !copies() ? Long.MAX_VALUE : firstOwnOffset;
-    takenWholeNanos = end.offset() == log.endOffset() ? OptionalLong.of(now()) : waitingSinceNanos;
+    OptionalLong restSinceNanos =
+        end.offset() == log.endOffset() ? OptionalLong.of(now()) : waitingSinceNanos;
     long lostFrom = firstLostOffset().orElse(Long.MAX_VALUE);
-    isMending = replacesAll || lostFrom != Long.MAX_VALUE;
-    isBusy = true;
-    round =
+    boolean isMending = replacesAll || lostFrom != Long.MAX_VALUE;
+    UploadRound round =
         new UploadRound(
             partition,
             host,
             new RoundDraft.Plan(before, end, log.startOffset(), mergeFrom, lostFrom, replacesAll),
             next -> {
-              round = null;
               isUntidy = false;
               isOutdated = false;
-              uncommitted = next;
               if (isCurrent()) {
-                commit(next);
+                commit(new Committing(next, isMending, restSinceNanos));
+              } else {
+                state = new Idle();
               }
             },
-            this::onFailed);
+            failure -> onFailed(failure, new Idle()));
+    state = new Uploading(round);
     round.proceed();
   }
 
-  private void commit(TierPointer next) {
-    isBusy = true;
-    host.commit(
-        leaderEpoch,
-        next,
-        error -> {
-          if (error == ErrorCode.NONE) {
-            uncommitted = null;
-            waitingSinceNanos = takenWholeNanos;
-            if (isMending) {
-              sight.forget();
-            }
-            onSucceeded();
-            return;
-          } else if (error == ErrorCode.INVALID_UPDATE_VERSION || !error.retriable()) {
-            uncommitted = null;
-            checkedNanos = OptionalLong.empty();
-          }
-          onFailed(new IOException("the controller has not taken the upload: " + error));
-        });
+  private void commit(Committing commit) {
+    state = commit;
+    host.commit(leaderEpoch, commit.next(), error -> onAnswered(commit, error));
+  }
+
+  private void onAnswered(Committing commit, ErrorCode error) {
+    if (error == ErrorCode.NONE) {
+      waitingSinceNanos = commit.restSinceNanos();
+      if (commit.isMending()) {
+        visibility.forget();
+      }
+      onSucceeded();
+      return;
+    }
+    boolean isRefused = error == ErrorCode.INVALID_UPDATE_VERSION || !error.retriable();
+    if (isRefused) {
+      checkedNanos = OptionalLong.empty();
+    }
+    onFailed(
+        new IOException("the controller has not taken the upload: " + error),
+        isRefused || folder.isEmpty() ? new Idle() : new Unconfirmed(commit));
   }
 
   private void onSucceeded() {
-    isBusy = false;
+    state = new Idle();
     backoff.onSucceeded();
     partition.changed();
   }
 
-  private void onFailed(IOException failure) {
-    isBusy = false;
-    round = null;
+  private void onFailed(IOException failure, State next) {
+    state = next;
     if (isCurrent() && backoff.failure() == null) {
       LOG.warn(
           "cannot upload, retrying: topic={} partition={} cause={}",
@@ -370,7 +399,7 @@ final class PartitionUploads {
     }
     boolean isWaiting = folder.isEmpty() || hasNewRecords();
     boolean isStalled = backoff.isLasting() && !mustReplace();
-    Optional<String> loss = sight.problemFrom(0);
+    Optional<String> loss = visibility.problemFrom(0);
     return Optional.of(
         new TierStatus.Upload(
             partition.name(),

@@ -1,7 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ final class KafkaVolumes {
   static Optional<String> refusal(Path directory) {
     return KAFKAS_FILES.stream()
         .filter(name -> Files.exists(directory.resolve(name)))
-        .filter(name -> !Files.exists(directory.resolve(Manifest.FILE)))
+        .filter(name -> !Files.exists(directory.resolve(NodeManifest.FILE)))
         .findFirst()
         .map(
             name ->
@@ -123,7 +123,7 @@ final class KafkaVolumes {
   }
 
   private static boolean hasNode(Path place) {
-    return Stream.of(DirectoryIdentity.FILE, Manifest.FILE)
+    return Stream.of(DirectoryIdentity.FILE, NodeManifest.FILE)
         .anyMatch(name -> Files.exists(place.resolve(name)));
   }
 

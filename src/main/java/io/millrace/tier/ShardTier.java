@@ -19,8 +19,8 @@ public final class ShardTier {
   private static final long MAX_AUDIT_MS = TimeUnit.HOURS.toMillis(6);
 
   private final NodeTier node;
-  private final Turns uploads;
-  private final Turns copies;
+  private final ConcurrencyLimit uploads;
+  private final ConcurrencyLimit copies;
   private final RemoteReads reads;
   private SettingValues broker;
 
@@ -37,8 +37,8 @@ public final class ShardTier {
       Workers local,
       Executor handBack) {
     this.node = node;
-    this.uploads = new Turns(uploads, limits.rounds, handBack);
-    this.copies = new Turns(downloads, limits.copies, handBack);
+    this.uploads = new ConcurrencyLimit(uploads, limits.rounds, handBack);
+    this.copies = new ConcurrencyLimit(downloads, limits.copies, handBack);
     this.broker = broker;
     this.reads = new RemoteReads(node, limits, downloads, local);
   }
@@ -51,8 +51,8 @@ public final class ShardTier {
     return reads;
   }
 
-  /** The turns of rounds, each of which holds slices of its log, and of checks. */
-  public Turns uploads() {
+  /** The limit on rounds, each of which holds slices of its log, and on checks. */
+  public ConcurrencyLimit uploads() {
     return uploads;
   }
 

@@ -12,8 +12,8 @@ public final class TierLimits {
   private static final int MAX_COPIES = 2;
 
   final BlockCache cache;
-  final Turns.Slots rounds = new Turns.Slots(ShardTier.MAX_ROUNDS);
-  final Turns.Slots copies = new Turns.Slots(MAX_COPIES);
+  final ConcurrencyLimit.Slots rounds = new ConcurrencyLimit.Slots(ShardTier.MAX_ROUNDS);
+  final ConcurrencyLimit.Slots copies = new ConcurrencyLimit.Slots(MAX_COPIES);
 
   /** The number of unfinished downloads for readers. */
   final AtomicInteger downloads = new AtomicInteger();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.LocalMachine;
-import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicId;
 import java.io.IOException;
@@ -25,7 +25,9 @@ class NodeBackupTest {
     String id = new TopicId(1, 2).toString();
     DirectoryIdentity identity = new DirectoryIdentity(id, new NodeId(1), id);
     ManifestFile.create(
-        original.disk(), original.path(), Manifest.ofSingleNode(identity, Manifest.SyncedEnd.NONE));
+        original.disk(),
+        original.path(),
+        NodeManifest.ofSingleNode(identity, NodeManifest.SyncedEnd.NONE));
     identity.write(original.disk(), original.path());
 
     // when

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.log.AtomicFile;
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.LocalMachine;
-import io.millrace.log.directory.Manifest;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.model.Windows;
 import java.io.Closeable;
 import java.io.IOException;
@@ -54,7 +54,7 @@ final class WithoutPosixTest {
     String original = markOf("/data", 1_000);
 
     // when
-    Files.setLastModifiedTime(place.path().resolve(Manifest.FILE), FileTime.fromMillis(5_000));
+    Files.setLastModifiedTime(place.path().resolve(NodeManifest.FILE), FileTime.fromMillis(5_000));
 
     // then
     assertThat(original)
@@ -64,7 +64,7 @@ final class WithoutPosixTest {
 
   private String markOf(String name, long createdMs) throws IOException {
     Path directory = Files.createDirectory(zip.getPath(name));
-    for (String file : List.of(Manifest.FILE, DirectoryIdentity.FILE)) {
+    for (String file : List.of(NodeManifest.FILE, DirectoryIdentity.FILE)) {
       Files.setAttribute(
           Files.createFile(directory.resolve(file)),
           "creationTime",

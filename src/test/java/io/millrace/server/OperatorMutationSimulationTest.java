@@ -320,7 +320,7 @@ class OperatorMutationSimulationTest {
             WRONG_STORE,
             59,
             piece(
-                "partition/StoreSight",
+                "partition/UploadVisibility",
                 "return seenEnd;",
                 "return partition.tier().pointer().orElseThrow().endOffset();")),
         mistake(

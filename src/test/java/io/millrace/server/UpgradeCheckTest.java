@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.log.directory.DirectoryIdentity;
 import io.millrace.log.directory.LocalMachine;
-import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.model.NodeId;
 import io.millrace.node.NodeBackup;
 import io.millrace.node.NodeDisk;
@@ -39,7 +39,7 @@ class UpgradeCheckTest {
   void writeDirectoryOfEarlierRelease() throws IOException {
     data = Files.createDirectory(root.resolve("millrace-data"));
     Files.createFile(data.resolve(DirectoryIdentity.FILE));
-    Files.writeString(data.resolve(Manifest.FILE), "version=1\nmetadata.bytes=0\n");
+    Files.writeString(data.resolve(NodeManifest.FILE), "version=1\nmetadata.bytes=0\n");
   }
 
   @ParameterizedTest
@@ -81,8 +81,8 @@ class UpgradeCheckTest {
     ManifestFile.create(
         NodeDisk.local(data).disk(),
         data,
-        Manifest.ofSingleNode(
-            new DirectoryIdentity(id, new NodeId(1), id), Manifest.SyncedEnd.NONE));
+        NodeManifest.ofSingleNode(
+            new DirectoryIdentity(id, new NodeId(1), id), NodeManifest.SyncedEnd.NONE));
 
     // when // then
     assertThatCode(() -> load("KAFKA_LOG_RETENTION_HOURS=1 " + USERS)).doesNotThrowAnyException();
@@ -107,7 +107,7 @@ class UpgradeCheckTest {
     Files.createFile(data.resolve("cluster.properties"));
     if (!isEarlier) {
       ManifestFile.create(
-          place.disk(), data, Manifest.ofSingleNode(identity, Manifest.SyncedEnd.NONE));
+          place.disk(), data, NodeManifest.ofSingleNode(identity, NodeManifest.SyncedEnd.NONE));
     }
 
     // when

@@ -151,7 +151,7 @@ public final class DataDirectory implements Closeable {
     return identity;
   }
 
-  /** Durably writes the identity of the directory, which its {@link Manifest} has recorded. */
+  /** Durably writes the identity of the directory, which its {@link NodeManifest} has recorded. */
   public synchronized void establish(DirectoryIdentity wanted) throws IOException {
     wanted.write(disk, path);
     identity = Optional.of(wanted);

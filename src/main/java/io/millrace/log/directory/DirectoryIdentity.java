@@ -32,7 +32,9 @@ public record DirectoryIdentity(String clusterId, NodeId nodeId, String director
     return text.isEmpty() ? Optional.empty() : Optional.of(from(text.get()));
   }
 
-  /** Whether the file says that the directory has a {@link Manifest}; earlier releases had none. */
+  /**
+   * Whether the file says that the directory has a {@link NodeManifest}; earlier releases had none.
+   */
   public static boolean namesManifest(Disk disk, Path directory) throws IOException {
     return text(disk, directory)
         .filter(text -> !text.getOrEmpty(HAS_MANIFEST).isEmpty())
@@ -50,7 +52,7 @@ public record DirectoryIdentity(String clusterId, NodeId nodeId, String director
     return Optional.of(text);
   }
 
-  /** Atomically and durably writes the file of a directory that has a {@link Manifest}. */
+  /** Atomically and durably writes the file of a directory that has a {@link NodeManifest}. */
   public void write(Disk disk, Path directory) throws IOException {
     Map<String, String> values = new LinkedHashMap<>();
     values.put("version", Integer.toString(VERSION));

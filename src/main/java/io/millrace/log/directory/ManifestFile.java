@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The file of a {@link Manifest}: two copies of it, each in a block of its own.
+ * The file of a {@link NodeManifest}: two copies of it, each in a block of its own.
  *
  * <pre>
  *   file  := block block
@@ -36,7 +36,7 @@ public final class ManifestFile implements Closeable {
     private static final long serialVersionUID = 1L;
 
     DamagedException() {
-      super(Manifest.FILE + " is damaged: no copy in it has the right checksum");
+      super(NodeManifest.FILE + " is damaged: no copy in it has the right checksum");
     }
   }
 
@@ -53,8 +53,8 @@ public final class ManifestFile implements Closeable {
    *
    * @throws DamagedException if neither copy is whole
    */
-  public static Optional<Manifest> read(Disk disk, Path directory) throws IOException {
-    Path path = directory.resolve(Manifest.FILE);
+  public static Optional<NodeManifest> read(Disk disk, Path directory) throws IOException {
+    Path path = directory.resolve(NodeManifest.FILE);
     if (!disk.exists(path)) {
       return Optional.empty();
     }
@@ -63,7 +63,7 @@ public final class ManifestFile implements Closeable {
       if (bytes.length >= from + BLOCK_BYTES) {
         byte[] text = Arrays.copyOfRange(bytes, from, from + TEXT_BYTES);
         if (block(text).equals(ByteBuffer.wrap(bytes, from, BLOCK_BYTES))) {
-          return Optional.of(Manifest.decode(text));
+          return Optional.of(NodeManifest.decode(text));
         }
       }
     }
@@ -72,7 +72,7 @@ public final class ManifestFile implements Closeable {
 
   /** Whether a node has used the directory, and last with a release before 0.4.0. */
   public static boolean isOfEarlierRelease(Disk disk, Path directory) throws IOException {
-    Path path = directory.resolve(Manifest.FILE);
+    Path path = directory.resolve(NodeManifest.FILE);
     if (!disk.exists(path)) {
       return disk.exists(directory.resolve(DirectoryIdentity.FILE));
     }
@@ -82,12 +82,12 @@ public final class ManifestFile implements Closeable {
   }
 
   /** Atomically and durably creates the file, or replaces it. */
-  public static void create(Disk disk, Path directory, Manifest manifest) throws IOException {
+  public static void create(Disk disk, Path directory, NodeManifest manifest) throws IOException {
     replace(disk, directory, manifest.encode());
   }
 
   /** Like {@link #create}, for a stopped node: {@link #isOfEarlierRelease} keeps its answer. */
-  public static void createOffline(Disk disk, Path directory, Manifest manifest)
+  public static void createOffline(Disk disk, Path directory, NodeManifest manifest)
       throws IOException {
     replace(disk, directory, manifest.encode(isOfEarlierRelease(disk, directory)));
   }
@@ -95,27 +95,27 @@ public final class ManifestFile implements Closeable {
   private static void replace(Disk disk, Path directory, byte[] text) throws IOException {
     ByteBuffer block = block(text);
     ByteBuffer both = ByteBuffer.allocate(2 * BLOCK_BYTES).put(block.duplicate()).put(block);
-    AtomicFile.replace(disk, directory.resolve(Manifest.FILE), both.array());
+    AtomicFile.replace(disk, directory.resolve(NodeManifest.FILE), both.array());
   }
 
   /** Opens an existing file. It stays open, so that a write needs no file descriptor. */
   public static ManifestFile open(Disk disk, Path directory) throws IOException {
-    return new ManifestFile(disk.open(directory.resolve(Manifest.FILE), true), false);
+    return new ManifestFile(disk.open(directory.resolve(NodeManifest.FILE), true), false);
   }
 
   /** Like {@link #open}, for a stopped node: {@link #isOfEarlierRelease} keeps its answer. */
   public static ManifestFile openOffline(Disk disk, Path directory) throws IOException {
     boolean isEarlier = isOfEarlierRelease(disk, directory);
-    return new ManifestFile(disk.open(directory.resolve(Manifest.FILE), true), isEarlier);
+    return new ManifestFile(disk.open(directory.resolve(NodeManifest.FILE), true), isEarlier);
   }
 
   /** Writes a manifest that survives the end of this process, but maybe not a power loss. */
-  public void note(Manifest manifest) throws IOException {
+  public void note(NodeManifest manifest) throws IOException {
     file.write(block(manifest.encode(isEarlier)), BLOCK_BYTES);
   }
 
   /** Writes a manifest that survives a power loss, and damage to either copy. */
-  public void store(Manifest manifest) throws IOException {
+  public void store(NodeManifest manifest) throws IOException {
     note(manifest);
     file.sync();
     file.write(block(manifest.encode(isEarlier)), 0);

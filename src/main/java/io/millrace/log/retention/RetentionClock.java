@@ -11,7 +11,7 @@ import io.millrace.model.TimeSource;
  * <p>Threading: safe from any thread.
  */
 public final class RetentionClock {
-  static final long PATIENCE_MS = 24L * 60 * 60 * 1000;
+  static final long AHEAD_TIMEOUT_MS = 24L * 60 * 60 * 1000;
 
   /** Differences up to this are normal clock adjustments, not jumps. */
   private static final long TOLERANCE_MS = 1_000;
@@ -43,7 +43,7 @@ public final class RetentionClock {
       ahead = true;
       aheadSinceNanos = nanos;
     }
-    if ((nanos - aheadSinceNanos) / NANOS_PER_MS < PATIENCE_MS) {
+    if ((nanos - aheadSinceNanos) / NANOS_PER_MS < AHEAD_TIMEOUT_MS) {
       return baseWallMs + passedMs;
     }
     ahead = false;

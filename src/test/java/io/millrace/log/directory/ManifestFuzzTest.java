@@ -10,7 +10,8 @@ import java.util.Arrays;
 /** Any bytes as the text of a manifest: read so that it can be written again, or refused. */
 class ManifestFuzzTest {
   private static final byte[] SAMPLE =
-      Manifest.ofSingleNode(new DirectoryIdentity("c", new NodeId(1), "d"), Manifest.SyncedEnd.NONE)
+      NodeManifest.ofSingleNode(
+              new DirectoryIdentity("c", new NodeId(1), "d"), NodeManifest.SyncedEnd.NONE)
           .encode();
 
   /** The input overwrites the sample from the position in its first byte. */
@@ -20,13 +21,13 @@ class ManifestFuzzTest {
     int length = Math.max(0, data.length - 1);
     byte[] text = Arrays.copyOf(SAMPLE, Math.max(SAMPLE.length, from + length));
     System.arraycopy(data, data.length - length, text, from, length);
-    Manifest read;
+    NodeManifest read;
     try {
-      read = Manifest.decode(text);
+      read = NodeManifest.decode(text);
     } catch (IOException e) {
       assertThat(e).hasMessageMatching("(?s)(manifest|meta.properties).*");
       return;
     }
-    assertThat(Manifest.decode(read.encode())).isEqualTo(read);
+    assertThat(NodeManifest.decode(read.encode())).isEqualTo(read);
   }
 }

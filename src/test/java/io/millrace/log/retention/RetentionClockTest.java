@@ -47,13 +47,13 @@ final class RetentionClockTest {
     time.wallMs += 365 * 24 * HOUR_MS;
     clock.nowMs();
     // when
-    time.pass(RetentionClock.PATIENCE_MS - 1);
+    time.pass(RetentionClock.AHEAD_TIMEOUT_MS - 1);
     long before = clock.nowMs();
     time.pass(1);
     long after = clock.nowMs();
     time.pass(HOUR_MS);
     // then
-    assertThat(before).isEqualTo(START_MS + RetentionClock.PATIENCE_MS - 1);
+    assertThat(before).isEqualTo(START_MS + RetentionClock.AHEAD_TIMEOUT_MS - 1);
     assertThat(after).isEqualTo(START_MS + 366 * 24 * HOUR_MS);
     assertThat(clock.nowMs()).isEqualTo(START_MS + 366 * 24 * HOUR_MS + HOUR_MS);
   }
@@ -63,15 +63,15 @@ final class RetentionClockTest {
     // given
     time.wallMs += 2 * HOUR_MS;
     clock.nowMs();
-    time.pass(RetentionClock.PATIENCE_MS / 2);
+    time.pass(RetentionClock.AHEAD_TIMEOUT_MS / 2);
     time.wallMs -= 2 * HOUR_MS;
     clock.nowMs();
     time.wallMs += 2 * HOUR_MS;
     clock.nowMs();
     // when
-    time.pass(RetentionClock.PATIENCE_MS / 2 + 1);
+    time.pass(RetentionClock.AHEAD_TIMEOUT_MS / 2 + 1);
     // then
-    assertThat(clock.nowMs()).isEqualTo(START_MS + RetentionClock.PATIENCE_MS + 1);
+    assertThat(clock.nowMs()).isEqualTo(START_MS + RetentionClock.AHEAD_TIMEOUT_MS + 1);
   }
 
   private static final class SetClock implements TimeSource {

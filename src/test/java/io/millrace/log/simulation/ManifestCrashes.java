@@ -1,8 +1,8 @@
 package io.millrace.log.simulation;
 
 import io.millrace.log.directory.DirectoryIdentity;
-import io.millrace.log.directory.Manifest;
 import io.millrace.log.directory.ManifestFile;
+import io.millrace.log.directory.NodeManifest;
 import io.millrace.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,9 +21,9 @@ final class ManifestCrashes {
   private static final Path DIRECTORY = Path.of("/");
   private static final int SEEDS = 16;
   private static final int ROUNDS = 3;
-  private static final Manifest FIRST =
-      Manifest.ofSingleNode(
-          new DirectoryIdentity("c", new NodeId(1), "d"), Manifest.SyncedEnd.NONE);
+  private static final NodeManifest FIRST =
+      NodeManifest.ofSingleNode(
+          new DirectoryIdentity("c", new NodeId(1), "d"), NodeManifest.SyncedEnd.NONE);
 
   /** The places where the code syncs meanwhile. */
   final Set<String> syncSites = new TreeSet<>();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the shard's thread.
  */
-public final class Turns implements Workers {
+public final class ConcurrencyLimit implements Workers {
   private final Workers pool;
   private final Slots slots;
   private final Executor handBack;
@@ -23,14 +23,14 @@ public final class Turns implements Workers {
 
   /** The limit itself, for all shards. Thread-safe. */
   static final class Slots {
-    private final ArrayDeque<Turns> queue = new ArrayDeque<>();
+    private final ArrayDeque<ConcurrencyLimit> queue = new ArrayDeque<>();
     private int free;
 
     Slots(int count) {
       this.free = count;
     }
 
-    private synchronized boolean takeOrQueue(Turns shard) {
+    private synchronized boolean takeOrQueue(ConcurrencyLimit shard) {
       if (free == 0) {
         queue.add(shard);
         return false;
@@ -40,7 +40,7 @@ public final class Turns implements Workers {
     }
 
     /** Returns the shard that has the slot now; null if none was waiting. */
-    private synchronized @Nullable Turns release() {
+    private synchronized @Nullable ConcurrencyLimit release() {
       if (queue.isEmpty()) {
         free++;
       }
@@ -51,18 +51,18 @@ public final class Turns implements Workers {
   /**
    * @param handBack runs a task on the shard's thread; called on any thread
    */
-  Turns(Workers pool, Slots slots, Executor handBack) {
+  ConcurrencyLimit(Workers pool, Slots slots, Executor handBack) {
     this.pool = pool;
     this.slots = slots;
     this.handBack = handBack;
   }
 
-  /** The pool for whoever has a turn. */
+  /** The pool for whoever has a slot. */
   public Workers pool() {
     return pool;
   }
 
-  /** Begins some work now or when its turn comes; it must call {@link #end} once. */
+  /** Begins some work now or when a slot is free; it must call {@link #end} once. */
   public void take(Runnable work) {
     waiting.add(work);
     if (slots.takeOrQueue(this)) {
@@ -71,7 +71,7 @@ public final class Turns implements Workers {
   }
 
   public void end() {
-    Turns next = slots.release();
+    ConcurrencyLimit next = slots.release();
     if (next == this) {
       onGranted();
     } else if (next != null) {
@@ -95,7 +95,7 @@ public final class Turns implements Workers {
     }
   }
 
-  /** Runs one task in a turn of its own. */
+  /** Runs one task in a slot of its own. */
   @Override
   public <T extends @Nullable Object> void run(
       LogTask<T> task, Consumer<T> whenDone, Consumer<IOException> whenFailed) {

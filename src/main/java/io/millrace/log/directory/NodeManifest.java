@@ -17,7 +17,7 @@ import java.util.Map;
  * @param comparedInodes the same at its last comparison with the object store
  * @param commit the last entry of a cluster's metadata log that is known to be committed
  */
-public record Manifest(
+public record NodeManifest(
     DirectoryIdentity identity,
     String founder,
     boolean rejoins,
@@ -61,7 +61,7 @@ public record Manifest(
   }
 
   /** The manifest of a directory that has yet to register under this identity. */
-  public Manifest(
+  public NodeManifest(
       DirectoryIdentity identity,
       String founder,
       boolean rejoins,
@@ -72,13 +72,13 @@ public record Manifest(
   }
 
   /** The manifest of a node that was never in a cluster. */
-  public static Manifest ofSingleNode(DirectoryIdentity identity, SyncedEnd metadata) {
-    return new Manifest(identity, "", false, 0, Registrations.NONE, metadata);
+  public static NodeManifest ofSingleNode(DirectoryIdentity identity, SyncedEnd metadata) {
+    return new NodeManifest(identity, "", false, 0, Registrations.NONE, metadata);
   }
 
   /** A copy of a node that has its place in a cluster. */
-  public Manifest joined(DirectoryIdentity newIdentity, String newFounder) {
-    return new Manifest(
+  public NodeManifest joined(DirectoryIdentity newIdentity, String newFounder) {
+    return new NodeManifest(
         newIdentity,
         newFounder,
         false,
@@ -90,8 +90,8 @@ public record Manifest(
         commit);
   }
 
-  public Manifest withStarts(long newStarts) {
-    return new Manifest(
+  public NodeManifest withStarts(long newStarts) {
+    return new NodeManifest(
         identity,
         founder,
         rejoins,
@@ -103,8 +103,8 @@ public record Manifest(
         commit);
   }
 
-  public Manifest with(Registrations newRegistrations) {
-    return new Manifest(
+  public NodeManifest with(Registrations newRegistrations) {
+    return new NodeManifest(
         identity,
         founder,
         rejoins,
@@ -116,8 +116,8 @@ public record Manifest(
         commit);
   }
 
-  public Manifest with(SyncedEnd newMetadata) {
-    return new Manifest(
+  public NodeManifest with(SyncedEnd newMetadata) {
+    return new NodeManifest(
         identity,
         founder,
         rejoins,
@@ -129,8 +129,8 @@ public record Manifest(
         commit);
   }
 
-  public Manifest with(Commit newCommit) {
-    return new Manifest(
+  public NodeManifest with(Commit newCommit) {
+    return new NodeManifest(
         identity,
         founder,
         rejoins,
@@ -142,8 +142,8 @@ public record Manifest(
         newCommit);
   }
 
-  public Manifest withInodes(String newInodes) {
-    return new Manifest(
+  public NodeManifest withInodes(String newInodes) {
+    return new NodeManifest(
         identity,
         founder,
         rejoins,
@@ -155,8 +155,8 @@ public record Manifest(
         commit);
   }
 
-  public Manifest withComparedInodes(String newInodes) {
-    return new Manifest(
+  public NodeManifest withComparedInodes(String newInodes) {
+    return new NodeManifest(
         identity, founder, rejoins, starts, registrations, metadata, inodes, newInodes, commit);
   }
 
@@ -186,10 +186,10 @@ public record Manifest(
     return KeyValueText.format(values);
   }
 
-  static Manifest decode(byte[] bytes) throws IOException {
+  static NodeManifest decode(byte[] bytes) throws IOException {
     KeyValueText text = KeyValueText.parse(FILE, bytes);
     text.requireVersion(VERSION);
-    return new Manifest(
+    return new NodeManifest(
         DirectoryIdentity.from(text),
         text.getOrEmpty("founder"),
         Boolean.parseBoolean(text.get("rejoins")),

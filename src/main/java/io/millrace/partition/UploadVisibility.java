@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica's looks at the objects of its partition, through its own node's store. Local retention
- * runs only at the end of a look, and up to the first flaw: a store can be emptied, unmounted or a
- * copy, so neither a pointer nor an earlier look proves that it has the records. A leader also
- * looks at the whole history from time to time.
+ * The uploaded objects that a replica can see in its own node's store. Each look is an {@link
+ * ObjectAudit}. Local retention runs only at the end of a look, and up to the first flaw: a store
+ * can be emptied, unmounted or a copy, so neither a pointer nor an earlier look proves that it has
+ * the records. A leader also looks at the whole history from time to time.
  *
  * <p>Threading: the partition's owner thread.
  */
-final class StoreSight {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreSight.class);
+final class UploadVisibility {
+  private static final Logger LOG = LoggerFactory.getLogger(UploadVisibility.class);
 
   private final Partition partition;
   private final TierHost host;
@@ -35,7 +35,7 @@ final class StoreSight {
   /** Counts the calls of {@link #forget}, each of which outdates a look that is under way. */
   private int generation;
 
-  StoreSight(Partition partition, TierHost host) {
+  UploadVisibility(Partition partition, TierHost host) {
     this.partition = partition;
     this.host = host;
     this.shard = host.shard();

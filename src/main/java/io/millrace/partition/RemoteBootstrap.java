@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of a replica to the end of the pointer. A follower starts over there if it is empty, or
- * if its leader no longer has what would continue its log. An elected replica that lacks the last
- * uploaded record, after a restore or an unclean election, does so before it leads; that of a
- * compacted topic downloads the records instead.
+ * The start of a replica from the object store, which brings its log to the pointer's end. A
+ * follower starts over there if it is empty, or if its leader no longer has what would continue its
+ * log. An elected replica that lacks the last uploaded record, after a restore or an unclean
+ * election, does so before it leads; that of a compacted topic downloads the records instead.
  *
  * <p>Threading: the partition's owner thread.
  */
-final class StoreCopy {
-  private static final Logger LOG = LoggerFactory.getLogger(StoreCopy.class);
+final class RemoteBootstrap {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteBootstrap.class);
 
   private final Partition partition;
   private final PartitionLog log;
@@ -48,7 +48,7 @@ final class StoreCopy {
   /** An offset to start over at, and the snapshot of the producers there. */
   private record Start(long offset, ByteBuffer producers, Cut reason) {}
 
-  StoreCopy(Partition partition, TierHost host) {
+  RemoteBootstrap(Partition partition, TierHost host) {
     this.partition = partition;
     this.log = partition.log();
     this.host = host;
@@ -108,7 +108,7 @@ final class StoreCopy {
     TierPointer pointer = partition.tier().pointer().orElse(null);
     if (isBusy) {
       return true;
-    } else if (partition.tier().isHeld()) {
+    } else if (partition.tier().awaitsTakeover()) {
       return false;
     } else if (isElected() && partition.tier().reachesPointer()) {
       lead(pointer == null ? 0 : pointer.startOffset());
@@ -247,7 +247,7 @@ final class StoreCopy {
   /** The reason why an elected replica does not lead yet. */
   Optional<TierStatus.Upload> status() {
     String problem =
-        partition.tier().isHeld()
+        partition.tier().awaitsTakeover()
             ? "the store may have uploads that the recovered metadata lacks"
             : backoff.problem();
     return partition

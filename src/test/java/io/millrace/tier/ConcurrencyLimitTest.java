@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class TurnsTest {
+final class ConcurrencyLimitTest {
   @Test
   void shouldShareTheSlotsAmongShardsInOrderAndOnTheirOwnThreads() {
     // given
-    Turns.Slots slots = new Turns.Slots(2);
+    ConcurrencyLimit.Slots slots = new ConcurrencyLimit.Slots(2);
     ArrayDeque<Runnable> secondThread = new ArrayDeque<>();
     Workers pool = TestTiers.workers(Runnable::run);
-    Turns first = new Turns(pool, slots, Runnable::run);
-    Turns second = new Turns(pool, slots, secondThread::add);
+    ConcurrencyLimit first = new ConcurrencyLimit(pool, slots, Runnable::run);
+    ConcurrencyLimit second = new ConcurrencyLimit(pool, slots, secondThread::add);
     List<String> begun = new ArrayList<>();
     first.take(() -> begun.add("a"));
     first.take(() -> begun.add("b"));
