@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LastBatch {
   private final PartitionLog log;
   private @Nullable ByteBuffer header;
+  private boolean wasBeyondSource;
 
   LastBatch(PartitionLog log) {
     this.log = log;
@@ -45,6 +46,15 @@ final class LastBatch {
 
   void set(ByteBuffer batch) {
     header = ByteBuffer.allocate(BatchHeader.SIZE_BYTES).put(0, batch, 0, BatchHeader.SIZE_BYTES);
+  }
+
+  void onSourceEnd(long highWatermark) {
+    wasBeyondSource = highWatermark < log.endOffset();
+  }
+
+  /** Whether the source ended before this log at the last attempt to compare them. */
+  boolean wasBeyondSource() {
+    return wasBeyondSource;
   }
 
   /** Whether the log is known to end with offsets that have no records. */

@@ -31,6 +31,16 @@ import java.util.concurrent.TimeUnit;
  * <p>After each break it also fetches its {@link LastBatch} again, and appends nothing before the
  * source is known to have the same.
  *
+ * <pre>
+ *   Uncompared -> ComparingLastBatch -> Copying
+ *              -> Copying             (no batch can be compared)
+ *   Copying    -> Uncompared          (a break: silence, or any reply but Fetched)
+ *   any        -> CheckingDivergence  (the last epoch ends earlier at the source) -> Uncompared
+ * </pre>
+ *
+ * <p>The check of the epoch is no phase: the source answers any request with it, unless the request
+ * names its present epoch. A mirror can also pause or stop in any phase.
+ *
  * <p>Threading: the partition's owner thread.
  */
 public final class MirrorPartition {
@@ -50,15 +60,9 @@ public final class MirrorPartition {
   private final LastBatch lastBatch;
   private final MissedDeletions deletions;
   private MirrorImage mirror;
-  private boolean isCompared;
-  private boolean overlaps;
-  private boolean isSourceShorter;
+  private Phase phase = new Uncompared();
   private long repliedNanos;
   private int checkedEpoch = SourceRequest.UNCHECKED;
-  private long doubtedFrom = NONE;
-
-  /** Whether a later epoch of the source begins before this log's end. */
-  private boolean isOverwritten;
 
   /** The unproved end of the last epoch here at a source that was promoted since. */
   private long promotedAt = NONE;
@@ -71,6 +75,27 @@ public final class MirrorPartition {
   private long deletableBefore;
   private LagCause cause = LagCause.NONE;
   private String reason = "";
+
+  private sealed interface Phase {}
+
+  /** The source may have changed unseen. It is asked at this log's end. */
+  private record Uncompared() implements Phase {}
+
+  /**
+   * The source is asked for the offsets in doubt, which reach to this log's end.
+   *
+   * @param isOverwritten whether a later epoch of the source begins before that end
+   */
+  private record CheckingDivergence(long fromOffset, boolean isOverwritten) implements Phase {}
+
+  /**
+   * The source is asked for the last offset here. Each request chooses anew between this and
+   * Uncompared.
+   */
+  private record ComparingLastBatch() implements Phase {}
+
+  /** The only phase in which batches are appended. */
+  private record Copying() implements Phase {}
 
   public MirrorPartition(Partition partition, MirrorImage mirror, TimeSource time) {
     this.partition = partition;
@@ -124,9 +149,13 @@ public final class MirrorPartition {
       onFailure(e);
       return Optional.empty();
     }
-    isCompared = isStillCompared();
-    // A source that seems shorter is asked at the end here, where it tells whether it really is.
-    overlaps = needsComparison() && !isSourceShorter;
+    if (!isStillCompared() && !(phase instanceof CheckingDivergence)) {
+      // A source that seems shorter is asked at the end here, where it tells whether it really is.
+      phase =
+          canCompare() && !lastBatch.wasBeyondSource()
+              ? new ComparingLastBatch()
+              : new Uncompared();
+    }
     return Optional.of(
         new SourceRequest(
             new TopicPartition(mirror.source(), partition.name().partition()),
@@ -137,7 +166,7 @@ public final class MirrorPartition {
   }
 
   private boolean isStillCompared() {
-    return isCompared && time.monotonicNanos() - repliedNanos < BREAK_NANOS;
+    return phase instanceof Copying && time.monotonicNanos() - repliedNanos < BREAK_NANOS;
   }
 
   private boolean mayAppend() {
@@ -157,15 +186,13 @@ public final class MirrorPartition {
   }
 
   private long fetchOffset() {
-    long end = overlaps ? log.endOffset() - 1 : log.endOffset();
-    return Math.max(sourceStart, doubtedFrom == NONE ? end : doubtedFrom);
+    long end = phase instanceof ComparingLastBatch ? log.endOffset() - 1 : log.endOffset();
+    return Math.max(
+        sourceStart, phase instanceof CheckingDivergence doubt ? doubt.fromOffset() : end);
   }
 
-  private boolean needsComparison() {
-    return !isCompared
-        && doubtedFrom == NONE
-        && sourceStart < log.endOffset()
-        && lastBatch.isComparable();
+  private boolean canCompare() {
+    return sourceStart < log.endOffset() && lastBatch.isComparable();
   }
 
   /**
@@ -178,7 +205,9 @@ public final class MirrorPartition {
       return true;
     }
     repliedNanos = time.monotonicNanos();
-    isCompared &= reply instanceof SourceReply.Fetched;
+    if (phase instanceof Copying && !(reply instanceof SourceReply.Fetched)) {
+      phase = new Uncompared();
+    }
     try {
       if (reply instanceof SourceReply.Fetched fetched) {
         onFetched(fetched);
@@ -233,9 +262,13 @@ public final class MirrorPartition {
             ? theirs.endOffset()
             : NONE;
     sourceStart = reply.logStartOffset(); // Another leader may have more.
-    doubtedFrom = common < log.endOffset() ? common : NONE;
-    isOverwritten = doubtedFrom != NONE && theirs.endOffset() < log.endOffset();
+    doubtFrom(common, theirs.endOffset() < log.endOffset());
     return true;
+  }
+
+  private void doubtFrom(long offset, boolean isOverwritten) {
+    phase =
+        offset < log.endOffset() ? new CheckingDivergence(offset, isOverwritten) : new Uncompared();
   }
 
   /**
@@ -249,8 +282,8 @@ public final class MirrorPartition {
   private void requireComparable(long start) {
     if (!mayEndWithRecord()) {
       return;
-    } else if (doubtedFrom != NONE && doubtedFrom < start) {
-      throw notAtSource();
+    } else if (phase instanceof CheckingDivergence doubt && doubt.fromOffset() < start) {
+      throw notAtSource(doubt);
     } else if (start >= log.endOffset() && provesNothing(promotedAt, start)) {
       throw MirrorWriter.stop(
           "offsets %s to %s here cannot be compared: the source starts at %s, and does not tell how far it had copied before its promotion; only this cluster may have them"
@@ -274,10 +307,10 @@ public final class MirrorPartition {
             .noneMatch(gap -> gap.partition() == index && gap.endOffset() == end);
   }
 
-  private StreamException notAtSource() {
+  private StreamException notAtSource(CheckingDivergence doubt) {
     return MirrorWriter.stop(
         "offsets %s to %s here are not in the source's log, which has lost them or has another history; only this cluster may have them"
-            .formatted(doubtedFrom, log.endOffset() - 1));
+            .formatted(doubt.fromOffset(), log.endOffset() - 1));
   }
 
   private void onOutOfRange(long logStartOffset) {
@@ -297,7 +330,7 @@ public final class MirrorPartition {
       checkedEpoch = SourceRequest.UNCHECKED; // The same end again cannot be a former start.
     }
     if (sourceStart >= log.endOffset()) {
-      doubtedFrom = NONE;
+      phase = new Uncompared();
     }
   }
 
@@ -311,10 +344,13 @@ public final class MirrorPartition {
     long asked = fetchOffset();
     requireComparable(Math.max(sourceStart, reply.logStartOffset()));
     List<ByteBuffer> batches = MirrorBatches.split(reply, asked, checkedEpoch);
-    if (doubtedFrom != NONE && !resolveDoubt(batches, reply.highWatermark())) {
+    if (phase instanceof CheckingDivergence doubt
+        && !resolveDoubt(doubt, batches, reply.highWatermark())) {
       return;
     }
-    isCompared = !needsComparison() || compare(batches, reply.highWatermark());
+    if (!(phase instanceof Copying) && (!canCompare() || compare(batches, reply.highWatermark()))) {
+      phase = new Copying();
+    }
     hasFetched = true;
     promotedAt = NONE;
     boolean losesAll = sourceStart > log.endOffset() && (gapFrom == 0 || !mirror.hasOwnRetention());
@@ -322,7 +358,7 @@ public final class MirrorPartition {
     if (!hadRecords) {
       progress.onEmpty();
     }
-    if (isCompared
+    if (phase instanceof Copying
         && (sourceStart <= log.endOffset() || fillDeleted(batches, reply.highWatermark()))) {
       append(batches, hadRecords);
     }
@@ -342,19 +378,22 @@ public final class MirrorPartition {
 
   /** Whether the source is now known to have no other batch than the last one here. */
   private boolean compare(List<ByteBuffer> batches, long highWatermark) {
-    isSourceShorter = highWatermark < log.endOffset();
-    if (overlaps && !batches.isEmpty() && lastBatch.differsFrom(batches.get(0))) {
+    lastBatch.onSourceEnd(highWatermark);
+    boolean hasTheirs = phase instanceof ComparingLastBatch && !batches.isEmpty();
+    if (hasTheirs && lastBatch.differsFrom(batches.get(0))) {
       throw MirrorWriter.stop(
           "the source has another record at offset %s than this cluster: it was restored from a backup, and only this cluster may have what it lost"
               .formatted(log.endOffset() - 1));
     }
-    return overlaps && !isSourceShorter && !batches.isEmpty();
+    return hasTheirs && !lastBatch.wasBeyondSource();
   }
 
   /** Whether the source is now known to have no record between the doubt and this log's end. */
-  private boolean resolveDoubt(List<ByteBuffer> batches, long highWatermark) {
+  private boolean resolveDoubt(
+      CheckingDivergence doubt, List<ByteBuffer> batches, long highWatermark) {
     // Compaction may have removed all that the source wrote in place of the records here.
-    boolean differs = highWatermark < log.endOffset() || (isOverwritten && mayEndWithRecord());
+    boolean differs =
+        highWatermark < log.endOffset() || (doubt.isOverwritten() && mayEndWithRecord());
     long reached = fetchOffset();
     for (ByteBuffer batch : batches) {
       BatchHeader.requireValid(batch, 0);
@@ -362,10 +401,10 @@ public final class MirrorPartition {
       reached = BatchHeader.nextOffset(batch, 0);
     }
     if (differs) {
-      throw notAtSource();
+      throw notAtSource(doubt);
     }
-    doubtedFrom = reached >= log.endOffset() ? NONE : reached;
-    return doubtedFrom == NONE;
+    doubtFrom(reached, doubt.isOverwritten());
+    return phase instanceof Uncompared;
   }
 
   /** Passes the offsets that the source has deleted; false if that is not done yet. */
