@@ -47,19 +47,17 @@ final class AppendHandler {
    * @param onWrite receives the duration of each write in nanoseconds
    */
   AppendHandler(
+      ShardEnvironment environment,
       ShardPartitions partitions,
       FlushScheduler flushes,
       Outbox outbox,
-      TimeSource time,
-      BatchCheck check,
-      NodeKeyIndexes keyIndexes,
       LongConsumer onWrite) {
     this.partitions = partitions;
     this.flushes = flushes;
     this.outbox = outbox;
-    this.time = time;
-    this.check = check;
-    this.keyIndexes = keyIndexes;
+    this.time = environment.time();
+    this.check = environment.check();
+    this.keyIndexes = environment.keyIndexes();
     this.onWrite = onWrite;
   }
 

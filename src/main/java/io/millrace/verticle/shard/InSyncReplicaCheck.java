@@ -1,6 +1,7 @@
 package io.millrace.verticle.shard;
 
 import io.millrace.model.TimeSource;
+import io.millrace.model.config.ReplicationSettings;
 import io.millrace.partition.PartitionReplication;
 import io.millrace.replication.IsrProposal;
 import java.util.Optional;
@@ -31,19 +32,15 @@ final class InSyncReplicaCheck implements ShardListener {
 
   /**
    * @param handBack runs a task on the shard's thread; callable on any thread
-   * @param lagMs replica.lag.time.max.ms
    */
   InSyncReplicaCheck(
-      ShardPartitions partitions,
-      ReplicationEnvironment.Controller controller,
-      Consumer<Runnable> handBack,
-      TimeSource time,
-      int lagMs) {
+      ShardEnvironment environment, ShardPartitions partitions, Consumer<Runnable> handBack) {
     this.partitions = partitions;
-    this.controller = controller;
+    this.controller = environment.replication().controller();
     this.handBack = handBack;
-    this.time = time;
-    this.lagNanos = lagMs * 1_000_000L;
+    this.time = environment.time();
+    this.lagNanos =
+        environment.settings().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS) * 1_000_000L;
     this.round = partitions.newRound(lagNanos / 4 / LOOK_NANOS);
     this.lastLookNanos = time.monotonicNanos();
     this.lastAskedAgainNanos = lastLookNanos;

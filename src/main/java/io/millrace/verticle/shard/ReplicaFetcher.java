@@ -50,31 +50,23 @@ final class ReplicaFetcher implements ShardListener {
   private final Set<FollowedPartition> waiting = new LinkedHashSet<>();
   private long lastCall;
 
-  /**
-   * @param addingBudget the node's throttle, which all its shards share
-   * @param brokerEpoch this node's broker epoch, -1 while it is not registered
-   */
   ReplicaFetcher(
-      NodeId self,
-      ByteRateLimit addingBudget,
-      SettingValues settings,
-      TimeSource time,
+      ShardEnvironment environment,
       ReplicaPeers peers,
       FollowerReplyHandler steps,
-      LongSupplier brokerEpoch,
       LongSupplier imageVersion) {
-    this.self = self;
-    this.time = time;
+    this.self = environment.self();
+    this.time = environment.time();
     this.peers = peers;
     this.steps = steps;
-    this.brokerEpoch = brokerEpoch;
+    this.brokerEpoch = environment.replication().brokerEpoch();
     this.imageVersion = imageVersion;
-    this.settings = settings;
+    this.settings = environment.settings();
     this.timeoutNanos = settings.get(ReplicationSettings.REPLICA_FETCH_TIMEOUT_MS) * NANOS_PER_MS;
     this.backoffNanos = settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MS) * NANOS_PER_MS;
     this.backoffMaxNanos =
         settings.get(ReplicationSettings.REPLICA_FETCH_BACKOFF_MAX_MS) * NANOS_PER_MS;
-    this.addingBudget = addingBudget;
+    this.addingBudget = environment.limits().moveThrottle();
   }
 
   @Override

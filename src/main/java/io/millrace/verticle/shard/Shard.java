@@ -6,7 +6,6 @@ import io.millrace.bus.request.ReplicaFetchRequest;
 import io.millrace.bus.request.ShardRequest;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.KafkaSettings;
-import io.millrace.model.config.ReplicationSettings;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.transaction.TransactionPartition;
 import io.millrace.model.transaction.TransactionRequest;
@@ -84,8 +83,8 @@ final class Shard {
     KeyIndexScheduler keyIndexes =
         new KeyIndexScheduler(environment.keyIndexes(), tasks, time, upkeep::isCompacting);
     FollowerReplyHandler replies = new FollowerReplyHandler(logs, flushes, upkeep);
-    this.fetcher = fetcher(environment, peers, replies);
-    this.appends = appendHandler(environment, onWrite);
+    this.fetcher = new ReplicaFetcher(environment, peers, replies, partitions::imageVersion);
+    this.appends = new AppendHandler(environment, partitions, flushes, outbox, onWrite);
     this.reads =
         new ReadHandler(
             partitions,
@@ -122,7 +121,7 @@ final class Shard {
     parts.add(new ReplicaMoves(environment, tasks, partitions::latestImage));
     parts.add(shares);
     if (!environment.isAlone()) {
-      parts.add(inSyncCheck(environment, handBack));
+      parts.add(new InSyncReplicaCheck(environment, partitions, handBack));
     }
     partitions.reportTo(parts);
   }
@@ -133,34 +132,6 @@ final class Shard {
         environment.metrics(),
         environment.settings().get(ServerSettings.BACKGROUND_THREADS),
         environment.limits().appendFiles());
-  }
-
-  private AppendHandler appendHandler(ShardEnvironment environment, LongConsumer onWrite) {
-    return new AppendHandler(
-        partitions, flushes, outbox, time, environment.check(), environment.keyIndexes(), onWrite);
-  }
-
-  private InSyncReplicaCheck inSyncCheck(
-      ShardEnvironment environment, Consumer<Runnable> handBack) {
-    return new InSyncReplicaCheck(
-        partitions,
-        environment.replication().controller(),
-        handBack,
-        time,
-        environment.settings().get(ReplicationSettings.REPLICA_LAG_TIME_MAX_MS));
-  }
-
-  private ReplicaFetcher fetcher(
-      ShardEnvironment environment, ReplicaPeers peers, FollowerReplyHandler replies) {
-    return new ReplicaFetcher(
-        environment.self(),
-        environment.limits().moveThrottle(),
-        environment.settings(),
-        time,
-        peers,
-        replies,
-        environment.replication().brokerEpoch(),
-        partitions::imageVersion);
   }
 
   /** By the new protocol, the first batch of a transaction adds the partition to it. */

@@ -118,15 +118,7 @@ final class ShardStorageTest {
     upkeep = new ShardMaintenance(environment, tasks, flushes);
     replies = new FollowerReplyHandler(logs, flushes, upkeep);
     ReplicaFetcher idle =
-        new ReplicaFetcher(
-            SELF,
-            environment.limits().moveThrottle(),
-            settings,
-            time,
-            (leader, question, listener) -> {},
-            replies,
-            () -> 1,
-            () -> 1);
+        new ReplicaFetcher(environment, (leader, question, listener) -> {}, replies, () -> 1);
     partitions = new ShardPartitions(environment, tasks, TransactionVerifier.NOBODY);
     partitions.reportTo(
         List.of(
