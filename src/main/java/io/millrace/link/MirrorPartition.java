@@ -94,7 +94,7 @@ public final class MirrorPartition {
    */
   private record ComparingLastBatch() implements Phase {}
 
-  /** The only phase in which batches are appended. */
+  /** The only phase in which batches are appended, and the source's start is taken over. */
   private record Copying() implements Phase {}
 
   public MirrorPartition(Partition partition, MirrorImage mirror, TimeSource time) {
@@ -363,7 +363,7 @@ public final class MirrorPartition {
       append(batches, hadRecords);
     }
     progress.onHeard(reply.highWatermark(), log.endOffset());
-    if (!mirror.hasOwnRetention()) {
+    if (phase instanceof Copying && !mirror.hasOwnRetention()) {
       deletableBefore = Math.min(asked, reply.logStartOffset());
     }
     boolean isSlowed = reply.slowedBy() != LagCause.NONE && log.endOffset() < reply.highWatermark();

@@ -108,6 +108,28 @@ class MirrorPartitionTest {
   }
 
   @Test
+  void shouldKeepItsRecordsUntilARestoredSourceIsCompared() {
+    // given
+    ModelSource restored = new ModelSource(0);
+    IntStream.range(0, 3).forEach(sequence -> source.append(keyed(0, sequence)));
+    IntStream.range(0, 4).forEach(sequence -> restored.append(keyed(1, sequence)));
+    restored.deleteBefore(2);
+    fixture.catchUp(source::answer);
+    fixture.time.advanceMs(60_000);
+
+    // when other partitions have filled the first reply
+    fixture.step(
+        request ->
+            new SourceReply.Fetched(
+                ByteBuffer.allocate(0), restored.end(), restored.start(), LagCause.NONE));
+    fixture.catchUp(restored::answer);
+
+    // then
+    assertThat(fixture.mirror.status().reason()).contains("another record at offset 2");
+    assertThat(fixture.log.startOffset()).isZero();
+  }
+
+  @Test
   void shouldNameAGapThatEndsWithinABatch() {
     // given
     source.append(TestBatches.of(10));
