@@ -73,4 +73,10 @@ helm install millrace "$CHART" --set nodes=4 >/dev/null
 [[ $(helm upgrade millrace "$CHART" --dry-run=server) == *'NODES_BEFORE, value: "4"'* ]] || fail 'the check of an upgrade misses that nodes go'
 helm upgrade millrace "$CHART" "${ALL[@]}" --set storage.className= --set serviceMonitor.enabled=false --no-hooks >/dev/null
 say "the chart is installed and upgraded on $(kube-apiserver --version)"
+
+readonly FORGOTTEN='remove={logins.secret,tls.secret,log.retention.ms}'
+[[ $(helm upgrade millrace "$CHART" --set-string image.tag=2 --no-hooks 2>&1) == *"$FORGOTTEN"* ]] || fail 'an upgrade drops log-ins and retention unasked'
+helm upgrade millrace "$CHART" --set-string image.tag=2 --reuse-values --no-hooks >/dev/null
+helm upgrade millrace "$CHART" --set "$FORGOTTEN" --no-hooks >/dev/null
+say 'an upgrade takes away log-ins, TLS and retention only if that is confirmed'
 run_held=yes

@@ -25,6 +25,8 @@ serviceAccountName: ""
 
 # Settings of every node, such as log.retention.hours: 72.
 settings: {}
+# Values that keep or protect records, and that an upgrade may take away, such as logins.secret or log.retention.hours.
+remove: []
 
 tls:
   # A Secret with tls.crt, tls.key and ca.crt, which turns on TLS for all clients.
