@@ -154,6 +154,7 @@ final class AclCommand implements Runnable {
       if (isVoid) {
         print(AccessDecision.overridesDenial(acl.principal()));
       }
+      pattern.whyNothingMatches().ifPresent(reason -> print("it has no effect: " + reason));
       if (!acl.hasValidHost()) {
         print(
             "it applies to no client: '%s' is neither an IP address nor a range"

@@ -178,6 +178,8 @@ class AccessCommandsIT {
         .contains("which no client has", "(1)");
     assertThat(run("acl", "add", "ann", "read", "pay", "--host", "localhost"))
         .contains("added", "applies to no client");
+    assertThat(run("acl", "add", "ann", "read", "*.pay", "--deny"))
+        .contains("added", "it has no effect: no topic has '*.pay'");
     assertThat(run("user", "create", "jürgen", "--password-file", password))
         .contains("ASCII", "(1)");
   }

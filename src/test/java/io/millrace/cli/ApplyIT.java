@@ -37,7 +37,7 @@ class ApplyIT {
     Files.writeString(folder.resolve("ann"), "s\"e\\cret\r\n");
     apply(
             broker,
-            "topics: {kept: {partitions: 2}, tiered: {settings: {remote.storage.enable: true}}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}")
+            "topics: {kept: {partitions: 2}, table: {settings: {cleanup.policy: compact}}, tiered: {settings: {remote.storage.enable: true}}, guarded: {settings: {deletion.protection: true, retention.ms: -1}}}")
         .succeeded();
   }
 
@@ -133,6 +133,13 @@ class ApplyIT {
         "` guarded: {settings: {retention.ms: 5}}`|topic 'guarded' is protected",
         "` other: {replication-factor: 3}`|the replication factor is 3",
         "` other: {partitions: 999999999}`|the topic would have",
+        "users: {zoë: {password-file: ann}}|no new user can have the name",
+        "users: {'Group:g': {password-file: ann}}|no new user can have the name",
+        "queues: {q: {settings: {errors.deadletterqueue.topic.name: never}}}|topic never takes no dead letters",
+        "queues: {q: {settings: {errors.deadletterqueue.topic.name: kept}}}|topic kept takes no dead letters",
+        "queues: {q: {settings: {errors.deadletterqueue.topic.name: table}}}|topic table is compacted",
+        "acls: [{principal: 'User:a', topic: '*.pay', operations: all, permission: deny}]|no topic has '*.pay'",
+        "acls: [{principal: 'User:a', topic: 'a,b*', operations: all, permission: deny}]|no topic has 'a,b'",
         "users: {bob: }|the new user bob needs a password",
         "acls: [{principal: 'User:a', topic: a, operations: all, host: office}]|'office' is neither",
         "acls: [{principal: 'Group:g', topic: a, operations: all, permission: deny}]|denying 'Group:g'",
@@ -212,6 +219,61 @@ class ApplyIT {
     assertThat(pruned.out()).doesNotContain("queue.");
     assertThat(apply(broker, "topics: {jobs: {settings: {queue.retention.ms: ''}}}").out())
         .contains("queue.retention.ms: 3888000000 -> (not set)", "! topic jobs deletes");
+  }
+
+  @Test
+  void shouldKeepADeadLetterTopicUsableWhenPruning() throws IOException {
+    // given
+    apply(
+            broker,
+            """
+        topics: {dead: {settings: {errors.deadletterqueue.group.enable: true}}}
+        queues: {mail: {settings: {errors.deadletterqueue.topic.name: dead}}}
+        """)
+        .succeeded();
+
+    // when
+    CommandResult pruned = apply(broker, "topics: {dead: }", "--prune");
+
+    // then
+    assertThat(pruned.out()).isEqualToIgnoringNewLines("no changes");
+  }
+
+  @Test
+  void shouldSayWhichChangesHaveNoEffectYet() throws IOException {
+    // when
+    CommandResult plan =
+        apply(
+            broker,
+            """
+        queues: {post: {settings: {errors.deadletterqueue.topic.name: absent}}}
+        acls: [{principal: 'User:eve', topic: '.*', operations: read}]
+        """,
+            "--dry-run");
+
+    // then
+    assertThat(plan.out())
+        .contains("topic absent was not found", "they stop nobody while security.mode is");
+  }
+
+  @Test
+  void shouldWarnThatAnExportLacksTheLongerRetentionOfTheNodes() throws IOException {
+    try (CommandBroker own =
+        new CommandBroker(
+            folder.resolve("forever"),
+            "topic.defaults.retention.ms",
+            "-1",
+            "topic.defaults.retention.bytes",
+            "999999")) {
+      // when
+      CommandResult exported = own.talk("export");
+
+      // then
+      assertThat(exported.exitCode()).isZero();
+      assertThat(exported.err()).hasLineCount(1).contains("lacks topic.defaults.retention.ms=-1");
+      apply(own, "settings: {log.retention.ms: -1}").succeeded();
+      assertThat(own.done("export")).contains("retention.ms: -1");
+    }
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.config.SecuritySettings;
+import io.millrace.model.config.Setting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -155,7 +156,7 @@ final class AclsSection implements Section {
       plan.add(
           admin.whoami().await().superUser() ? Plan.Stage.FIRST_ACLS : Plan.Stage.ACLS,
           source,
-          "+ acls",
+          "+ acls" + noteOfMode(admin),
           added.stream().map(AclsSection::line).toList(),
           () -> admin.addAcls(added).await());
     }
@@ -168,6 +169,17 @@ final class AclsSection implements Section {
           removed.stream().map(AclsSection::line).toList(),
           () -> admin.deleteAcls(removed).await());
     }
+  }
+
+  /** A note for a cluster that stores ACLs and does not obey them; else nothing. */
+  private String noteOfMode(Admin admin) {
+    Setting<SecuritySettings.SecurityMode> mode = SecuritySettings.SECURITY_MODE;
+    return settings
+        .inForce(admin)
+        .flatMap(all -> Optional.ofNullable(all.after().get(mode.name())))
+        .filter(text -> mode.parse(text) != SecuritySettings.SecurityMode.ENFORCE)
+        .map(text -> " (they stop nobody while %s is %s)".formatted(mode, text))
+        .orElse("");
   }
 
   /** Refuses a removal that reads as the end of a right, and gives all rights to everybody. */
@@ -195,7 +207,10 @@ final class AclsSection implements Section {
   }
 
   private void requireEffective(Admin admin, Acl acl, YamlValue entry) {
-    if (!acl.hasValidHost()) {
+    Optional<String> unmatched = acl.pattern().whyNothingMatches();
+    if (unmatched.isPresent()) {
+      throw entry.invalid(unmatched.get());
+    } else if (!acl.hasValidHost()) {
       throw entry
           .require("host")
           .invalid(

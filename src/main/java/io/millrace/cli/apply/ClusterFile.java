@@ -88,7 +88,7 @@ public final class ClusterFile {
                     topic.name().equals(InternalTopics.SCHEMAS.value())
                         && TopicsSection.holdsState(topic));
     Map<String, Object> file = new LinkedHashMap<>();
-    file.put("settings", SettingsSection.export(admin));
+    file.put("settings", SettingsSection.export(admin, warnings));
     file.put("topics", TopicsSection.export(topics));
     file.put("queues", QueuesSection.export(admin, warnings));
     file.put("schemas", hasRegistry ? new SchemasExport(new Registry(cluster)).all() : Map.of());

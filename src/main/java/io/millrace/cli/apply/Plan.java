@@ -1,9 +1,13 @@
 package io.millrace.cli.apply;
 
 import io.millrace.model.StreamException;
+import io.millrace.model.config.SettingValues;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The changes that make a cluster as a file says, in the order in which they are made. */
@@ -33,6 +37,7 @@ public final class Plan {
   private final boolean prunes;
   private final List<Change> changes = new ArrayList<>();
   private final List<String> deletions = new ArrayList<>();
+  private final Map<String, SettingValues> topics = new HashMap<>();
 
   Plan(boolean prunes) {
     this.prunes = prunes;
@@ -50,6 +55,15 @@ public final class Plan {
 
   void addDeletion(String sentence) {
     deletions.add("! " + sentence);
+  }
+
+  void noteTopic(String name, SettingValues afterwards) {
+    topics.put(name, afterwards);
+  }
+
+  /** A topic's settings after the changes; empty if the caller will see no such topic. */
+  Optional<SettingValues> topic(String name) {
+    return Optional.ofNullable(topics.get(name));
   }
 
   public int size() {

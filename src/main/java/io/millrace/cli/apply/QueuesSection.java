@@ -3,7 +3,9 @@ package io.millrace.cli.apply;
 import io.millrace.client.Admin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.OwnGroupSettings;
+import io.millrace.model.config.OwnShareSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.model.config.TopicSettings;
 import io.millrace.model.share.QueueDescription;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,12 +79,35 @@ final class QueuesSection implements Section {
       }
       queue.source.run(
           () -> defaults.map(all -> all.with(own.after())).ifPresent(OwnGroupSettings::check));
+      List<String> lines = new ArrayList<>(own.lines());
+      String topic = own.changes().getOrDefault(OwnShareSettings.DEAD_LETTER_TOPIC.name(), "");
+      if (!topic.isEmpty()) {
+        plan.topic(topic)
+            .ifPresentOrElse(
+                values -> requireTakesDeadLetters(queue.source, topic, values),
+                () ->
+                    lines.add(
+                        "(topic %s was not found; dead letters wait until it exists)"
+                            .formatted(topic)));
+      }
       plan.add(
           Plan.Stage.QUEUES,
           queue.source,
           "~ queue " + name,
-          own.lines(),
+          lines,
           () -> admin.queues().alter(name, own.changes()).await());
+    }
+  }
+
+  /** The broker stores any topic's name, and objects only at the first dead letter. */
+  private static void requireTakesDeadLetters(YamlValue queue, String topic, SettingValues values) {
+    if (values.get(TopicSettings.CLEANUP_POLICY).contains(TopicSettings.CleanupPolicy.COMPACT)) {
+      throw queue.invalid(
+          "topic %s is compacted, and so takes no dead letters; choose another".formatted(topic));
+    } else if (!values.get(TopicSettings.DEAD_LETTERS)) {
+      throw queue.invalid(
+          "topic %s takes no dead letters; give it the setting %s: true"
+              .formatted(topic, TopicSettings.DEAD_LETTERS));
     }
   }
 }

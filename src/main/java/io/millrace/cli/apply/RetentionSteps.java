@@ -54,7 +54,7 @@ record RetentionSteps(
     return unchanged(oldDefaults);
   }
 
-  private SettingValues after() {
+  SettingValues after() {
     return changed(newDefaults);
   }
 

@@ -21,7 +21,10 @@ record SettingChanges(Map<String, String> before, Map<String, String> changes) {
 
   /** Settings that the server stores by itself, so their absence from a file is no wish. */
   private static final Set<String> NEVER_PRUNED =
-      Set.of(TopicSettings.QUEUE_RETENTION_MS.name(), LogSettings.QUEUE_AUTO_RETENTION_MS.name());
+      Set.of(
+          TopicSettings.DEAD_LETTERS.name(),
+          TopicSettings.QUEUE_RETENTION_MS.name(),
+          LogSettings.QUEUE_AUTO_RETENTION_MS.name());
 
   static SettingChanges between(
       Map<String, String> before, Map<String, String> wanted, boolean prunes) {

@@ -4,6 +4,7 @@ import io.millrace.client.Admin;
 import io.millrace.client.SettingsAdmin;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.LiveSettings;
+import io.millrace.model.config.RetentionSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.SettingsReport;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -37,8 +39,25 @@ final class SettingsSection implements Section {
     }
   }
 
-  static Map<String, Object> export(Admin admin) {
+  static Map<String, Object> export(Admin admin, Consumer<String> warnings) {
+    describe(admin).forEach(each -> warnOfRetention(each, warnings));
     return SettingChanges.exported(stored(admin));
+  }
+
+  /** Warns of a value from the nodes' start, without which another cluster would keep less. */
+  private static void warnOfRetention(SettingsReport.Entry entry, Consumer<String> warnings) {
+    if (!entry.clusterValue().isEmpty()) {
+      return;
+    }
+    RetentionSettings.longerThan(
+            Map.of(),
+            entry.values().stream().map(value -> Map.of(entry.name(), value.text())).toList())
+        .keySet()
+        .forEach(
+            name ->
+                warnings.accept(
+                    "the file lacks %s=%s, which the nodes got at their start; a cluster without it keeps less"
+                        .formatted(name, entry.values().get(0).text())));
   }
 
   private static List<SettingsReport.Entry> describe(Admin admin) {

@@ -69,6 +69,9 @@ final class TopicPlanner {
             withNewDefaults(own),
             true)
         .await();
+    plan.noteTopic(
+        topic.name().value(),
+        new RetentionSteps(topic.name(), own, oldDefaults, newDefaults).after());
     List<String> lines = new ArrayList<>();
     lines.add(PARTITIONS + ": " + (partitions == NOT_GIVEN ? "(default)" : partitions));
     lines.add(REPLICAS + ": " + (topic.replicas() == NOT_GIVEN ? "(default)" : topic.replicas()));
@@ -99,7 +102,7 @@ final class TopicPlanner {
     if (!own.isEmpty()) {
       changeSettings(topic, own);
     }
-    addDeletions(present.name(), own);
+    noteOutcome(present.name(), own);
   }
 
   /** A topic's wanted settings, with those that the server stores by itself for a tiered topic. */
@@ -116,12 +119,14 @@ final class TopicPlanner {
 
   /** Notes what new defaults delete from a topic that the file does not name. */
   void followDefaults(TopicDetails topic) {
-    addDeletions(topic.name(), new SettingChanges(topic.settings(), Map.of()));
+    noteOutcome(topic.name(), new SettingChanges(topic.settings(), Map.of()));
   }
 
-  private void addDeletions(String topic, SettingChanges own) {
+  private void noteOutcome(String topic, SettingChanges own) {
+    RetentionSteps steps = new RetentionSteps(new TopicName(topic), own, oldDefaults, newDefaults);
+    plan.noteTopic(topic, steps.after());
     if (knowsDefaults) {
-      new RetentionSteps(new TopicName(topic), own, oldDefaults, newDefaults)
+      steps
           .losses()
           .forEach(loss -> plan.addDeletion("topic %s deletes %s".formatted(topic, loss)));
     } else if (!own.ofRetention().isEmpty()) {

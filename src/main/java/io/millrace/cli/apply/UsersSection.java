@@ -2,6 +2,7 @@ package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
 import io.millrace.client.UserDetails;
+import io.millrace.model.access.Principal;
 import io.millrace.model.access.User;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +71,11 @@ final class UsersSection implements Section {
       String password = passwords.get(name);
       UserDetails stored = present.get(name);
       if (stored == null) {
-        if (password == null) {
+        if (!name.matches("[\\x01-\\x7f]+") || new Principal(name).isGroup()) {
+          throw user.invalid(
+              "no new user can have the name '%s'; use ASCII characters, and do not begin with Group:"
+                  .formatted(name));
+        } else if (password == null) {
           throw user.invalid(
               "the new user %s needs a password: give %s or %s, or a file of that name in --password-dir"
                   .formatted(name, FILE, VARIABLE));

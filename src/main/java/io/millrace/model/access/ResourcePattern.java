@@ -2,6 +2,8 @@ package io.millrace.model.access;
 
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.model.TopicName;
+import java.util.Optional;
 
 /**
  * The resources that an ACL applies to: one, all of a type, or those whose names share a prefix.
@@ -33,6 +35,20 @@ public record ResourcePattern(ResourceType type, PatternType patternType, String
     return type == other.type
         && (isWildcard()
             || (patternType == PatternType.PREFIXED ? other.name.startsWith(name) : equals(other)));
+  }
+
+  /** The reason why no resource can ever match, if this is for topics and is no topic's name. */
+  public Optional<String> whyNothingMatches() {
+    boolean canMatch =
+        type != ResourceType.TOPIC
+            || isWildcard()
+            || TopicName.isValid(name)
+            || (patternType == PatternType.PREFIXED && TopicName.isValid(name + "a"));
+    return canMatch
+        ? Optional.empty()
+        : Optional.of(
+            "no topic has '%s' in its name; an ACL takes one name, or its beginning and then *"
+                .formatted(name));
   }
 
   /** Whether this is the literal {@link #WILDCARD}. */
