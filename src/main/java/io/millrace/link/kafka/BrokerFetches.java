@@ -160,9 +160,12 @@ final class BrokerFetches {
             .removed(data.toForget())
             .replaced(data.toReplace());
     Replies replies = new Replies();
+    CompletableFuture<SourceNetwork.Reply> fetched =
+        data.metadata().isFull()
+            ? network.fetchWithoutSession(address, request)
+            : network.fetch(address, request);
     CompletableFuture<?> unused =
-        network
-            .fetch(address, request)
+        fetched
             .thenAccept(
                 reply -> onReply((FetchResponse) reply.body(), reply.version(), sent, replies))
             .whenComplete(

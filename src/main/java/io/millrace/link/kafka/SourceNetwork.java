@@ -4,9 +4,11 @@ import io.millrace.link.SourceException;
 import io.millrace.model.link.LagCause;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +64,10 @@ final class SourceNetwork {
   private final Map<Key, Connection> connections = new HashMap<>();
   private final IdentityHashMap<CompletableFuture<Reply>, Boolean> unanswered =
       new IdentityHashMap<>();
+
+  /** The brokers that have answered their last fetch. */
+  private final Set<SourceAddress> fetchedFrom = new HashSet<>();
+
   private final Semaphore wakeups = new Semaphore(0);
   private volatile @Nullable Client client;
   private @Nullable SourceException failure;
@@ -114,7 +120,35 @@ final class SourceNetwork {
   }
 
   CompletableFuture<Reply> fetch(SourceAddress address, AbstractRequest.Builder<?> request) {
-    return send(new Key(address, true), request);
+    fetchedFrom.remove(address);
+    return send(new Key(address, true), request)
+        .thenApply(
+            reply -> {
+              fetchedFrom.add(address);
+              return reply;
+            });
+  }
+
+  /**
+   * The same as {@link #fetch}, but it fails once if the connection has ended since the last
+   * fetch's reply. The broker may have been restored meanwhile, which otherwise only a lost session
+   * shows.
+   */
+  CompletableFuture<Reply> fetchWithoutSession(
+      SourceAddress address, AbstractRequest.Builder<?> request) {
+    return !isConnected(address) && fetchedFrom.remove(address)
+        ? CompletableFuture.failedFuture(
+            new SourceException(
+                LagCause.UNREACHABLE,
+                "the connection to " + address + " ended between two fetches"))
+        : fetch(address, request);
+  }
+
+  /** Whether the connection for fetches is open or being opened. */
+  boolean isConnected(SourceAddress address) {
+    Client open = client;
+    Connection connection = connections.get(new Key(address, true));
+    return open != null && connection != null && !open.network().connectionFailed(connection.node);
   }
 
   private CompletableFuture<Reply> send(Key key, AbstractRequest.Builder<?> request) {

@@ -48,6 +48,9 @@ class SourceNetworkIT {
               ::open,
           1 << 20,
           new LibraryTime());
+  private final ListGroupsRequest.Builder request =
+      new ListGroupsRequest.Builder(new ListGroupsRequestData());
+  private SourceAddress address;
   private Socket broker;
   private CompletableFuture<?> answer;
   private byte[] reply;
@@ -55,10 +58,8 @@ class SourceNetworkIT {
   @BeforeEach
   void ask() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      answer =
-          network.fetch(
-              new SourceAddress("127.0.0.1", server.getLocalPort()),
-              new ListGroupsRequest.Builder(new ListGroupsRequestData()));
+      address = new SourceAddress("127.0.0.1", server.getLocalPort());
+      answer = network.fetchWithoutSession(address, request);
       network.poll(0);
       broker = server.accept();
       broker.setTcpNoDelay(true);
@@ -95,6 +96,26 @@ class SourceNetworkIT {
 
     // then
     assertThatThrownBy(awaitAnswer()::join).hasMessageContaining("did not answer in 10000 ms");
+  }
+
+  @Test
+  void shouldTellOnceOfAConnectionThatEndedBetweenTwoFetches() throws Exception {
+    // given
+    broker.getOutputStream().write(reply);
+    awaitAnswer().join();
+    answer = network.fetchWithoutSession(address, request);
+    broker.getOutputStream().write(replyToNext(new ListGroupsResponseData()));
+    awaitAnswer().join();
+
+    // when
+    broker.close();
+    while (network.isConnected(address)) {
+      poll();
+    }
+
+    // then
+    assertThat(network.fetchWithoutSession(address, request)).isCompletedExceptionally();
+    assertThat(network.fetchWithoutSession(address, request)).isNotDone();
   }
 
   private CompletableFuture<?> awaitAnswer() throws InterruptedException {
