@@ -11,7 +11,8 @@ source scripts/lib/local-run.sh
 source scripts/lib/chart.sh
 readonly BASE_PORT=${BASE_PORT:-23790}
 readonly ALL=(--values scripts/full.d/programs/containers/values.yaml --set objectStore.url=s3://backups --set objectStore.secret=store
-  --set objectStore.endpoint=http://store:9000 --set storage.className=fast --set image.pullSecret=registry --set nodeSelector.disk=ssd)
+  --set objectStore.endpoint=http://store:9000 --set storage.className=fast --set image.pullSecret=registry --set nodeSelector.disk=ssd
+  --set 'settings.group\.share\.auto\.offset\.reset=earliest,settings.tls\.protocols=TLSv1.3,settings.topic\.defaults\.flush\.mode=ack')
 export KUBECONFIG=$NODES_DIR/kubeconfig KUBECACHEDIR=$NODES_DIR/cache
 servers=()
 
@@ -74,9 +75,10 @@ helm install millrace "$CHART" --set nodes=4 >/dev/null
 helm upgrade millrace "$CHART" "${ALL[@]}" --set storage.className= --set serviceMonitor.enabled=false --no-hooks >/dev/null
 say "the chart is installed and upgraded on $(kube-apiserver --version)"
 
-readonly FORGOTTEN='remove={logins.secret,tls.secret,log.retention.ms}'
-[[ $(helm upgrade millrace "$CHART" --set-string image.tag=2 --no-hooks 2>&1) == *"$FORGOTTEN"* ]] || fail 'an upgrade drops log-ins and retention unasked'
+readonly KEPT_VALUES=logins.secret,objectStore.endpoint,objectStore.url,racksFromZones,tls.nodesSecret,tls.secret
+readonly FORGOTTEN="remove={$KEPT_VALUES,group.share.auto.offset.reset,log.retention.ms,tls.protocols,topic.defaults.flush.mode}"
+[[ $(helm upgrade millrace "$CHART" --set-string image.tag=2 --no-hooks 2>&1) == *"$FORGOTTEN"* ]] || fail 'an upgrade drops a protection unasked'
 helm upgrade millrace "$CHART" --set-string image.tag=2 --reuse-values --no-hooks >/dev/null
-helm upgrade millrace "$CHART" --set "$FORGOTTEN" --no-hooks >/dev/null
-say 'an upgrade takes away log-ins, TLS and retention only if that is confirmed'
+helm upgrade millrace "$CHART" --set "$FORGOTTEN" --set settings=null --no-hooks >/dev/null
+say 'an upgrade takes away what keeps or protects records only if that is confirmed'
 run_held=yes

@@ -1,14 +1,36 @@
 {{- /* A check, without objects. Helm resets each value that an upgrade does not repeat, which would open the cluster or delete records. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- $dropped := list }}
-{{- range .spec.template.spec.volumes }}
-{{- if and (has .name (list "tls" "logins")) (not (index $.Values .name "secret")) }}
-{{- $dropped = append $dropped (print .name ".secret") }}
+{{- $node := first .spec.template.spec.containers }}
+{{- $variables := list }}
+{{- range $node.env }}
+{{- $variables = append $variables .name }}
+{{- end }}
+{{- /* Values, each with a variable that only it gives to the nodes. */}}
+{{- range $value, $variable := dict
+  "logins.secret" "MILLRACE_SECURITY_ADMIN_PASSWORD_FILE"
+  "objectStore.endpoint" "MILLRACE_REMOTE_STORAGE_S3_ENDPOINT"
+  "objectStore.url" "MILLRACE_REMOTE_STORAGE_URL"
+  "racksFromZones" "MILLRACE_BROKER_RACK"
+  "tls.nodesSecret" "MILLRACE_CLUSTER_TLS_KEY"
+  "tls.secret" "MILLRACE_TLS_KEY_FILE" }}
+{{- $given := $.Values }}
+{{- range splitList "." $value }}
+{{- $given = index $given . }}
+{{- end }}
+{{- if and (has $variable $variables) (not $given) }}
+{{- $dropped = append $dropped $value }}
 {{- end }}
 {{- end }}
-{{- range (first .spec.template.spec.containers).args }}
+{{- /* The names of settings that keep records, make them durable, deliver them, and guard them. */}}
+{{- $kept := join "|" (list
+  `retention\.(ms|minutes|hours|bytes)|expiration\.ms|cleanup\.policy|compaction\.lag|timestamp\.type|trash|delete\.topic`
+  `flush|insync|min\.isr|replication\.factor|remote\.storage`
+  `offset\.reset|isolation\.level|delivery\.count|share\.order`
+  `security\.mode|authorizer|audit\.enable|\b(sasl|ssl|tls)\.`) }}
+{{- range $node.args }}
 {{- $setting := trimPrefix "--set=" . | splitList "=" | first }}
-{{- if and (regexMatch "retention\\.(ms|minutes|hours|bytes)|cleanup\\.policy|compaction\\.lag|security\\.mode|authorizer|client\\.auth" $setting) (not (hasKey $.Values.settings $setting)) }}
+{{- if and (regexMatch $kept $setting) (not (hasKey (default dict $.Values.settings) $setting)) }}
 {{- $dropped = append $dropped $setting }}
 {{- end }}
 {{- end }}
