@@ -277,6 +277,36 @@ class ApplyIT {
   }
 
   @Test
+  void shouldExportNothingInSilenceThatANewClusterRefuses() throws IOException {
+    try (CommandBroker own =
+        new CommandBroker(folder.resolve("odd"), "allow.everyone.if.no.acl.found", "true")) {
+      // given
+      own.done("acl", "add", "eve", "read", "*.pay");
+      CommandResult first = own.talk("export");
+      own.done("acl", "add", "eve", "read", "pay", "--host", "office");
+      own.done("topic", "create", "closed");
+      own.done("queue", "set", "stuck", "errors.deadletterqueue.topic.name=closed");
+      own.done("queue", "set", "sound", "--dead-letter-topic", "open");
+
+      // when
+      CommandResult second = own.talk("export");
+
+      // then
+      apply(broker, first.out()).succeeded();
+      assertThat(second.err())
+          .hasLineCount(3)
+          .contains(
+              "the file lacks the ACL 'principal User:eve, topic *.pay: read'",
+              "a new cluster refuses the ACL 'principal User:eve, topic pay, host office: read'",
+              "a new cluster refuses queue stuck: topic closed takes no dead letters");
+      assertThat(apply(own, second.out(), "--prune").succeeded())
+          .asString()
+          .contains("- acls", "*.pay")
+          .doesNotContain("office");
+    }
+  }
+
+  @Test
   void shouldStoreAPasswordOnlyIfItIsAnother() throws IOException {
     // given
     apply(broker, "users: {dee: {password-file: ann}}").succeeded();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -87,14 +88,24 @@ final class AclsSection implements Section {
     return name.length() > 1 && name.endsWith(ResourcePattern.WILDCARD);
   }
 
-  static List<Map<String, Object>> export(Admin admin) {
+  static List<Map<String, Object>> export(Admin admin, Consumer<String> warnings) {
     Map<Map<String, Object>, List<String>> operations = new LinkedHashMap<>();
-    managed(admin.listAcls().await())
-        .forEach(
-            acl ->
-                operations
-                    .computeIfAbsent(fields(acl), first -> new ArrayList<>())
-                    .add(spelled(acl.operation())));
+    for (Acl acl : managed(admin.listAcls().await()).toList()) {
+      if (matchesNothing(acl)) {
+        warnings.accept(
+            "the file lacks the ACL '%s', which no topic can match".formatted(line(acl)));
+        continue;
+      }
+      // An ACL for no client stays, since it closes a resource that is open without ACLs.
+      if (!acl.hasValidHost()) {
+        warnings.accept(
+            "a new cluster refuses the ACL '%s': its host is neither an IP address nor a range"
+                .formatted(line(acl)));
+      }
+      operations
+          .computeIfAbsent(fields(acl), first -> new ArrayList<>())
+          .add(spelled(acl.operation()));
+    }
     List<Map<String, Object>> all = new ArrayList<>();
     operations.forEach(
         (fields, names) -> {
@@ -103,6 +114,10 @@ final class AclsSection implements Section {
           all.add(entry);
         });
     return all;
+  }
+
+  private static boolean matchesNothing(Acl acl) {
+    return acl.pattern().whyNothingMatches().isPresent();
   }
 
   private static Stream<Acl> managed(Collection<Acl> acls) {
@@ -188,7 +203,7 @@ final class AclsSection implements Section {
     Optional<Boolean> isOpen =
         settings.inForce(admin).map(all -> Boolean.parseBoolean(all.after().get(setting)));
     for (Acl acl : removed) {
-      if (isOpen.orElse(true) && isLast(acl, wanted.keySet())) {
+      if (isOpen.orElse(true) && !matchesNothing(acl) && isLast(acl, wanted.keySet())) {
         throw source.invalid(
             String.format(
                 "without the ACL '%s' its resource has none, which opens it to everybody %s; keep"

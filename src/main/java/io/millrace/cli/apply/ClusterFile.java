@@ -71,7 +71,7 @@ public final class ClusterFile {
   /**
    * The file of a cluster, in a fixed order. It is ASCII, so no locale can spoil it.
    *
-   * @param warnings gets a sentence for what may be missing
+   * @param warnings gets a sentence for what may be missing, or what a new cluster would refuse
    */
   public static String export(Cluster cluster, Consumer<String> warnings) {
     Admin admin = cluster.admin();
@@ -90,10 +90,10 @@ public final class ClusterFile {
     Map<String, Object> file = new LinkedHashMap<>();
     file.put("settings", SettingsSection.export(admin, warnings));
     file.put("topics", TopicsSection.export(topics));
-    file.put("queues", QueuesSection.export(admin, warnings));
+    file.put("queues", QueuesSection.export(admin, topics, warnings));
     file.put("schemas", hasRegistry ? new SchemasExport(new Registry(cluster)).all() : Map.of());
     file.put("users", UsersSection.export(admin));
-    file.put("acls", AclsSection.export(admin));
+    file.put("acls", AclsSection.export(admin, warnings));
     file.put("quotas", QuotasSection.export(admin));
     file.put("links", LinksSection.export(links));
     return toYaml(file);

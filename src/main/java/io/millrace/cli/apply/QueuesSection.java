@@ -1,6 +1,7 @@
 package io.millrace.cli.apply;
 
 import io.millrace.client.Admin;
+import io.millrace.client.TopicDetails;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.config.OwnGroupSettings;
 import io.millrace.model.config.OwnShareSettings;
@@ -31,7 +32,8 @@ final class QueuesSection implements Section {
     }
   }
 
-  static Map<String, Object> export(Admin admin, Consumer<String> warnings) {
+  static Map<String, Object> export(
+      Admin admin, List<TopicDetails> topics, Consumer<String> warnings) {
     // These come first, so that a queue that starts meanwhile is in one of the lists.
     List<String> names = new ArrayList<>();
     Replies.unless(
@@ -49,6 +51,13 @@ final class QueuesSection implements Section {
       if (!own.isEmpty()) {
         all.put(name, Map.of("settings", SettingChanges.exported(own)));
       }
+      String deadLetters = own.getOrDefault(OwnShareSettings.DEAD_LETTER_TOPIC.name(), "");
+      topics.stream()
+          .filter(topic -> topic.name().equals(deadLetters))
+          .findAny()
+          .flatMap(topic -> whyNoDeadLetters(deadLetters, TopicSettings.of(topic.settings())))
+          .ifPresent(
+              reason -> warnings.accept("a new cluster refuses queue " + name + ": " + reason));
     }
     return all;
   }
@@ -101,13 +110,21 @@ final class QueuesSection implements Section {
 
   /** The broker stores any topic's name, and objects only at the first dead letter. */
   private static void requireTakesDeadLetters(YamlValue queue, String topic, SettingValues values) {
+    Optional<String> reason = whyNoDeadLetters(topic, values);
+    if (reason.isPresent()) {
+      throw queue.invalid(reason.get());
+    }
+  }
+
+  private static Optional<String> whyNoDeadLetters(String topic, SettingValues values) {
     if (values.get(TopicSettings.CLEANUP_POLICY).contains(TopicSettings.CleanupPolicy.COMPACT)) {
-      throw queue.invalid(
+      return Optional.of(
           "topic %s is compacted, and so takes no dead letters; choose another".formatted(topic));
     } else if (!values.get(TopicSettings.DEAD_LETTERS)) {
-      throw queue.invalid(
+      return Optional.of(
           "topic %s takes no dead letters; give it the setting %s: true"
               .formatted(topic, TopicSettings.DEAD_LETTERS));
     }
+    return Optional.empty();
   }
 }
