@@ -4,11 +4,8 @@ import static io.millrace.cli.CommandBroker.numbers;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -52,12 +49,9 @@ class AcceptLossIT {
   }
 
   private static JsonObject dryRunOverHttp(CommandBroker broker) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + broker.http() + "/v1/topics/t/accept-loss"))
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"dryRun\":true}"))
-            .build();
     return new JsonObject(
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body());
+        Http.at(broker.http())
+            .send("POST", "/v1/topics/t/accept-loss", "{\"dryRun\":true}")
+            .body());
   }
 }

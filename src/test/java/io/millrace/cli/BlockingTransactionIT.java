@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
@@ -62,13 +59,9 @@ class BlockingTransactionIT {
                     .map(topic -> partition(topic.encode()))
                     .findFirst()
                     .orElseThrow();
-        URI uri =
-            URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/topics/payments");
         JsonObject http =
             partition(
-                HttpClient.newHttpClient()
-                    .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-                    .body());
+                Http.at(server.port(Listener.HTTP)).send("GET", "/v1/topics/payments").body());
         TerminalRun.run(
             "group", "reset", "g", "--topic", "payments", "--to-earliest", "-b", address);
         JsonObject group =

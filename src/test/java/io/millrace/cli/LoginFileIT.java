@@ -6,10 +6,10 @@ import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.TestTls;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -78,12 +78,11 @@ class LoginFileIT {
   }
 
   private static List<Integer> statuses(Server server) {
-    HttpClient client = HttpClient.newHttpClient();
     return Stream.of("/v1/topics", "/metrics", "/health/ready", "/")
         .map(path -> URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + path))
         .map(
             uri ->
-                client
+                Http.CLIENT
                     .sendAsync(
                         HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
                     .join()

@@ -11,10 +11,8 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.model.TopicPartition;
 import io.millrace.record.RecordHeader;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,8 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class QueueCommandsIT {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir private static Path data;
   private static CommandBroker broker;
@@ -114,12 +110,7 @@ class QueueCommandsIT {
 
   private static HttpResponse<String> send(String method, String path, String body)
       throws IOException, InterruptedException {
-    return HTTP.send(
-        HttpRequest.newBuilder(URI.create("http://" + broker.http() + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+    return Http.at(broker.http()).send(method, path, body.replace('\'', '"'));
   }
 
   private static JsonNode json(String method, String path, String body)

@@ -9,13 +9,9 @@ import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
+import io.millrace.testing.Http;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,8 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemaCommandIT {
   private static final String SCHEMA =
       "{\"type\":\"record\",\"name\":\"O\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"%s}]}";
-
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   @TempDir private Path folder;
 
@@ -183,15 +177,9 @@ class SchemaCommandIT {
   private static String asAnn(int port, String request) throws Exception {
     String[] parts = request.replace('\'', '"').split(" ", 3);
     HttpResponse<String> answer =
-        HTTP.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + parts[1]))
-                .header("Authorization", "Basic YW5uOndvbmRlcmxhbmQ=")
-                .header("Content-Type", "application/json")
-                .method(
-                    parts[0],
-                    parts.length > 2 ? BodyPublishers.ofString(parts[2]) : BodyPublishers.noBody())
-                .build(),
-            BodyHandlers.ofString());
+        Http.at(port)
+            .as("Basic YW5uOndvbmRlcmxhbmQ=")
+            .send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
     return answer.statusCode() + " " + answer.body();
   }
 }

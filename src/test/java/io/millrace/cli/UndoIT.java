@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.log.segment.SegmentFiles;
 import io.millrace.testing.Await;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import io.millrace.testing.Http;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,12 +220,7 @@ class UndoIT {
   }
 
   private static HttpResponse<String> post(String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + broker.http() + "/v1/topics/web/restore"))
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    return Http.at(broker.http()).send("POST", "/v1/topics/web/restore", body);
   }
 
   @Test

@@ -4,10 +4,7 @@ import static io.millrace.cli.CommandBroker.numbers;
 import static io.millrace.cli.CommandBroker.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.millrace.testing.Http;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -17,8 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restores and dry runs, which must neither delete records nor bring back erased ones. */
 class UnwantedEffectsIT {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   @TempDir private static Path data;
   private static CommandBroker broker;
 
@@ -108,12 +103,7 @@ class UnwantedEffectsIT {
   }
 
   private static int send(String method, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + broker.http() + "/v1/" + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    return Http.at(broker.http()).send(method, "/v1/" + path, body).statusCode();
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.millrace.testing.Await.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class Link {
     String link =
         "{'settings':{'bootstrap.servers':'%s','schemas':'false','sync.interval.ms':'500','promotion.quiet.ms':'0'},'overrides':{'retention.ms':'-1'}}"
             .formatted(source.kafka(1));
-    Await.until(() -> http.send("PUT", PATH, link));
+    Await.until(() -> http.tree("PUT", PATH, link));
   }
 
   void awaitCopied(List<String> topics) {
@@ -62,7 +63,7 @@ final class Link {
 
   /** Switches a mirror, and waits until all nodes know it in the state that follows. */
   void switchTo(String verb, String topic, String state) {
-    Await.until(() -> http.send("POST", PATH + "/" + verb, "{'topics':['" + topic + "']}"));
+    Await.until(() -> http.tree("POST", PATH + "/" + verb, "{'topics':['" + topic + "']}"));
     for (int node : nodes.ids()) {
       Await.until(
           () -> {
@@ -101,7 +102,7 @@ final class Link {
 
   private static void requireReadOnly(Http node) throws IOException, InterruptedException {
     try {
-      JsonNode answer = node.send("POST", "/v1/topics/" + MIRROR + "/records", "[{'value':'x'}]");
+      JsonNode answer = node.tree("POST", "/v1/topics/" + MIRROR + "/records", "[{'value':'x'}]");
       throw new AssertionError("the mirror takes a record: " + answer);
     } catch (IOException refusal) {
       if (!refusal.getMessage().contains("is a mirror of link")) {
@@ -153,7 +154,7 @@ final class Link {
 
   private static JsonNode describe(Http node, String topic)
       throws IOException, InterruptedException {
-    JsonNode link = node.get(PATH);
+    JsonNode link = node.tree(PATH);
     for (JsonNode mirror : link.get("mirrors")) {
       if (mirror.get("topic").asText().equals(topic)) {
         return mirror;

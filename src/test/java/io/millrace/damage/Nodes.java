@@ -4,6 +4,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
 import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -113,7 +114,7 @@ final class Nodes {
   }
 
   Http http(int node) {
-    return new Http(port(node, Port.HTTP));
+    return Http.at(port(node, Port.HTTP)).within(Duration.ofSeconds(15));
   }
 
   String kafka(int node) {

@@ -108,7 +108,7 @@ final class Sample implements AutoCloseable {
   }
 
   private JsonNode voters() throws Exception {
-    JsonNode voters = nodes.http(1).get("/v1/cluster").get("voters");
+    JsonNode voters = nodes.http(1).tree("/v1/cluster").get("voters");
     require(voters.size() == Nodes.VOTERS, "the voters are " + voters);
     return voters;
   }
@@ -144,7 +144,7 @@ final class Sample implements AutoCloseable {
 
   private void requireCheckpointed(String topic, Map<Integer, DirectoryCopy> copies)
       throws IOException, InterruptedException {
-    JsonNode description = nodes.http(1).get("/v1/topics/" + topic);
+    JsonNode description = nodes.http(1).tree("/v1/topics/" + topic);
     JsonNode partition = description.get("partitions").get(0);
     require(partition.get("inSyncReplicas").size() == copies.size(), topic + " is " + partition);
     long end = partition.get("endOffset").asLong();

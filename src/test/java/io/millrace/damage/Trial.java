@@ -5,6 +5,7 @@ import static io.millrace.testing.Await.require;
 import io.millrace.damage.DamageCase.Order;
 import io.millrace.damage.Sample.Stop;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -213,9 +214,9 @@ final class Trial {
     String self = nodes.isCluster() ? "node+" + victim : "node+0";
     return Await.until(
         () ->
-            http.get("/v1/why?about=partition+" + topic + "+0")
+            http.tree("/v1/why?about=partition+" + topic + "+0")
                 + " "
-                + http.get("/v1/why?about=" + self));
+                + http.tree("/v1/why?about=" + self));
   }
 
   /** Damage in one partition excuses no other. */

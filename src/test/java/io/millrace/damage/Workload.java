@@ -6,6 +6,7 @@ import static io.millrace.testing.Await.require;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,8 +94,8 @@ final class Workload {
   private void create(Http node, String topic) {
     Await.until(
         () -> {
-          if (!node.get("/v1/topics").findValuesAsText("name").contains(topic)) {
-            node.send("POST", "/v1/topics/" + topic, "{'partitions':1}");
+          if (!node.tree("/v1/topics").findValuesAsText("name").contains(topic)) {
+            node.tree("POST", "/v1/topics/" + topic, "{'partitions':1}");
           }
           return node.partition(topic);
         });
@@ -104,7 +105,7 @@ final class Workload {
 
   /** Sends a request that may be repeated. */
   private JsonNode change(String method, String path, String json) {
-    return Await.until(() -> http.send(method, path, json));
+    return Await.until(() -> http.tree(method, path, json));
   }
 
   /** Writes so many batches to each topic, and once to each coordinator and the metadata. */
@@ -128,7 +129,7 @@ final class Workload {
     // The marker follows the answer, and until then the latest offset is before the record.
     Await.until(
         () -> {
-          http.send("POST", "/v1/groups/g/positions", "{'topic':'" + QUIET + "','to':'latest'}");
+          http.tree("POST", "/v1/groups/g/positions", "{'topic':'" + QUIET + "','to':'latest'}");
           check(1, OFFSETS);
           return OFFSETS;
         });
@@ -253,19 +254,19 @@ final class Workload {
     Http node = nodes.http(id);
     switch (topic) {
       case OFFSETS -> {
-        List<String> positions = node.get("/v1/groups/g").findValuesAsText("position");
+        List<String> positions = node.tree("/v1/groups/g").findValuesAsText("position");
         String end = Long.toString(kept.get(QUIET).lastKey() + 2);
         require(positions.equals(List.of(end)), "the group is at " + positions + ", not " + end);
       }
       case TRANSACTIONS -> {
-        if (!node.send("POST", "/v1/transactions", transaction(rounds))
+        if (!node.tree("POST", "/v1/transactions", transaction(rounds))
             .get("duplicate")
             .asBoolean()) {
           throw new AssertionError("a committed transaction was written again");
         }
       }
       case SCHEMAS -> {
-        JsonNode subjects = node.get("/registry/subjects");
+        JsonNode subjects = node.tree("/registry/subjects");
         require(subjects.size() == rounds, "the subjects are " + subjects);
       }
       case MIRROR, PROMOTED -> {
@@ -275,7 +276,7 @@ final class Workload {
       default -> checkRecords(node, topic);
     }
     if (topic.equals(QUIET)) {
-      JsonNode setting = node.get("/v1/topics/" + QUIET).at("/settings/retention.ms/value");
+      JsonNode setting = node.tree("/v1/topics/" + QUIET).at("/settings/retention.ms/value");
       require(setting.asLong() == retentionMs(), "an older retention.ms is back: " + setting);
     }
   }
@@ -285,7 +286,7 @@ final class Workload {
     String from = "earliest";
     while (true) {
       JsonNode page =
-          node.get("/v1/topics/" + topic + "/records?partition=0&max=1000&offset=" + from);
+          node.tree("/v1/topics/" + topic + "/records?partition=0&max=1000&offset=" + from);
       if (!page.path("gaps").isEmpty()) {
         throw new IOException(topic + " has gaps: " + page.get("gaps"));
       }

@@ -5,6 +5,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
 import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -74,7 +75,7 @@ final class Cluster implements AutoCloseable {
     this.password = adminPassword();
     Http first = new Login("admin", password, "", nodes.get(0)).http();
     String rights = "{\"topics\":[\"*\"],\"operations\":[\"all\"],\"seconds\":3600}";
-    this.ticket = Await.until(() -> first.send("POST", "/v1/tickets", rights).getString("ticket"));
+    this.ticket = Await.until(() -> first.post("/v1/tickets", rights).getString("ticket"));
     onEach(node -> Await.until(() -> admin(node).http().get("/v1/cluster")));
     this.kafka = Admin.create(admin(1).kafka());
     Await.until(
@@ -171,8 +172,7 @@ final class Cluster implements AutoCloseable {
       if (askedNanos - scrapedNanos > SCRAPE_INTERVAL_NANOS) {
         List<String> series = new ArrayList<>();
         for (int node = 1; node <= SIZE; node++) {
-          Http http = admin(node).http();
-          String text = http.text(http.request("/metrics").build());
+          String text = admin(node).http().text("GET", "/metrics");
           text.lines().filter(line -> line.startsWith("millrace_group_")).forEach(series::add);
         }
         scraped = series;

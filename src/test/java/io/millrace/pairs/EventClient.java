@@ -1,6 +1,7 @@
 package io.millrace.pairs;
 
 import io.millrace.pairs.Message.Stored;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpRequest;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.diagnosis.Problem.Kind;
 import io.millrace.pairs.Message.Stored;
 import io.millrace.pairs.Way.Can;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.pairs.Way.Can;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ final class Link {
             TopicSettings.LOCAL_RETENTION_BYTES)) {
       trial.given(own).ifPresent(value -> overrides.put(own.name(), value));
     }
-    http().send("PUT", path, JsonObject.of("settings", settings, "overrides", overrides));
+    http().call("PUT", path, JsonObject.of("settings", settings, "overrides", overrides));
     awaitCopied();
   }
 
@@ -59,7 +60,7 @@ final class Link {
   static void copySchemas(Cluster source, Cluster target) throws IOException {
     JsonObject settings =
         settings(source.admin(1), target).put("topics", "none").put("groups", "none");
-    target.admin(1).http().send("PUT", "/v1/links/schemas", JsonObject.of("settings", settings));
+    target.admin(1).http().call("PUT", "/v1/links/schemas", JsonObject.of("settings", settings));
   }
 
   private static JsonObject settings(Login user, Cluster target) throws IOException {
@@ -113,7 +114,7 @@ final class Link {
 
   /** Lets the source be written to while the link is paused, which {@code why} must tell. */
   void interrupt() throws Exception {
-    http().send("POST", path + "/pause", "{}");
+    http().post(path + "/pause", "{}");
     Trial.eventually(
         () -> {
           JsonObject answer = http().why("topic " + trial.topic());
@@ -121,7 +122,7 @@ final class Link {
           assertThat(answer.getString("cause")).contains("paused");
         });
     trial.writeSome(trial.someModel());
-    http().send("POST", path + "/resume", "{}");
+    http().post(path + "/resume", "{}");
     awaitCopied();
   }
 
@@ -147,18 +148,18 @@ final class Link {
     String group = "group:" + trial.topic() + "-copied-";
     JsonObject terms = JsonObject.of("accept", List.of(group + "slow", group + "done"));
     if (!failsOver && trial.has(Row.TRANSACTIONS)) {
-      http().send("POST", path + "/promote", terms);
+      http().post(path + "/promote", terms);
       Trial.eventually(
           () -> assertThat(http().get(path).getString("waitsFor")).contains("transaction is open"));
       ofSource.abort();
       trial.models().forEach(Model::abortOpen);
     } else if (failsOver) {
-      http().send("POST", path + "/failover", "{}");
+      http().post(path + "/failover", "{}");
     } else {
-      http().send("POST", path + "/promote", terms);
+      http().post(path + "/promote", terms);
     }
     Trial.eventually(() -> assertEnds(http().get(path), failsOver ? "failed over" : "promoted"));
     trial.models().forEach(Model::abortOpen);
-    http().text(http().request(path).DELETE().build());
+    http().text("DELETE", path);
   }
 }

@@ -4,6 +4,8 @@ import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.Listener;
 import io.millrace.server.Server;
+import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +38,10 @@ record Login(String user, String password, String ticket, Server node) {
   }
 
   Http http() {
-    return new Http(this);
+    return Http.at(address(Listener.HTTP))
+        .as(authorization())
+        .within(Await.LIMIT)
+        .repeatingThrottled();
   }
 
   /** The settings of a client of Kafka's or Millrace's, with these names and values. */

@@ -1,5 +1,6 @@
 package io.millrace.pairs;
 
+import io.millrace.testing.Http;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

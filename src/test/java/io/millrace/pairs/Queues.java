@@ -6,6 +6,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.share.QueueHeaders;
 import io.millrace.pairs.Message.Stored;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

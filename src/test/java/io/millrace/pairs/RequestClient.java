@@ -1,6 +1,7 @@
 package io.millrace.pairs;
 
 import io.millrace.pairs.Message.Stored;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -32,14 +33,13 @@ final class RequestClient extends Client {
   @Override
   OptionalLong write(int partition, List<Message> messages) throws IOException {
     String path = "/v1/topics/" + topic + "/records";
-    return OptionalLong.of(
-        firstOffset(login.http().send("POST", path, Message.json(partition, messages))));
+    return OptionalLong.of(firstOffset(login.http().post(path, Message.json(partition, messages))));
   }
 
   @Override
   long commit(int partition, List<Message> messages) throws IOException {
     JsonObject answer =
-        login.http().send("POST", "/v1/transactions", transaction(this, partition, messages));
+        login.http().post("/v1/transactions", transaction(this, partition, messages));
     return firstOffset(Http.objects(answer, "topics").get(0));
   }
 

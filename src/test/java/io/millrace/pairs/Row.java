@@ -22,6 +22,7 @@ import io.millrace.model.Feature;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.pairs.Client.Read;
 import io.millrace.pairs.Model.Outcome;
+import io.millrace.testing.Http;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -83,7 +84,7 @@ enum Row {
     private IntFunction<Buffer> register(Trial trial, String suffix, String schema)
         throws IOException {
       JsonObject body = JsonObject.of("schema", schema);
-      int id = trial.admin().http().send("POST", versions(trial, suffix), body).getInteger("id");
+      int id = trial.admin().http().post(versions(trial, suffix), body).getInteger("id");
       return number ->
           Buffer.buffer().appendByte((byte) 0).appendInt(id).appendByte((byte) (2 * number));
     }

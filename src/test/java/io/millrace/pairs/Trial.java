@@ -14,6 +14,7 @@ import io.millrace.pairs.Message.Stored;
 import io.millrace.pairs.Model.Outcome;
 import io.millrace.pairs.Way.Can;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -359,7 +360,7 @@ final class Trial implements AutoCloseable {
   /** Changes a setting of the topic that exists, and waits until all nodes have it. */
   void alter(Setting<?> setting, Object value) throws IOException {
     JsonObject change = JsonObject.of("settings", JsonObject.of(setting.name(), value.toString()));
-    admin.http().send("PATCH", "/v1/topics/" + topic(), change);
+    admin.http().call("PATCH", "/v1/topics/" + topic(), change);
     for (int node = 1; node <= Cluster.SIZE; node++) {
       Http http = cluster.admin(node).http();
       eventually(

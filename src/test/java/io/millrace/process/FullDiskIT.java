@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.testing.Http;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,8 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class FullDiskIT {
   private static final int LINES = 8_000;
   private static final int FILLER_BYTES = 4 << 20;
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir private Path temp;
   private Path disk;
@@ -186,12 +182,7 @@ final class FullDiskIT {
   /** Sends a request that must succeed at its first attempt. */
   private static String send(BrokerProcess broker, String method, String path, String json)
       throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(json))
-            .build();
-    HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> response = Http.at(broker.httpPort()).send(method, path, json);
     assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
     return response.body();
   }

@@ -7,12 +7,9 @@ import io.millrace.client.ProducerRecord;
 import io.millrace.client.RecordMetadata;
 import io.millrace.process.PlainWebSocketReader.Read;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.Http;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,15 +154,9 @@ final class KillRestartIT {
   }
 
   private static void createTopic(int httpPort) throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/v1/topics/" + TOPIC))
-            .header("Content-Type", "application/json")
-            .POST(
-                HttpRequest.BodyPublishers.ofString(
-                    "{\"partitions\":" + PARTITIONS + "}", StandardCharsets.UTF_8))
-            .build();
     HttpResponse<String> response =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        Http.at(httpPort)
+            .send("POST", "/v1/topics/" + TOPIC, "{\"partitions\":" + PARTITIONS + "}");
     assertThat(response.statusCode()).as(response.body()).isBetween(200, 201);
   }
 }

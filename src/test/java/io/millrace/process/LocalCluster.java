@@ -1,10 +1,10 @@
 package io.millrace.process;
 
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -27,7 +27,6 @@ final class LocalCluster implements AutoCloseable {
   private final Path folder;
   private final Map<Integer, Ports> ports = new TreeMap<>();
   private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
-  private final HttpClient http = HttpClient.newHttpClient();
 
   private LocalCluster(Path folder) {
     this.folder = folder;
@@ -153,8 +152,7 @@ final class LocalCluster implements AutoCloseable {
 
   private JsonObject ask(HttpRequest.Builder request) throws InterruptedException {
     try {
-      HttpResponse<String> answer =
-          http.send(request.timeout(ANSWER).build(), HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> answer = Http.send(request.timeout(ANSWER));
       return answer.statusCode() / 100 == 2 ? new JsonObject(answer.body()) : new JsonObject();
     } catch (IOException e) {
       return new JsonObject(); // It is down, or goes down at this moment.

@@ -10,13 +10,11 @@ import io.millrace.client.RecordMetadata;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.Http;
 import io.millrace.tier.s3.S3Account;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -279,14 +277,8 @@ final class ServeIT {
   }
 
   private static void createTopic(BrokerProcess broker) throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + broker.httpPort() + "/v1/topics/" + TOPIC);
-    HttpRequest request =
-        HttpRequest.newBuilder(uri)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"partitions\":1}"))
-            .build();
     HttpResponse<String> response =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        Http.at(broker.httpPort()).send("POST", "/v1/topics/" + TOPIC, "{\"partitions\":1}");
     assertThat(response.statusCode()).as(response.body()).isBetween(200, 201);
   }
 }

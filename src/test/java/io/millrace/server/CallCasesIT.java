@@ -18,16 +18,13 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.record.RecordHeader;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.Tools;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,7 +54,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class CallCasesIT {
   private static final Path CASES = Path.of("src/test/resources/calls/cases.json");
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private static Server server;
   private static BlockingProducer producer;
@@ -207,13 +203,9 @@ class CallCasesIT {
   }
 
   private static JsonObject request(String method, String path, String json) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(url() + "/v1/" + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(json))
-            .build();
     JsonObject answer =
-        new JsonObject(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body());
+        new JsonObject(
+            Http.at(server.port(Listener.HTTP)).send(method, "/v1/" + path, json).body());
     JsonObject error = answer.getJsonObject("error");
     if (error != null && !error.getString("message").startsWith("the key is not in")) {
       throw new StreamException(ErrorCode.of(error.getInteger("code")), error.getString("message"));

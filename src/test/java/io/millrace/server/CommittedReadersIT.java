@@ -15,6 +15,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.protocol.stream.message.Hello;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.record.BatchHeader;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -22,8 +23,6 @@ import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -114,13 +113,9 @@ final class CommittedReadersIT {
   }
 
   private JsonObject get(String query) throws Exception {
-    URI uri =
-        URI.create(
-            "http://localhost:%d/v1/topics/%s/records?%s"
-                .formatted(server.port(Listener.HTTP), TOPIC, query));
     HttpResponse<String> response =
-        HttpClient.newHttpClient()
-            .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        Http.at(server.port(Listener.HTTP))
+            .send("GET", "/v1/topics/" + TOPIC + "/records?" + query);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return new JsonObject(response.body());
   }
@@ -222,11 +217,14 @@ final class CommittedReadersIT {
     List<String> inSession = next(3);
     connect(url);
     List<String> byUrl = next(3);
-    URI uri = URI.create("http://localhost:" + server.port(Listener.HTTP) + url);
-    HttpRequest request = HttpRequest.newBuilder(uri).header("Accept", "text/event-stream").build();
+    HttpRequest request =
+        Http.at(server.port(Listener.HTTP))
+            .request(url)
+            .header("Accept", "text/event-stream")
+            .build();
     List<String> events;
     try (Stream<String> lines =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+        Http.CLIENT.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
       lines
           .filter(line -> line.startsWith("data: "))
           .peek(line -> hear(new JsonObject(line.substring(6))))

@@ -3,12 +3,12 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.record.KeyHash;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries over HTTP and server-sent events, with schemas, transactions and tickets. */
 class FiltersIT {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String EVENTS = "text/event-stream";
 
   private static GuardedBroker broker;
@@ -71,9 +70,8 @@ class FiltersIT {
 
   private static HttpResponse<Stream<String>> get(
       String path, String authorization, String... headers) throws Exception {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(broker.uri(path)).header("Authorization", authorization);
-    return CLIENT.send(
+    HttpRequest.Builder request = broker.http().as(authorization).request(path);
+    return Http.CLIENT.send(
         (headers.length == 0 ? request : request.headers(headers)).build(),
         HttpResponse.BodyHandlers.ofLines());
   }
@@ -113,12 +111,12 @@ class FiltersIT {
     // given
     broker.post("/v1/topics/waiting", "{\"partitions\":1}");
     HttpRequest read =
-        HttpRequest.newBuilder(
-                broker.uri(
-                    "/v1/topics/waiting/records?waitMs=30000&" + where("value STARTS WITH 'un'")))
-            .header("Authorization", broker.authorization())
+        broker
+            .http()
+            .as(broker.authorization())
+            .request("/v1/topics/waiting/records?waitMs=30000&" + where("value STARTS WITH 'un'"))
             .build();
-    var answer = CLIENT.sendAsync(read, HttpResponse.BodyHandlers.ofString());
+    var answer = Http.CLIENT.sendAsync(read, HttpResponse.BodyHandlers.ofString());
 
     // when
     try (KafkaProducer<String, String> producer = broker.openTransaction("id", "waiting", 3)) {
@@ -333,12 +331,10 @@ class FiltersIT {
   /** The answer to a write that expects the key at an offset that it never had. */
   private static String conflict(String topic, String bearer, int partition) throws Exception {
     HttpResponse<String> answer =
-        CLIENT.send(
-            HttpRequest.newBuilder(broker.uri(topic + "/records?ifKeyOffset=99"))
-                .headers("Authorization", bearer, "Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(ownedBy(7, partition)))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
+        broker
+            .http()
+            .as(bearer)
+            .send("POST", topic + "/records?ifKeyOffset=99", ownedBy(7, partition));
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(409);
     return answer.body();
   }

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.Reader;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +23,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A broker whose users have to log in, and the requests of its administrator. */
 final class GuardedBroker implements AutoCloseable {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
-
   private final Path data;
   private final String[] settings;
   private Server server;
@@ -96,18 +91,17 @@ final class GuardedBroker implements AutoCloseable {
     return "Basic " + Base64.getEncoder().encodeToString(credentials);
   }
 
+  /** The HTTP listener, without a log-in. */
+  Http http() {
+    return Http.at(httpPort);
+  }
+
   URI uri(String path) {
     return URI.create("http://127.0.0.1:" + httpPort + path);
   }
 
   HttpResponse<String> send(String method, String path, String json) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(uri(path))
-            .header("Authorization", authorization())
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(json))
-            .build();
-    return CLIENT.send(request, BodyHandlers.ofString());
+    return http().as(authorization()).send(method, path, json);
   }
 
   /** The answer to a POST that has to succeed. */

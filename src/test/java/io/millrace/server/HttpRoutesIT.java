@@ -6,15 +6,13 @@ import io.millrace.client.BlockingConsumer;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HttpRoutesIT {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   @TempDir private static Path data;
   private static Server server;
 
@@ -89,8 +86,7 @@ class HttpRoutesIT {
   }
 
   private static HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(
-        URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + path));
+    return Http.at(server.port(Listener.HTTP)).request(path);
   }
 
   private static JsonObject get(String path) throws Exception {
@@ -98,18 +94,13 @@ class HttpRoutesIT {
   }
 
   private static JsonObject send(HttpRequest.Builder request) throws Exception {
-    HttpResponse<String> answer = CLIENT.send(request.build(), BodyHandlers.ofString());
+    HttpResponse<String> answer = Http.send(request);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     return new JsonObject(answer.body());
   }
 
   private static HttpResponse<String> post(String path, String json) throws Exception {
-    return CLIENT.send(
-        request(path)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(json))
-            .build(),
-        BodyHandlers.ofString());
+    return Http.at(server.port(Listener.HTTP)).send("POST", path, json);
   }
 
   @Test
@@ -181,14 +172,11 @@ class HttpRoutesIT {
   @Order(4)
   void shouldDeleteAGroup() throws Exception {
     // when
-    HttpResponse<String> deleted =
-        CLIENT.send(request("/v1/groups/delays").DELETE().build(), BodyHandlers.ofString());
+    HttpResponse<String> deleted = Http.send(request("/v1/groups/delays").DELETE());
 
     // then
     assertThat(deleted.statusCode()).as(deleted.body()).isEqualTo(200);
-    assertThat(
-            CLIENT.send(request("/v1/groups/delays").build(), BodyHandlers.ofString()).statusCode())
-        .isEqualTo(404);
+    assertThat(Http.send(request("/v1/groups/delays")).statusCode()).isEqualTo(404);
   }
 
   @Test
@@ -377,9 +365,7 @@ class HttpRoutesIT {
             "partition=9", "has partitions 0 to 0, not 9",
             "next=abc", "the resume token cannot be read");
     for (Map.Entry<String, String> each : wrong.entrySet()) {
-      HttpResponse<String> refused =
-          CLIENT.send(
-              request("/v1/topics/flights/find?" + each.getKey()).build(), BodyHandlers.ofString());
+      HttpResponse<String> refused = Http.send(request("/v1/topics/flights/find?" + each.getKey()));
 
       assertThat(refused.statusCode()).isBetween(400, 404);
       assertThat(refused.body()).contains(each.getValue());

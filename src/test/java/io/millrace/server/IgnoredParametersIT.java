@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Parameters in the wrong place or spelling, with which a request would do more than was meant. */
 class IgnoredParametersIT {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
   @TempDir private static Path data;
   private static Server server;
 
@@ -38,15 +36,8 @@ class IgnoredParametersIT {
 
   private static HttpResponse<String> send(String method, String path, String json)
       throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/" + path);
-    return CLIENT.send(
-        HttpRequest.newBuilder(uri)
-            .header("Content-Type", "application/json")
-            .method(
-                method,
-                HttpRequest.BodyPublishers.ofString(json == null ? "" : json.replace('\'', '"')))
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+    return Http.at(server.port(Listener.HTTP))
+        .send(method, "/v1/" + path, json == null ? "" : json.replace('\'', '"'));
   }
 
   @ParameterizedTest
@@ -104,25 +95,18 @@ class IgnoredParametersIT {
     // given
     send("POST", "topics/raw", "{}");
     HttpRequest.Builder write =
-        HttpRequest.newBuilder(
-                URI.create(
-                    "http://127.0.0.1:"
-                        + server.port(Listener.HTTP)
-                        + "/v1/topics/raw/records?key=x;y"))
+        Http.at(server.port(Listener.HTTP))
+            .request("/v1/topics/raw/records?key=x;y")
             .header("Content-Type", "application/octet-stream")
             .POST(HttpRequest.BodyPublishers.ofString("v"));
 
     // when
-    CLIENT.send(write.build(), HttpResponse.BodyHandlers.discarding());
+    Http.send(write);
 
     // then
     assertThat(send("GET", "topics/raw/records", null).body()).contains("\"key\":\"x;y\"");
     for (String name : List.of("If-None-Match", "Millrace-Key")) {
-      assertThat(
-              CLIENT
-                  .send(
-                      write.copy().header(name, "*").build(), HttpResponse.BodyHandlers.ofString())
-                  .body())
+      assertThat(Http.send(write.copy().header(name, "*")).body())
           .contains("'" + name + "' has no effect");
     }
   }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
 import io.millrace.metrics.MicrometerMetrics;
+import io.millrace.testing.Http;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServer;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -39,7 +39,7 @@ class MeteredVertxIT {
               HttpRequest.newBuilder(uri)
                   .method("M" + i, HttpRequest.BodyPublishers.noBody())
                   .build();
-          HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
+          Http.CLIENT.send(request, HttpResponse.BodyHandlers.discarding());
         }
 
         // then

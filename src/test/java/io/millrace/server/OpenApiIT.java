@@ -11,11 +11,9 @@ import io.millrace.endpoint.websocket.StreamRoutes;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.ApiDescription.Route;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import java.io.InputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -294,14 +292,7 @@ class OpenApiIT {
 
   private void useLinks(Path data) throws Exception {
     try (Server source = Server.open(BrokerSettings.of(SettingPairs.ofBroker(data)))) {
-      HttpRequest create =
-          HttpRequest.newBuilder(
-                  URI.create(
-                      "http://127.0.0.1:" + source.port(Listener.HTTP) + "/v1/topics/mirrored"))
-              .header("Content-Type", "application/json")
-              .POST(HttpRequest.BodyPublishers.noBody())
-              .build();
-      HttpClient.newHttpClient().send(create, HttpResponse.BodyHandlers.discarding());
+      Http.at(source.port(Listener.HTTP)).send("POST", "/v1/topics/mirrored", "");
       call(
           "createLink",
           "{'settings':{'bootstrap.servers':'127.0.0.1:" + source.port(Listener.KAFKA) + "'}}",

@@ -13,12 +13,10 @@ import io.millrace.protocol.stream.message.ProduceTransaction;
 import io.millrace.protocol.stream.message.Subscribe;
 import io.millrace.protocol.stream.message.TopicRecords;
 import io.millrace.protocol.stream.message.TransactionProduced;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +41,6 @@ final class ProduceTransactionIT {
   private static final Pattern PORT = Pattern.compile("\\d+");
 
   @TempDir Path data;
-  private final HttpClient client = HttpClient.newHttpClient();
   private Server server;
 
   @BeforeEach
@@ -70,16 +67,7 @@ final class ProduceTransactionIT {
   }
 
   private HttpResponse<String> send(String method, String path, String body) throws Exception {
-    return client.send(
-        request(server.port(Listener.HTTP), method, path, body),
-        HttpResponse.BodyHandlers.ofString());
-  }
-
-  private static HttpRequest request(int port, String method, String path, String body) {
-    return HttpRequest.newBuilder(URI.create("http://localhost:" + port + path))
-        .header("Content-Type", "application/json")
-        .method(method, HttpRequest.BodyPublishers.ofString(body))
-        .build();
+    return Http.at(server.port(Listener.HTTP)).send(method, path, body);
   }
 
   /** Writes one record to each topic. */
@@ -297,11 +285,11 @@ final class ProduceTransactionIT {
                      {"topic":"images","records":[%s]}]}\
           """
               .formatted(String.join(",", Collections.nCopies(8, image)));
-      client.sendAsync(
-          request(port, "POST", "/v1/transactions", body), HttpResponse.BodyHandlers.ofString());
+      Http.CLIENT.sendAsync(
+          Http.at(port).request("POST", "/v1/transactions", body).build(),
+          HttpResponse.BodyHandlers.ofString());
       String written = "/v1/topics/orders/records?isolation=uncommitted&waitMs=30000";
-      HttpResponse<String> open =
-          client.send(request(port, "GET", written, ""), HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> open = Http.at(port).send("GET", written);
       assertThat(values(open.body())).containsExactly("lost");
     } finally {
       // when

@@ -14,14 +14,13 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.record.BrokenCodec;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
@@ -295,13 +294,12 @@ class QueueWorkersIT {
             .getString("ticket");
 
     // when
-    HttpRequest request =
-        HttpRequest.newBuilder(broker.uri("/v1/queues/ticket/take"))
-            .headers("Authorization", "Bearer " + ticket, "Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"topics\":[\"ticket\"]}"))
-            .build();
     String answer =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
+        broker
+            .http()
+            .as("Bearer " + ticket)
+            .send("POST", "/v1/queues/ticket/take", "{\"topics\":[\"ticket\"]}")
+            .body();
 
     // then
     assertThat(answer).contains("GROUP_AUTHORIZATION_FAILED");
@@ -448,7 +446,7 @@ class QueueWorkersIT {
 
     JsonWorker(String name, int creditRecords) throws IOException {
       socket =
-          HttpClient.newHttpClient()
+          Http.CLIENT
               .newWebSocketBuilder()
               .header("Authorization", broker.authorization())
               .buildAsync(URI.create("ws://" + broker.address(Listener.HTTP) + "/v1/stream"), this)

@@ -6,11 +6,10 @@ import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.Released;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +32,6 @@ class ReleasedFeaturesIT {
 
   @TempDir private Path data;
   @TempDir private Path store;
-  private final HttpClient http = HttpClient.newHttpClient();
   private Server server;
 
   @AfterEach
@@ -140,8 +138,7 @@ class ReleasedFeaturesIT {
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(
-        URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/" + path));
+    return Http.at(server.port(Listener.HTTP)).request("/v1/" + path);
   }
 
   private JsonObject get(String path) {
@@ -152,8 +149,7 @@ class ReleasedFeaturesIT {
   private JsonObject send(HttpRequest.Builder request) {
     return Await.until(
         () -> {
-          HttpResponse<String> answer =
-              http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+          HttpResponse<String> answer = Http.send(request);
           Await.require(answer.statusCode() == 200, answer.body());
           return new JsonObject(answer.body());
         });

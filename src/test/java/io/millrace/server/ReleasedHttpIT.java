@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Http;
 import io.millrace.testing.JsonMembers;
 import io.millrace.testing.Released;
 import io.millrace.testing.ScrapedMetrics;
 import io.millrace.testing.SettingPairs;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -38,7 +38,6 @@ class ReleasedHttpIT {
 
   @TempDir private static Path data;
   private static Server server;
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   @BeforeAll
   static void start() throws Exception {
@@ -51,12 +50,7 @@ class ReleasedHttpIT {
   }
 
   private static void post(String path, String json) throws Exception {
-    HttpRequest request =
-        request(path)
-            .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofString(json))
-            .build();
-    HttpResponse<String> answer = CLIENT.send(request, BodyHandlers.ofString());
+    HttpResponse<String> answer = Http.at(server.port(Listener.HTTP)).send("POST", path, json);
     assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
   }
 
@@ -104,7 +98,7 @@ class ReleasedHttpIT {
     List<String> today = new ArrayList<>();
     for (String get : requests) {
       String path = get.substring("GET ".length());
-      String json = CLIENT.send(request(path).build(), BodyHandlers.ofString()).body();
+      String json = Http.send(request(path)).body();
       JsonMembers.of(json).forEach(member -> today.add(get + ": " + member));
     }
 
@@ -147,10 +141,8 @@ class ReleasedHttpIT {
 
   /** Asked by a method that no resource has, so that nothing happens. */
   private static boolean isAllowed(String method, String path) throws Exception {
-    HttpResponse<Void> refused =
-        CLIENT.send(
-            request(path).method("TRACE", BodyPublishers.noBody()).build(),
-            BodyHandlers.discarding());
+    HttpResponse<String> refused =
+        Http.send(request(path).method("TRACE", BodyPublishers.noBody()));
     return refused.statusCode() == 405
         && refused.headers().allValues("Allow").stream()
             .anyMatch(methods -> List.of(methods.split(", ")).contains(method));
@@ -158,14 +150,15 @@ class ReleasedHttpIT {
 
   private static boolean isStream(String path, String type) throws Exception {
     HttpResponse<InputStream> answer =
-        CLIENT.send(request(path).header("Accept", type).build(), BodyHandlers.ofInputStream());
+        Http.CLIENT.send(
+            request(path).header("Accept", type).build(), BodyHandlers.ofInputStream());
     answer.body().close(); // It would go on for ever.
     return answer.statusCode() == 200
         && answer.headers().firstValue("Content-Type").orElse("").startsWith(type);
   }
 
   private static boolean isSocket(String path, String protocol) {
-    WebSocket.Builder builder = CLIENT.newWebSocketBuilder();
+    WebSocket.Builder builder = Http.CLIENT.newWebSocketBuilder();
     if (!protocol.isEmpty()) {
       builder.subprotocols(protocol);
     }

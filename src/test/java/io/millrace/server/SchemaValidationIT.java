@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.schema.format.SchemaPrefix;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
@@ -19,17 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A topic that demands schemas takes what the registry knows, and nothing else. */
 class SchemaValidationIT {
-  private final HttpClient client = HttpClient.newHttpClient();
-
   private int post(Server server, String path, String json) throws Exception {
-    HttpResponse<String> answer =
-        client.send(
-            HttpRequest.newBuilder(
-                    URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + path))
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString(json))
-                .build(),
-            BodyHandlers.ofString());
+    HttpResponse<String> answer = Http.at(server.port(Listener.HTTP)).send("POST", path, json);
     return answer.statusCode();
   }
 
@@ -63,10 +50,7 @@ class SchemaValidationIT {
       assertThat(
               post(server, "/v1/transactions", transaction.formatted(record(1), record(1), mail)))
           .isEqualTo(200);
-      URI flights =
-          URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + "/v1/topics/flights");
-      assertThat(
-              client.send(HttpRequest.newBuilder(flights).build(), BodyHandlers.ofString()).body())
+      assertThat(Http.at(server.port(Listener.HTTP)).send("GET", "/v1/topics/flights").body())
           .as("the marker needs no schema")
           .containsPattern("\"lastStableOffset\":\"?4");
     }

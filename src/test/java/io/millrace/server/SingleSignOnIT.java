@@ -11,13 +11,12 @@ import io.millrace.cli.TerminalRun;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.TestTls;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.millrace.testing.TestLoop;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +58,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SingleSignOnIT {
   private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
   private static final long HOUR_MS = 3_600_000;
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private final TestIssuer staff = new TestIssuer("key");
   private final TestIssuer pods = new TestIssuer("https://kubernetes.test", "key");
@@ -156,12 +154,14 @@ class SingleSignOnIT {
 
   private HttpResponse<String> http(String token, String path, String posted) throws Exception {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + address(Listener.HTTP) + path))
-            .headers("Authorization", "Bearer " + token, "Content-Type", "application/json");
+        Http.at(address(Listener.HTTP))
+            .as("Bearer " + token)
+            .request(path)
+            .header("Content-Type", "application/json");
     if (!posted.isEmpty()) {
       request.POST(HttpRequest.BodyPublishers.ofString(posted));
     }
-    return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    return Http.send(request);
   }
 
   private int statusOfReading(String token, String topic) throws Exception {

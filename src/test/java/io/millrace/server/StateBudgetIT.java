@@ -8,12 +8,8 @@ import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,19 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 class StateBudgetIT {
   private static final String[] REFUSAL = {"POLICY_VIOLATION", "state.memory.bytes"};
 
-  private final HttpClient client = HttpClient.newHttpClient();
   private Server server;
 
   private String ask(String method, String path, String json) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + server.port(Listener.HTTP) + path);
-    return client
-        .send(
-            HttpRequest.newBuilder(uri)
-                .header("Content-Type", "application/json")
-                .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
-                .build(),
-            BodyHandlers.ofString())
-        .body();
+    return Http.at(server.port(Listener.HTTP)).send(method, path, json.replace('\'', '"')).body();
   }
 
   private Map<String, String> bootstrap(Listener listener, String... more) {

@@ -10,11 +10,11 @@ import io.millrace.client.SendCondition;
 import io.millrace.client.StartPosition;
 import io.millrace.client.Subscription;
 import io.millrace.endpoint.Listener;
+import io.millrace.testing.Http;
 import io.millrace.testing.Seeds;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -53,8 +53,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tickets that limit records, fields and writes, on each endpoint. */
 @Timeout(30)
 final class TicketLimitsIT {
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final JsonObject OF_ANN =
       JsonObject.of("writeKeyPrefixes", List.of("ann/"), "select", "n");
@@ -88,19 +86,13 @@ final class TicketLimitsIT {
   }
 
   private static HttpRequest.Builder request(String ticket, String path) {
-    return HttpRequest.newBuilder(broker.uri(path)).header("Authorization", "Bearer " + ticket);
+    return broker.http().as("Bearer " + ticket).request(path);
   }
 
   /** The status and the body of the answer. */
   private static String send(String ticket, String method, String path, Object json)
       throws Exception {
-    HttpResponse<String> answer =
-        CLIENT.send(
-            request(ticket, path)
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(json.toString()))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> answer = broker.http().as("Bearer " + ticket).send(method, path, json);
     return answer.statusCode() + " " + answer.body();
   }
 
@@ -114,8 +106,12 @@ final class TicketLimitsIT {
     private final Iterator<String> lines;
 
     Events(String ticket, String path) throws Exception {
-      HttpRequest events = request(ticket, path).header("Accept", "text/event-stream").build();
-      body = CLIENT.send(events, HttpResponse.BodyHandlers.ofLines()).body();
+      body =
+          Http.CLIENT
+              .send(
+                  request(ticket, path).header("Accept", "text/event-stream").build(),
+                  HttpResponse.BodyHandlers.ofLines())
+              .body();
       lines = body.iterator();
     }
 

@@ -1,9 +1,9 @@
 package io.millrace.server;
 
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,7 +33,7 @@ final class WebSocketMember implements WebSocket.Listener, AutoCloseable {
     this.tally = tally;
     this.acknowledges = acknowledges;
     this.socket =
-        HttpClient.newHttpClient()
+        Http.CLIENT
             .newWebSocketBuilder()
             .buildAsync(URI.create("ws://127.0.0.1:" + port + "/v1/stream"), this)
             .join();

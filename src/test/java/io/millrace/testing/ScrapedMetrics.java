@@ -1,10 +1,6 @@
 package io.millrace.testing;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -37,9 +33,6 @@ public final class ScrapedMetrics {
   }
 
   private static String text(int httpPort) throws IOException, InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + httpPort + "/metrics");
-    return HttpClient.newHttpClient()
-        .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
-        .body();
+    return Http.at(httpPort).send("GET", "/metrics").body();
   }
 }

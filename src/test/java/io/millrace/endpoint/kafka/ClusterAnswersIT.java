@@ -2,11 +2,9 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Http;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -154,10 +152,7 @@ final class ClusterAnswersIT {
   }
 
   private static JsonObject get(int node, String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + cluster.httpPort(node) + path);
-    HttpResponse<String> response =
-        HttpClient.newHttpClient()
-            .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> response = Http.at(cluster.httpPort(node)).send("GET", path);
     return new JsonObject(response.body());
   }
 

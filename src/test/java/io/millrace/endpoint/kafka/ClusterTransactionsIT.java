@@ -2,10 +2,8 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,13 +107,7 @@ class ClusterTransactionsIT {
   }
 
   private static JsonObject produce(int port, String transaction) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/transactions"))
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(transaction))
-            .build();
-    HttpResponse<String> response =
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> response = Http.at(port).send("POST", "/v1/transactions", transaction);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return new JsonObject(response.body());
   }

@@ -2,11 +2,9 @@ package io.millrace.endpoint.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,10 +62,7 @@ class CommittedClusterReadsIT {
   }
 
   private static JsonObject read(int port) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + port + "/v1/topics/" + TOPIC + "/records");
-    HttpResponse<String> response =
-        HttpClient.newHttpClient()
-            .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> response = Http.at(port).send("GET", "/v1/topics/" + TOPIC + "/records");
     return new JsonObject(response.body());
   }
 }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.server.Server;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import io.millrace.testing.Http;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -141,12 +139,8 @@ class ConfigCommandIT {
     String body =
         method.equals("GET") ? "" : "{\"settings\":{\"max.connections\":77},\"validateOnly\":true}";
     byte[] credentials = "ann:a long password".getBytes(StandardCharsets.UTF_8);
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
-            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    return Http.at(broker.httpPort())
+        .as("Basic " + Base64.getEncoder().encodeToString(credentials))
+        .send(method, path, body);
   }
 }

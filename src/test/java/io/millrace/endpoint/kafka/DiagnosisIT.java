@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.TerminalRun;
+import io.millrace.testing.Http;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,8 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DiagnosisIT {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
-
   @TempDir private static Path data;
   private static KafkaBroker broker;
   private static Admin admin;
@@ -121,9 +117,7 @@ class DiagnosisIT {
   }
 
   private static JsonObject get(String path) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + broker.httpPort() + path);
-    HttpResponse<String> response =
-        HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> response = Http.at(broker.httpPort()).send("GET", path);
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return new JsonObject(response.body());
   }
@@ -491,10 +485,7 @@ class DiagnosisIT {
   void shouldSayWhyAClientIsRefused() throws Exception {
     // given
     create("log", 1, Map.of());
-    HttpRequest wrong =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + "/v1/topics"))
-            .header("Authorization", "Basic YW5uOndyb25n")
-            .build();
+    Http wrong = Http.at(broker.httpPort()).as("Basic YW5uOndyb25n");
     KafkaBroker.await(
         admin
             .alterUserScramCredentials(
@@ -512,7 +503,7 @@ class DiagnosisIT {
             .all());
 
     // when
-    int status = HTTP.send(wrong, HttpResponse.BodyHandlers.discarding()).statusCode();
+    int status = wrong.send("GET", "/v1/topics").statusCode();
     try (KafkaProducer<String, String> producer = producer("client.id", "greedy")) {
       KafkaBroker.await(producer.send(new ProducerRecord<>("log", "x".repeat(10_000))));
     }

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.cli.CommandResult;
 import io.millrace.cli.TerminalRun;
 import io.millrace.testing.Await;
+import io.millrace.testing.Http;
 import io.millrace.testing.Released;
 import io.millrace.testing.ScrapedMetrics;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -380,13 +377,7 @@ class KafkaClusterIT {
   }
 
   private static JsonObject http(String method, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.httpPort(1) + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    return new JsonObject(
-        HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body());
+    return new JsonObject(Http.at(cluster.httpPort(1)).send(method, path, body).body());
   }
 
   @Test

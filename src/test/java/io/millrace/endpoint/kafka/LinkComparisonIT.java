@@ -5,9 +5,8 @@ import static io.millrace.endpoint.kafka.KafkaCluster.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandResult;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonObject;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -278,13 +277,11 @@ class LinkComparisonIT {
   }
 
   private static HttpRequest.Builder request(KafkaBroker broker, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
-        .version(HttpClient.Version.HTTP_1_1);
+    return Http.at(broker.httpPort()).request(path);
   }
 
   private static String send(HttpRequest.Builder request) throws Exception {
-    HttpResponse<String> reply =
-        HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+    HttpResponse<String> reply = Http.send(request);
     assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
     return reply.body();
   }

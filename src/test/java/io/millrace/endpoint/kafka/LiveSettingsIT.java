@@ -12,13 +12,10 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.Setting;
 import io.millrace.model.config.SettingScope;
 import io.millrace.server.Server;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -118,9 +115,6 @@ class LiveSettingsIT {
 
   /** The ratio for a topic that is cleaned while it is filled: at 1, a first pass is the last. */
   private static final String ANY_DIRT = "min.cleanable.dirty.ratio=0 ";
-
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir static Path data;
   private static KafkaBroker broker;
@@ -460,12 +454,7 @@ class LiveSettingsIT {
   }
 
   private static String http(String method, String path, String body) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + broker.httpPort() + path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    return Http.at(broker.httpPort()).send(method, path, body).body();
   }
 
   @Test

@@ -9,12 +9,10 @@ import io.millrace.metadata.raft.StoredJournal;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
+import io.millrace.testing.Http;
 import io.millrace.testing.Released;
 import java.io.IOException;
 import java.io.Reader;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,15 +175,15 @@ class ReleasedDataIT {
 
   /** Today's answers to the requests that the facts {@code registry PATH ANSWER} name. */
   private static List<String> registryFacts(Set<String> known, int httpPort) {
-    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     List<String> facts = new ArrayList<>();
     for (String fact : known) {
       if (fact.startsWith("registry ")) {
         String path = fact.split(" ")[1];
-        URI uri = URI.create("http://127.0.0.1:" + httpPort + "/registry" + path);
         String answer =
             KafkaBroker.await(
-                    http.sendAsync(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()))
+                    Http.CLIENT.sendAsync(
+                        Http.at(httpPort).request("/registry" + path).build(),
+                        BodyHandlers.ofString()))
                 .body();
         facts.add("registry " + path + " " + answer.replaceAll("\\s+", " "));
       }

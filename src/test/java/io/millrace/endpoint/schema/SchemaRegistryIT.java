@@ -7,11 +7,10 @@ import io.millrace.endpoint.http.RawHttp;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.schema.format.SchemaPrefix;
 import io.millrace.server.Server;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +37,6 @@ class SchemaRegistryIT {
       "CgdlLnByb3RvIlkKAUUSFAoBbRgBIAMoCzIJLkUuTUVudHJ5Eg8KAW4YAiABKAsyBC5FLk4aKAoGTUVu"
           + "dHJ5EgsKA2tleRgBIAEoBRINCgV2YWx1ZRgCIAEoBToCOAEaAwoBTmIGcHJvdG8z";
 
-  private final HttpClient client = HttpClient.newHttpClient();
   @TempDir private Path data;
 
   private Server open() {
@@ -66,7 +64,8 @@ class SchemaRegistryIT {
   private HttpResponse<String> send(
       int port, String method, String path, String body, String... headers) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        Http.at(port)
+            .request(path)
             .headers(headers)
             .method(
                 method,
@@ -74,8 +73,8 @@ class SchemaRegistryIT {
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body));
     try {
-      return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    } catch (IOException | InterruptedException e) {
+      return Http.send(request);
+    } catch (IOException e) {
       throw new AssertionError(method + " " + path, e);
     }
   }
@@ -177,11 +176,12 @@ class SchemaRegistryIT {
   }
 
   private String firstEvent(int port, String path) {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-            .header("Accept", "text/event-stream")
-            .build();
-    try (Stream<String> lines = client.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+    try (Stream<String> lines =
+        Http.CLIENT
+            .send(
+                Http.at(port).request(path).header("Accept", "text/event-stream").build(),
+                HttpResponse.BodyHandlers.ofLines())
+            .body()) {
       return lines.filter(line -> line.contains("\"records\"")).findFirst().orElseThrow();
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(path, e);

@@ -12,6 +12,7 @@ import io.millrace.protocol.stream.WireFormat;
 import io.millrace.protocol.stream.message.Records;
 import io.millrace.protocol.stream.message.Subscribed;
 import io.millrace.record.RecordReader;
+import io.millrace.testing.Http;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -204,7 +205,7 @@ class WebSocketIT {
 
   private void openFrom(String origin, String path) {
     URI uri = URI.create(server.uri(path).toString().replaceFirst("^http", "ws"));
-    java.net.http.HttpClient.newHttpClient()
+    Http.CLIENT
         .newWebSocketBuilder()
         .header("Origin", origin)
         .buildAsync(uri, new java.net.http.WebSocket.Listener() {})

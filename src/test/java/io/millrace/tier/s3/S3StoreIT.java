@@ -8,6 +8,7 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.server.Server;
 import io.millrace.testing.Await;
 import io.millrace.testing.FreePorts;
+import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
 import io.millrace.tier.MissingObjectException;
 import io.millrace.tier.ObjectStore;
@@ -15,11 +16,7 @@ import io.millrace.tier.ObjectStoreContract;
 import io.millrace.tier.backup.Catalogs;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -162,12 +159,7 @@ final class S3StoreIT extends ObjectStoreContract {
   }
 
   private static String ask(URI base, String method, String path, String json) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(base.resolve(path))
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(json))
-            .build();
-    HttpResponse<String> answer = HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    HttpResponse<String> answer = Http.at(base.getAuthority()).send(method, path, json);
     assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 201);
     return answer.body();
   }
