@@ -5,6 +5,7 @@ import static io.millrace.testing.Await.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,23 +26,23 @@ final class Link {
 
   private static final String PATH = "/v1/links/east";
 
-  private final Nodes nodes;
-  private final Nodes source;
+  private final TestNodes nodes;
+  private final TestNodes source;
   private final Http http;
 
   /** By topic, as they were at the end of the writes. */
   private final Map<String, List<Object>> facts = new HashMap<>();
 
-  Link(Nodes nodes, Nodes source) {
+  Link(TestNodes nodes, TestNodes source) {
     this.nodes = nodes;
     this.source = source;
-    this.http = nodes.http(1);
+    this.http = Nodes.http(nodes, 1);
   }
 
   void create() {
     String link =
         "{'settings':{'bootstrap.servers':'%s','schemas':'false','sync.interval.ms':'500','promotion.quiet.ms':'0'},'overrides':{'retention.ms':'-1'}}"
-            .formatted(source.kafka(1));
+            .formatted(Nodes.kafka(source, 1));
     Await.until(() -> http.tree("PUT", PATH, link));
   }
 
@@ -49,7 +50,7 @@ final class Link {
     for (String topic : topics) {
       Await.until(
           () -> {
-            List<Long> theirs = offsets(source.http(1).partition(topic)).subList(1, 3);
+            List<Long> theirs = offsets(Nodes.http(source, 1).partition(topic)).subList(1, 3);
             List<Long> ours = offsets(http.partition(topic)).subList(1, 3);
             require(ours.equals(theirs), topic + " is at " + ours + ", its source at " + theirs);
             return topic;
@@ -67,7 +68,7 @@ final class Link {
     for (int node : nodes.ids()) {
       Await.until(
           () -> {
-            JsonNode mirror = describe(nodes.http(node), topic);
+            JsonNode mirror = describe(Nodes.http(nodes, node), topic);
             require(mirror.get("state").asText().equals(state), "the link has " + mirror);
             return mirror;
           });
@@ -94,7 +95,7 @@ final class Link {
   /** Checks a topic as {@link Workload#check} does, beside its records. */
   void check(int node, String topic) throws IOException, InterruptedException {
     if (topic.equals(MIRROR)) {
-      requireReadOnly(nodes.http(node));
+      requireReadOnly(Nodes.http(nodes, node));
     }
     List<Object> found = facts(node, topic);
     require(found.equals(facts.get(topic)), topic + " has " + found + ", not " + facts.get(topic));
@@ -113,18 +114,18 @@ final class Link {
 
   /** A second marker of the promotion would change the offsets, a forgotten one the producers. */
   private List<Object> facts(int node, String topic) throws IOException, InterruptedException {
-    JsonNode mirror = describe(nodes.http(node), topic);
+    JsonNode mirror = describe(Nodes.http(nodes, node), topic);
     return List.of(
         Stream.of("/state", "/cause", "/endedMs", "/gaps", "/partitions/0/sourceEndOffset")
             .map(mirror::at)
             .toList(),
-        offsets(nodes.http(node).partition(topic)),
+        offsets(Nodes.http(nodes, node).partition(topic)),
         producers(node, topic));
   }
 
   private List<String> producers(int node, String topic) throws IOException, InterruptedException {
     TopicPartition partition = new TopicPartition(topic, 0);
-    try (Admin admin = nodes.admin(node)) {
+    try (Admin admin = Nodes.admin(nodes, node)) {
       return admin
           .describeProducers(List.of(partition))
           .partitionResult(partition)

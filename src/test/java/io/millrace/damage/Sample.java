@@ -9,6 +9,7 @@ import io.millrace.log.directory.PartitionCheckpoint;
 import io.millrace.model.PartitionId;
 import io.millrace.testing.Await;
 import io.millrace.testing.Released;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,11 +36,11 @@ final class Sample implements AutoCloseable {
     POWER_LOSS
   }
 
-  final Nodes nodes;
+  final TestNodes nodes;
   final Workload workload;
 
   /** The source of their link, which runs until the sample is closed. */
-  private final Nodes source;
+  private final TestNodes source;
 
   /** From before and from after the nodes' last start. */
   private final List<Map<Integer, DirectoryCopy>> older = new ArrayList<>();
@@ -48,13 +49,13 @@ final class Sample implements AutoCloseable {
   private final Map<Integer, DirectoryCopy> clean = new HashMap<>();
 
   Sample(Path folder, int size) throws IOException {
-    this.nodes = new Nodes(folder, size);
-    this.source = new Nodes(folder.resolve("source"), 1);
+    this.nodes = Nodes.of(folder, size);
+    this.source = Nodes.of(folder.resolve("source"), 1);
     this.workload = new Workload(nodes, source);
   }
 
   void prepare() throws Exception {
-    source.begin(1, false);
+    source.begin(1);
     source.awaitReady(1);
     try {
       fill();
@@ -99,16 +100,19 @@ final class Sample implements AutoCloseable {
     nodes.ids().forEach(node -> clean.put(node, DirectoryCopy.of(nodes.data(node))));
   }
 
-  private void start(List<Integer> ids, boolean handOver) throws InterruptedException {
+  private void start(List<Integer> ids, boolean handOver) {
     // The last node has nobody to hand over to, and would wait in vain.
-    ids.forEach(node -> nodes.begin(node, handOver && node != 3));
+    ids.forEach(
+        node ->
+            nodes.begin(
+                node, "controlled.shutdown.enable", Boolean.toString(handOver && node != 3)));
     for (int node : ids) {
       nodes.awaitReady(node);
     }
   }
 
   private JsonNode voters() throws Exception {
-    JsonNode voters = nodes.http(1).tree("/v1/cluster").get("voters");
+    JsonNode voters = Nodes.http(nodes, 1).tree("/v1/cluster").get("voters");
     require(voters.size() == Nodes.VOTERS, "the voters are " + voters);
     return voters;
   }
@@ -144,7 +148,7 @@ final class Sample implements AutoCloseable {
 
   private void requireCheckpointed(String topic, Map<Integer, DirectoryCopy> copies)
       throws IOException, InterruptedException {
-    JsonNode description = nodes.http(1).tree("/v1/topics/" + topic);
+    JsonNode description = Nodes.http(nodes, 1).tree("/v1/topics/" + topic);
     JsonNode partition = description.get("partitions").get(0);
     require(partition.get("inSyncReplicas").size() == copies.size(), topic + " is " + partition);
     long end = partition.get("endOffset").asLong();
@@ -184,6 +188,6 @@ final class Sample implements AutoCloseable {
 
   @Override
   public void close() {
-    source.stop(source.ids());
+    source.close();
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.damage.DamageCase.Order;
 import io.millrace.damage.Sample.Stop;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ final class Trial {
   }
 
   private final Sample sample;
-  private final Nodes nodes;
+  private final TestNodes nodes;
   private final DamageCase damage;
   private final int victim;
   private final Path data;
@@ -65,7 +66,7 @@ final class Trial {
       judge();
       phase = "second start";
       nodes.stop(List.of(victim));
-      nodes.begin(victim, false);
+      nodes.begin(victim);
       Outcome outcome = judge();
       if (outcome != Outcome.SERVED) {
         phase = "file put back after " + outcome;
@@ -86,17 +87,17 @@ final class Trial {
           case BETWEEN -> Math.min(1, others.size());
           case LAST -> others.size();
         };
-    others.subList(0, before).forEach(node -> nodes.begin(node, false));
+    others.subList(0, before).forEach(nodes::begin);
     if (damage.order() == Order.LAST) {
       awaitOthers();
     }
-    nodes.begin(victim, false);
+    nodes.begin(victim);
     if (before < others.size()) {
       boolean settled = nodes.settles(victim, HEAD_START);
       if (before == 0 && settled && nodes.refusal(victim).isEmpty()) {
         throw new AssertionError("the node is ready without any other");
       }
-      others.subList(before, others.size()).forEach(node -> nodes.begin(node, false));
+      others.subList(before, others.size()).forEach(nodes::begin);
       awaitOthers();
     }
   }
@@ -129,7 +130,7 @@ final class Trial {
     String files =
         damage.damage() == Damage.REMOVED_WITH_INDEXES ? target.replaceAll("log$", "") : target;
     DirectoryCopy.of(data).taking(files, damage.whole()).writeTo(data);
-    nodes.begin(victim, false);
+    nodes.begin(victim);
     nodes.awaitReady(victim);
     List<String> offline = offlineTopics();
     if (!offline.isEmpty()) {
@@ -146,7 +147,7 @@ final class Trial {
     }
     requireEverythingFrom(victim);
     // Only a leader shows what its own replica has.
-    try (Admin admin = nodes.admin(victim)) {
+    try (Admin admin = Nodes.admin(nodes, victim)) {
       Await.until(() -> admin.alterPartitionReassignments(victimFirst()).all().get());
       Workload.TOPICS.stream().filter(topic -> !leads(admin, topic)).forEach(offline::add);
     }
@@ -191,7 +192,7 @@ final class Trial {
 
   /** Makes the victim serve a topic as its leader; false if it refuses and names the file. */
   private boolean leads(Admin admin, String topic) {
-    Http http = nodes.http(victim);
+    Http http = Nodes.http(nodes, victim);
     return Await.until(
         () -> {
           admin.electLeaders(ElectionType.PREFERRED, victimFirst().keySet()).partitions().get();
@@ -210,7 +211,7 @@ final class Trial {
 
   /** The node's word on a partition and on itself, to which the former refers. */
   private String why(String topic) {
-    Http http = nodes.http(victim);
+    Http http = Nodes.http(nodes, victim);
     String self = nodes.isCluster() ? "node+" + victim : "node+0";
     return Await.until(
         () ->

@@ -7,6 +7,7 @@ import static io.millrace.testing.Await.require;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.testing.Await;
 import io.millrace.testing.Http;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,8 +61,8 @@ final class Workload {
   private final Map<String, NavigableMap<Long, String>> committed = new HashMap<>();
 
   private final Map<String, NavigableMap<Long, String>> kept = new HashMap<>();
-  private final Nodes nodes;
-  private final Nodes source;
+  private final TestNodes nodes;
+  private final TestNodes source;
   private final Link link;
   private final Http http;
   private int rounds;
@@ -70,19 +71,19 @@ final class Workload {
   /**
    * @param source that of the nodes' link
    */
-  Workload(Nodes nodes, Nodes source) {
+  Workload(TestNodes nodes, TestNodes source) {
     this.nodes = nodes;
     this.source = source;
     this.link = new Link(nodes, source);
-    this.http = nodes.http(1);
+    this.http = Nodes.http(nodes, 1);
   }
 
   void createTopics() {
     for (String topic : List.of(PLAIN, TRIMMED, COMPACTED, TRANSACTIONAL, QUIET)) {
       create(http, topic);
     }
-    create(source.http(1), MIRROR);
-    create(source.http(1), PROMOTED);
+    create(Nodes.http(source, 1), MIRROR);
+    create(Nodes.http(source, 1), PROMOTED);
     link.create();
     change("PATCH", "/v1/topics/" + TRIMMED, "{'settings':{'file.delete.delay.ms':'36000000'}}");
     change(
@@ -138,7 +139,7 @@ final class Workload {
   }
 
   /** Aborts and commits so many transactions, in turn. */
-  private void transact(Nodes at, String topic, int count) throws Exception {
+  private void transact(TestNodes at, String topic, int count) throws Exception {
     try (KafkaProducer<String, String> producer = producer(at, Map.of("transactional.id", "t"))) {
       producer.initTransactions();
       for (int i = 0; i < count; i++) {
@@ -163,7 +164,7 @@ final class Workload {
         send(plain, MIRROR, false);
       }
     }
-    deleteBefore(source, MIRROR, source.http(1).partition(MIRROR).get("endOffset").asLong());
+    deleteBefore(source, MIRROR, Nodes.http(source, 1).partition(MIRROR).get("endOffset").asLong());
     link.switchTo("resume", MIRROR, "copying");
   }
 
@@ -181,8 +182,8 @@ final class Workload {
     }
   }
 
-  private static void deleteBefore(Nodes at, String topic, long offset) throws Exception {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", at.kafka(1)))) {
+  private static void deleteBefore(TestNodes at, String topic, long offset) throws Exception {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", Nodes.kafka(at, 1)))) {
       admin
           .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
           .all()
@@ -191,7 +192,7 @@ final class Workload {
   }
 
   /** The timeout outlasts a sweep. */
-  private void leaveOpen(Nodes at, String topic) throws Exception {
+  private void leaveOpen(TestNodes at, String topic) throws Exception {
     KafkaProducer<String, String> open =
         producer(at, Map.of("transactional.id", "open", "transaction.timeout.ms", "86400000"));
     try {
@@ -203,9 +204,9 @@ final class Workload {
     }
   }
 
-  private static KafkaProducer<String, String> producer(Nodes at, Map<String, String> more) {
+  private static KafkaProducer<String, String> producer(TestNodes at, Map<String, String> more) {
     Map<String, Object> settings = new HashMap<>(more);
-    settings.put("bootstrap.servers", at.kafka(1));
+    settings.put("bootstrap.servers", Nodes.kafka(at, 1));
     settings.put("linger.ms", 0);
     settings.put("retry.backoff.ms", 10);
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
@@ -251,7 +252,7 @@ final class Workload {
    * @throws AssertionError if the answer is wrong
    */
   void check(int id, String topic) throws IOException, InterruptedException {
-    Http node = nodes.http(id);
+    Http node = Nodes.http(nodes, id);
     switch (topic) {
       case OFFSETS -> {
         List<String> positions = node.tree("/v1/groups/g").findValuesAsText("position");

@@ -1,12 +1,9 @@
 package io.millrace.pairs;
 
-import io.millrace.endpoint.Listener;
-import io.millrace.model.config.BrokerSettings;
-import io.millrace.server.Server;
 import io.millrace.testing.Await;
-import io.millrace.testing.FreePorts;
 import io.millrace.testing.Http;
 import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestNodes;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,10 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -37,7 +31,6 @@ final class Cluster implements AutoCloseable {
           Map.entry("security.mode", "enforce"),
           Map.entry("allow.everyone.if.no.acl.found", "true"),
           Map.entry("links.max", "100"),
-          Map.entry("event.loops", "4"),
           Map.entry("shutdown.timeout.ms", "1000"),
           Map.entry("offsets.topic.num.partitions", "3"),
           Map.entry("share.coordinator.state.topic.num.partitions", "3"),
@@ -59,7 +52,7 @@ final class Cluster implements AutoCloseable {
           Map.entry("controlled.shutdown.enable", "false"));
 
   private final Path folder;
-  private final List<Server> nodes;
+  private final TestNodes nodes;
   private final String password;
   private final String ticket;
   private final Admin kafka;
@@ -69,56 +62,27 @@ final class Cluster implements AutoCloseable {
 
   Cluster(Path folder) {
     this.folder = folder;
-    List<Integer> ports = FreePorts.next(2 * SIZE);
-    // Side by side: no node is ready before it has heard from the others.
-    this.nodes = onEach(node -> Server.open(BrokerSettings.of(settings(node, ports))));
+    this.nodes =
+        TestNodes.start(
+            folder,
+            SIZE,
+            SettingPairs.over(
+                SETTINGS,
+                "remote.storage.url",
+                folder.resolve("remote").toString(),
+                "link.config.dir",
+                folder.toString()));
     this.password = adminPassword();
-    Http first = new Login("admin", password, "", nodes.get(0)).http();
+    Http first = new Login("admin", password, "", nodes.server(1)).http();
     String rights = "{\"topics\":[\"*\"],\"operations\":[\"all\"],\"seconds\":3600}";
     this.ticket = Await.until(() -> first.post("/v1/tickets", rights).getString("ticket"));
-    onEach(node -> Await.until(() -> admin(node).http().get("/v1/cluster")));
+    nodes.ids().forEach(node -> Await.until(() -> admin(node).http().get("/v1/cluster")));
     this.kafka = Admin.create(admin(1).kafka());
     Await.until(
         () -> {
           Await.require(kafka.describeCluster().nodes().get().size() == SIZE, "nodes are missing");
           return nodes;
         });
-  }
-
-  private static <T> List<T> onEach(Function<Integer, T> step) {
-    return sideBySide(SIZE, step);
-  }
-
-  /** Runs a step for each number from 1 to the count, each on a thread of its own. */
-  static <T> List<T> sideBySide(int count, Function<Integer, T> step) {
-    List<CompletableFuture<T>> begun =
-        IntStream.rangeClosed(1, count)
-            .mapToObj(
-                node ->
-                    CompletableFuture.supplyAsync(
-                        () -> step.apply(node), task -> new Thread(task, "node-" + node).start()))
-            .toList();
-    return begun.stream().map(CompletableFuture::join).toList();
-  }
-
-  private Map<String, String> settings(int node, List<Integer> ports) {
-    Map<String, String> settings = SettingPairs.ofBroker(data(node));
-    settings.putAll(SETTINGS);
-    settings.put("remote.storage.url", folder.resolve("remote").toString());
-    settings.put("link.config.dir", folder.toString());
-    for (Listener listener : List.of(Listener.TCP, Listener.HTTP, Listener.KAFKA)) {
-      settings.put(listener.port().name(), Integer.toString(FreePorts.next()));
-    }
-    settings.put("node.id", Integer.toString(node));
-    settings.put("cluster.port", ports.get(node - 1).toString());
-    settings.put("cluster.bus.port", ports.get(SIZE + node - 1).toString());
-    settings.put(
-        "cluster.seeds",
-        ports.stream()
-            .limit(SIZE)
-            .map(port -> "127.0.0.1:" + port)
-            .collect(Collectors.joining(",")));
-    return settings;
   }
 
   /** The node that was first has made the administrator. */
@@ -137,7 +101,7 @@ final class Cluster implements AutoCloseable {
   }
 
   Path data(int node) {
-    return folder.resolve("node-" + node);
+    return nodes.data(node);
   }
 
   /** A folder for the files of commands and links. */
@@ -146,12 +110,12 @@ final class Cluster implements AutoCloseable {
   }
 
   Login admin(int node) {
-    return new Login("admin", password, ticket, nodes.get(node - 1));
+    return new Login("admin", password, ticket, nodes.server(node));
   }
 
   /** A user that {@link #newUser} has made. */
   Login user(String name, int node) {
-    return new Login(name, name + "-secret", "", nodes.get(node - 1));
+    return new Login(name, name + "-secret", "", nodes.server(node));
   }
 
   Login newUser(String name, int node) throws Exception {
@@ -196,10 +160,6 @@ final class Cluster implements AutoCloseable {
   public void close() {
     kafka.close(Duration.ZERO);
     vertx.close().await();
-    onEach(
-        node -> {
-          nodes.get(node - 1).close();
-          return node;
-        });
+    nodes.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.pairs;
 
 import io.millrace.testing.Await;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,8 +41,7 @@ class FeaturePairsIT {
   /** Starts all cases; closing the stream stops the clusters. */
   @TestFactory
   Stream<DynamicTest> shouldAgreeWithTheModel() throws IOException {
-    List<Cluster> clusters =
-        Cluster.sideBySide(2, number -> new Cluster(number == 1 ? folder : ofStandby));
+    List<Cluster> clusters = TestNodes.sideBySide(List.of(folder, ofStandby), Cluster::new);
     Link.copySchemas(clusters.get(0), clusters.get(1));
     ExecutorService lanes = Executors.newFixedThreadPool(LANES);
     List<DynamicTest> tests = new ArrayList<>();
@@ -55,7 +55,7 @@ class FeaturePairsIT {
         .onClose(
             () -> {
               lanes.shutdownNow();
-              Cluster.sideBySide(2, number -> close(clusters.get(number - 1)));
+              TestNodes.sideBySide(clusters, FeaturePairsIT::close);
             });
   }
 

@@ -1,10 +1,10 @@
 package io.millrace.process;
 
-import io.millrace.testing.FreePorts;
+import io.millrace.endpoint.Listener;
 import io.millrace.testing.Http;
+import io.millrace.testing.TestNodes;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -14,31 +14,23 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 
 /** Nodes of one cluster, each a process of its own, numbered from 1. */
 final class LocalCluster implements AutoCloseable {
   private static final long DEADLINE_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
-  private record Ports(int tcp, int http, int kafka, int discovery, int bus) {}
-
-  private final Path folder;
-  private final Map<Integer, Ports> ports = new TreeMap<>();
+  private final TestNodes layout;
   private final Map<Integer, BrokerProcess> nodes = new TreeMap<>();
 
-  private LocalCluster(Path folder) {
-    this.folder = folder;
+  private LocalCluster(Path folder, int size) {
+    layout = new TestNodes(folder, size, node -> Map.of());
   }
 
   /** Starts so many nodes and waits until all are ready, know each other and can lose one. */
   static LocalCluster start(Path folder, int size) throws IOException, InterruptedException {
-    LocalCluster cluster = new LocalCluster(folder);
+    LocalCluster cluster = new LocalCluster(folder, size);
     try {
-      for (int node = 1; node <= size; node++) {
-        cluster.ports.put(node, freePorts());
-      }
       // None is ready before it has heard from the others.
       for (int node = 1; node <= size; node++) {
         cluster.launch(node);
@@ -68,53 +60,35 @@ final class LocalCluster implements AutoCloseable {
 
   /** Starts a node, and does not wait for it. */
   void launch(int node) throws IOException {
-    Ports own = ports.get(node);
-    nodes.put(
-        node,
-        BrokerProcess.launch(
-            data(node),
-            "node.id=" + node,
-            "tcp.port=" + own.tcp(),
-            "http.port=" + own.http(),
-            "kafka.port=" + own.kafka(),
-            "cluster.seeds=" + addresses(Ports::discovery),
-            "cluster.port=" + own.discovery(),
-            "cluster.bus.port=" + own.bus()));
+    String[] settings =
+        layout.settings(node).entrySet().stream()
+            .map(each -> each.getKey() + "=" + each.getValue())
+            .toArray(String[]::new);
+    nodes.put(node, BrokerProcess.launch(data(node), settings));
   }
 
   void awaitReady(int node) throws InterruptedException {
     nodes.get(node).awaitReady();
   }
 
-  private static Ports freePorts() {
-    return new Ports(
-        FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next());
-  }
-
-  private String addresses(ToIntFunction<Ports> port) {
-    return ports.values().stream()
-        .map(each -> "127.0.0.1:" + port.applyAsInt(each))
-        .collect(Collectors.joining(","));
-  }
-
   String tcpAddresses() {
-    return addresses(Ports::tcp);
+    return layout.addresses(Listener.TCP);
   }
 
   String kafkaAddresses() {
-    return addresses(Ports::kafka);
+    return layout.addresses(Listener.KAFKA);
   }
 
   int httpPort(int node) {
-    return ports.get(node).http();
+    return layout.port(node, Listener.HTTP);
   }
 
   int size() {
-    return ports.size();
+    return layout.ids().size();
   }
 
   Path data(int node) {
-    return folder.resolve("node-" + node);
+    return layout.data(node);
   }
 
   /** What a node prints. */
@@ -134,7 +108,7 @@ final class LocalCluster implements AutoCloseable {
 
   /** What a node answers over HTTP; empty if it does not. */
   JsonObject get(int node, String path) throws InterruptedException {
-    return ask(HttpRequest.newBuilder(uri(node, path)).GET());
+    return ask(layout.http(node).request(path));
   }
 
   /** What a node answers to this over HTTP; empty if it does not. */
@@ -144,23 +118,16 @@ final class LocalCluster implements AutoCloseable {
 
   JsonObject send(int node, String method, String path, JsonObject body)
       throws InterruptedException {
-    return ask(
-        HttpRequest.newBuilder(uri(node, path))
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body.encode())));
+    return ask(layout.http(node).request(method, path, body));
   }
 
-  private JsonObject ask(HttpRequest.Builder request) throws InterruptedException {
+  private JsonObject ask(HttpRequest.Builder request) {
     try {
       HttpResponse<String> answer = Http.send(request.timeout(ANSWER));
       return answer.statusCode() / 100 == 2 ? new JsonObject(answer.body()) : new JsonObject();
     } catch (IOException e) {
       return new JsonObject(); // It is down, or goes down at this moment.
     }
-  }
-
-  private URI uri(int node, String path) {
-    return URI.create("http://127.0.0.1:" + httpPort(node) + path);
   }
 
   /** Waits until what a node answers is as wanted; returns it. */

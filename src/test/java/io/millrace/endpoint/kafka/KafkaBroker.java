@@ -33,10 +33,6 @@ final class KafkaBroker implements AutoCloseable {
     return Server.open(BrokerSettings.of(settings));
   }
 
-  String setting(String name) {
-    return settings.get(name);
-  }
-
   int port() {
     return server.port(Listener.KAFKA);
   }

@@ -1,27 +1,20 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.testing.FreePorts;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
+import io.millrace.endpoint.Listener;
+import io.millrace.testing.SettingPairs;
+import io.millrace.testing.TestNodes;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -32,8 +25,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 final class KafkaCluster implements AutoCloseable {
   private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  private static final List<String> QUICK =
-      List.of(
+  private static final Map<String, String> QUICK =
+      Map.of(
           // Fewer logs to make in each test that comes to groups or transactions.
           "offsets.topic.num.partitions",
           "6",
@@ -43,8 +36,11 @@ final class KafkaCluster implements AutoCloseable {
           "controlled.shutdown.enable",
           "false");
 
-  private final Path folder;
-  private final List<KafkaBroker> brokers = new ArrayList<>();
+  private final TestNodes nodes;
+
+  /** Kafka's first listener of each node, which {@code listeners} may have moved. */
+  private final List<Integer> ports;
+
   private final Admin admin;
 
   KafkaCluster(Path folder, int size, String... keyValues) {
@@ -53,63 +49,28 @@ final class KafkaCluster implements AutoCloseable {
 
   /** A cluster whose settings depend on the node's number. */
   KafkaCluster(Path folder, int size, IntFunction<List<String>> keyValues) {
-    this.folder = folder;
-    List<Integer> ports = FreePorts.next(5 * size);
-    StringBuilder seeds = new StringBuilder();
-    for (int i = 0; i < size; i++) {
-      seeds.append(i == 0 ? "" : ",").append("127.0.0.1:").append(ports.get(i));
-    }
-    List<Callable<KafkaBroker>> starts = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
-      List<String> settings = new ArrayList<>(QUICK);
-      settings.addAll(keyValues.apply(i + 1));
-      settings.addAll(List.of("node.id", Integer.toString(i + 1), "broker.rack", rack(i + 1)));
-      settings.addAll(List.of("cluster.seeds", seeds.toString()));
-      settings.addAll(List.of("cluster.port", ports.get(i).toString()));
-      settings.addAll(List.of("cluster.bus.port", ports.get(size + i).toString()));
-      settings.addAll(List.of("kafka.port", ports.get(2 * size + i).toString()));
-      settings.addAll(List.of("http.port", ports.get(3 * size + i).toString()));
-      settings.addAll(List.of("tcp.port", ports.get(4 * size + i).toString()));
-      Path data = data(i + 1);
-      starts.add(() -> new KafkaBroker(data, settings.toArray(new String[0])));
-    }
-    brokers.addAll(together(starts));
+    nodes =
+        new TestNodes(
+            folder,
+            size,
+            node ->
+                SettingPairs.over(
+                    SettingPairs.over(QUICK, "broker.rack", rack(node)),
+                    keyValues.apply(node).toArray(String[]::new)));
+    nodes.start(nodes.ids());
+    ports = nodes.ids().stream().map(node -> nodes.server(node).port(Listener.KAFKA)).toList();
     admin = Admin.create(client());
-    until("all brokers are known", () -> nodes().size() == size);
-  }
-
-  /** Runs these side by side: no broker is ready before it has heard from the others. */
-  private static <T> List<T> together(List<Callable<T>> calls) {
-    ExecutorService threads = Executors.newFixedThreadPool(calls.size());
-    List<Future<T>> begun = calls.stream().map(threads::submit).toList();
-    threads.shutdown();
-    until("all brokers are ready", () -> areReady(begun));
-    return begun.stream().map(KafkaBroker::await).toList();
-  }
-
-  /** Fails if one could not start. */
-  private static <T> boolean areReady(List<Future<T>> brokers) throws Exception {
-    boolean all = true;
-    for (Future<T> broker : brokers) {
-      all &= broker.isDone();
-      if (broker.isDone()) {
-        broker.get();
-      }
-    }
-    return all;
+    until(
+        "all brokers are known",
+        () -> KafkaBroker.await(admin.describeCluster().nodes()).size() == size);
   }
 
   /** Stops a broker, once the others can go on without it. */
   void stop(int node) {
-    until("the metadata log has its voters", () -> brokers.size() < 3 || voters(node) >= 3);
-    brokers.get(node - 1).close();
-  }
-
-  private int voters(int node) throws IOException {
-    URI cluster = URI.create("http://127.0.0.1:" + httpPort(node) + "/v1/cluster");
-    try (InputStream answer = cluster.toURL().openStream()) {
-      return new JsonObject(Buffer.buffer(answer.readAllBytes())).getJsonArray("voters").size();
-    }
+    until(
+        "the metadata log has its voters",
+        () -> ports.size() < 3 || nodes.http(node).tree("/v1/cluster").get("voters").size() >= 3);
+    nodes.stop(List.of(node));
   }
 
   /** Starts a stopped broker again where it was, as often as it takes, like a supervisor. */
@@ -117,27 +78,20 @@ final class KafkaCluster implements AutoCloseable {
     until(
         "node " + node + " is back",
         () -> {
-          brokers.get(node - 1).reopen();
+          nodes.start(List.of(node));
           return true;
         });
   }
 
   /** Stops all brokers, for {@link #reopenWithoutDiscovery()}. */
   void stop() {
-    brokers.forEach(KafkaBroker::close);
+    nodes.stop(nodes.ids());
   }
 
   /** Starts the stopped brokers again where they were; discovery shows none of them another one. */
   void reopenWithoutDiscovery() {
-    List<Callable<KafkaBroker>> starts = new ArrayList<>();
-    for (KafkaBroker broker : brokers) {
-      starts.add(
-          () -> {
-            broker.reopen("cluster.seeds", "127.0.0.1:" + broker.setting("cluster.port"));
-            return broker;
-          });
-    }
-    together(starts);
+    nodes.ids().forEach(node -> nodes.begin(node, "cluster.seeds", nodes.seed(node)));
+    nodes.ids().forEach(nodes::awaitReady);
   }
 
   static String rack(int node) {
@@ -145,19 +99,19 @@ final class KafkaCluster implements AutoCloseable {
   }
 
   Path data(int node) {
-    return folder.resolve("node-" + node);
+    return nodes.data(node);
   }
 
   int port(int node) {
-    return brokers.get(node - 1).port();
+    return ports.get(node - 1);
   }
 
   int httpPort(int node) {
-    return brokers.get(node - 1).httpPort();
+    return nodes.port(node, Listener.HTTP);
   }
 
   int tcpPort(int node) {
-    return brokers.get(node - 1).tcpPort();
+    return nodes.port(node, Listener.TCP);
   }
 
   Admin admin() {
@@ -167,15 +121,11 @@ final class KafkaCluster implements AutoCloseable {
   /** The least that a client of the cluster needs to know. */
   Properties client() {
     Properties properties = new Properties();
-    List<String> addresses = brokers.stream().map(broker -> "127.0.0.1:" + broker.port()).toList();
+    List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     properties.put("bootstrap.servers", String.join(",", addresses));
     properties.put("metadata.max.age.ms", "1000");
     properties.put("retry.backoff.ms", "50");
     return properties;
-  }
-
-  private List<Node> nodes() {
-    return List.copyOf(KafkaBroker.await(admin.describeCluster().nodes()));
   }
 
   /** The first partition of a topic, once every broker knows it and sees it so. */
@@ -184,8 +134,8 @@ final class KafkaCluster implements AutoCloseable {
     until(
         "every broker sees " + topic + " as wanted",
         () -> {
-          for (KafkaBroker broker : brokers) {
-            seen.set(seenBy(broker, topic));
+          for (int port : ports) {
+            seen.set(seenBy(port, topic));
             if (!wanted.test(seen.get())) {
               return false;
             }
@@ -199,13 +149,12 @@ final class KafkaCluster implements AutoCloseable {
     return partition(topic, any -> true);
   }
 
-  private static MetadataResponsePartition seenBy(KafkaBroker broker, String topic)
-      throws IOException {
+  private static MetadataResponsePartition seenBy(int port, String topic) throws IOException {
     MetadataRequestData request =
         new MetadataRequestData()
             .setAllowAutoTopicCreation(false)
             .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
-    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", broker.port())) {
+    try (RawKafkaClient client = new RawKafkaClient("127.0.0.1", port)) {
       client.send(ApiMessageType.METADATA, 9, 1, request);
       MetadataResponseData answer =
           (MetadataResponseData) client.receive(ApiMessageType.METADATA, 9, 1);
@@ -244,6 +193,6 @@ final class KafkaCluster implements AutoCloseable {
   @Override
   public void close() {
     admin.close();
-    brokers.forEach(KafkaBroker::close);
+    nodes.close();
   }
 }
