@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class LeakCheck implements AfterAllCallback {
 
   private static final int COLLECTIONS = 2;
-  private static final long COLLECTION_TIMEOUT_MS = 5_000;
+  private static final long COLLECTION_TIMEOUT_MS = Await.LIMIT.toMillis();
 
   @Override
   public void afterAll(ExtensionContext context) throws InterruptedException {
@@ -29,7 +29,7 @@ public final class LeakCheck implements AfterAllCallback {
     if (!LeakRecorder.takeHasTracked()) {
       return; // Most classes make no buffer, and the collections take half a second.
     }
-    for (int i = 0; i < COLLECTIONS; i++) {
+    for (int i = 0; i < COLLECTIONS && LeakRecorder.hasUnreleased(); i++) {
       collectGarbage();
       // The detector looks at what was collected whenever a new buffer is made.
       PooledByteBufAllocator.DEFAULT.directBuffer(1).release();

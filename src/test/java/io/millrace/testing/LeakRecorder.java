@@ -2,9 +2,11 @@ package io.millrace.testing;
 
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.ResourceLeakTracker;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -19,12 +21,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
 
+  /** In the trace of a buffer that Netty keeps in a constant, and never releases. */
+  private static final String CONSTANT = "LeakPresenceDetector.staticInitializer";
+
   private static final Queue<String> FOUND = new ConcurrentLinkedQueue<>();
+  private static final Queue<Set<?>> UNRELEASED = new ConcurrentLinkedQueue<>();
   private static final AtomicBoolean HAS_TRACKED = new AtomicBoolean();
 
   /** Called by Netty for each kind of resource. */
   public LeakRecorder(Class<?> resourceType, int samplingInterval) {
     super(resourceType, samplingInterval);
+    UNRELEASED.add(unreleased());
   }
 
   /**
@@ -47,6 +54,24 @@ public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
   /** Whether a resource was made since the last call. */
   static boolean takeHasTracked() {
     return HAS_TRACKED.getAndSet(false);
+  }
+
+  /** Whether a resource is neither released nor reported, and so could turn out to be lost. */
+  static boolean hasUnreleased() {
+    return UNRELEASED.stream()
+        .flatMap(Set::stream)
+        .anyMatch(tracker -> !tracker.toString().contains(CONSTANT));
+  }
+
+  /** Netty's own set of these, for which it has no accessor. */
+  private Set<?> unreleased() {
+    try {
+      Field trackers = ResourceLeakDetector.class.getDeclaredField("allLeaks");
+      trackers.setAccessible(true);
+      return (Set<?>) trackers.get(this);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("this release of Netty keeps its trackers elsewhere", e);
+    }
   }
 
   @Override
