@@ -92,6 +92,7 @@ final class ExactlyOnceIT {
   private Process startApplication(LocalCluster cluster) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             ExactlyOnceTour.class.getName(),

@@ -70,7 +70,7 @@ class ReadmeIT {
       // when
       Outcome hello =
           run(
-              "'%s/bin/java' -cp '%s' Hello %s"
+              "'%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' Hello %s"
                   .formatted(System.getProperty("java.home"), classPath, address));
 
       // then

@@ -9,6 +9,8 @@ public final class SettingPairs {
   /** The event loops of a broker in tests; by default a small machine would have only one. */
   public static final String LOOPS = "4";
 
+  private static final String INTERNAL_PARTITIONS = "6";
+
   private SettingPairs() {}
 
   /** A map of names and values, given in turn. */
@@ -25,7 +27,10 @@ public final class SettingPairs {
     return settings;
   }
 
-  /** The settings of a broker that listens on free ports. */
+  /**
+   * The settings of a broker that listens on free ports. Its internal topics have few partitions,
+   * since each is a log to create, sync and close. The tests of processes keep the defaults.
+   */
   public static Map<String, String> ofBroker(Path data, String... more) {
     return over(
         Map.of(
@@ -38,7 +43,13 @@ public final class SettingPairs {
             "kafka.port",
             "0",
             "event.loops",
-            LOOPS),
+            LOOPS,
+            "offsets.topic.num.partitions",
+            INTERNAL_PARTITIONS,
+            "transaction.state.log.num.partitions",
+            INTERNAL_PARTITIONS,
+            "share.coordinator.state.topic.num.partitions",
+            INTERNAL_PARTITIONS),
         more);
   }
 }

@@ -6,7 +6,6 @@ import io.millrace.server.Server;
 import io.millrace.testing.FreePorts;
 import io.millrace.testing.SettingPairs;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Future;
@@ -16,14 +15,11 @@ import org.apache.kafka.clients.admin.Admin;
 /** A whole broker in this process, for Kafka's own clients. */
 final class KafkaBroker implements AutoCloseable {
   static final long TIMEOUT_MS = 20_000;
-  private final Map<String, String> settings = new HashMap<>();
+  private final Map<String, String> settings;
   private Server server;
 
   KafkaBroker(Path data, String... keyValues) {
-    settings.put("data.dir", data.toString());
-    settings.put("event.loops", SettingPairs.LOOPS);
-    settings.put("tcp.port", "-1");
-    settings.put("http.port", "-1");
+    settings = SettingPairs.ofBroker(data, "tcp.port", "-1", "http.port", "-1");
     settings.put("kafka.port", Integer.toString(FreePorts.next()));
     server = open(keyValues);
   }

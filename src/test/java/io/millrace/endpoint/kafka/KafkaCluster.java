@@ -25,16 +25,8 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 final class KafkaCluster implements AutoCloseable {
   private static final long DEADLINE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  private static final Map<String, String> QUICK =
-      Map.of(
-          // Fewer logs to make in each test that comes to groups or transactions.
-          "offsets.topic.num.partitions",
-          "6",
-          "transaction.state.log.num.partitions",
-          "6",
-          // All nodes stop at the end, so nobody is left to hand over to.
-          "controlled.shutdown.enable",
-          "false");
+  /** All nodes stop at the end, so nobody is left to hand over to. */
+  private static final Map<String, String> QUICK = Map.of("controlled.shutdown.enable", "false");
 
   private final TestNodes nodes;
 

@@ -42,7 +42,13 @@ class KafkaGroupsIT {
 
   @BeforeEach
   void start() {
-    broker = new KafkaBroker(data, "offsets.topic.num.partitions", "2");
+    broker =
+        new KafkaBroker(
+            data,
+            "offsets.topic.num.partitions",
+            "2",
+            "group.consumer.heartbeat.interval.ms",
+            "200");
     try (Admin admin = broker.admin();
         var producer =
             new KafkaProducer<>(broker.client(), new StringSerializer(), new StringSerializer())) {
@@ -67,6 +73,9 @@ class KafkaGroupsIT {
     properties.put("client.rack", rack);
     properties.put("group.id", "g");
     properties.put("group.protocol", protocol);
+    if (protocol.equals("classic")) {
+      properties.put("heartbeat.interval.ms", "200");
+    }
     properties.put("auto.offset.reset", "earliest");
     properties.put("enable.auto.commit", "false");
     return new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());

@@ -36,7 +36,8 @@ class TransactionFailoverIT {
 
   @Test
   void shouldCountEachInputOnceWhenNodesFailInATransaction() {
-    try (KafkaCluster nodes = new KafkaCluster(folder, 3)) {
+    try (KafkaCluster nodes =
+        new KafkaCluster(folder, 3, "group.initial.rebalance.delay.ms", "0")) {
       // given
       cluster = nodes;
       List<NewTopic> topics =
