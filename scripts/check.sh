@@ -106,6 +106,12 @@ analyse() {
   maven --quiet compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
 }
 
+# simulate: runs the simulations. Their time is virtual, so they can wait for the CPU that tests on real ports leave; their limits allow for that.
+simulate() {
+  maven surefire:test -Dtest='*SimulationTest' -DtempDir=simulations -Dunit.jvm.arguments="$brief" -Dtest.timeout.seconds=3600 \
+    -Djunit.jupiter.execution.timeout.{test,lifecycle}.method.default=30m
+}
+
 # fuzz: runs the fuzzers, without sharing a file with the tests that run meanwhile.
 fuzz() {
   local search=()
@@ -133,18 +139,25 @@ export AWS_EC2_METADATA_DISABLED=true
 result=0
 # Maven and the tests of the check end before the second compiler has paid for itself: without it they take half of the CPU time.
 brief=-XX:TieredStopAtLevel=1
-export MAVEN_OPTS="$brief ${MAVEN_OPTS:-}"
+# Large pages spare a JVM most of its page faults, which are costly in a virtual machine.
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then brief+=' -XX:+UseTransparentHugePages'; fi
+export MAVEN_OPTS="$brief -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}"
 maven --quiet clean
 mkdir target
 offer_browser >target/steps.log
 start sources 19 check_sources
 start analysis 19 analyse
 
-step 'Compile, test, package, test on real ports'
-maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" \
-  package dependency:copy@s3proxy failsafe:integration-test@integration failsafe:verify@integration || result=1
+step 'Compile, test, package'
+maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" -Dunit.excludes='**/*FuzzTest.java,**/*SimulationTest.java' \
+  package dependency:copy@s3proxy || result=1
 
 if [[ -f target/millrace.jar ]]; then
+  start simulations 19 simulate
+
+  step 'Tests on real ports'
+  maven -Dintegration.jvm.arguments="$brief" failsafe:integration-test@integration failsafe:verify@integration || result=1
+
   # From here on the steps mostly wait.
   start fuzz 19 fuzz
   start programs 19 scripts/check/compile-programs.sh
@@ -159,6 +172,10 @@ if [[ -f target/millrace.jar ]]; then
 
   step 'One group of four kinds of members'
   noted scripts/compat/run.sh group || result=1
+
+  # Before the faults, whose times are held against goals.
+  step 'Simulations'
+  show simulations
 
   start clients 0 scripts/compat/run.sh light
   step 'Faults on a cluster of three nodes'
