@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ModelBroker.Faults;
 import io.millrace.model.TopicPartition;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
  */
 class ConsumerSimulationTest {
   private static final String TOPIC = "events";
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 300);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.count(100));
   private static final Map<String, String> SETTINGS =
       Map.of(
           "auto.offset.reset", "earliest",

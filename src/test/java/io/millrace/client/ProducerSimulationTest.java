@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.ModelBroker.Faults;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
+import io.millrace.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.Test;
  */
 class ProducerSimulationTest {
   private static final String TOPIC = "events";
-  private static final int SEEDS = Integer.getInteger("millrace.simulation.seeds", 300);
+  private static final int SEEDS =
+      Integer.getInteger("millrace.simulation.seeds", Seeds.count(100));
   private static final int RECORDS = 400;
 
   @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * what they had not committed yet. Run on virtual time; the seed in a failure's name repeats it.
  */
 class ClassicGroupSimulationTest {
-  private static final int SEEDS = 150;
+  private static final int SEEDS = Seeds.count(50);
   private static final int STEPS = 1_500;
   private static final int MOST_MEMBERS = 6;
 

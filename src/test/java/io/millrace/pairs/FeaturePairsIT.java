@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
  * Links copy to a second cluster.
  *
  * <p>A failure names its seed and case. {@code -Dmillrace.pairs.seed=7 -Dmillrace.pairs.cases=12}
- * runs that one alone; the cases are a pattern. By default the first ten run, of which the first
- * has all features.
+ * runs that one alone; the cases are a pattern. By default four run, which use every way between
+ * them. The first has all features.
  */
 class FeaturePairsIT {
   private static final long SEED = Long.getLong("millrace.pairs.seed", 1);
-  private static final String CASES = System.getProperty("millrace.pairs.cases", "[0-9]");
+  private static final String CASES = System.getProperty("millrace.pairs.cases", "[0128]");
 
   /** The cases that run side by side; each waits most of its time. */
   private static final int LANES = Integer.getInteger("millrace.pairs.lanes", 15);

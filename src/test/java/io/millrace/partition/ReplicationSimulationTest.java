@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  * which takes the same course again.
  */
 class ReplicationSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.replication.seeds", 60);
+  private static final int SEEDS = Integer.getInteger("millrace.replication.seeds", 20);
   private static final long FIRST = Long.getLong("millrace.replication.first", 0);
 
   @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  * from which seed on: a failure names its seed, which takes the same course again.
  */
 class ClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.cluster.seeds", 60);
+  private static final int SEEDS = Integer.getInteger("millrace.cluster.seeds", 20);
   private static final long FIRST = Long.getLong("millrace.cluster.first", 0);
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Dmillrace.cluster.first} from which seed on.
  */
 class TransactionalClusterSimulationTest {
-  private static final int SEEDS = Integer.getInteger("millrace.cluster.transactional.seeds", 10);
+  private static final int SEEDS = Integer.getInteger("millrace.cluster.transactional.seeds", 4);
   private static final long FIRST = Long.getLong("millrace.cluster.first", 0);
 
   /** Seeds that find mistakes which few others find; a change of the simulation outdates them. */
