@@ -66,6 +66,7 @@ class LinksPageIT {
 
     follow(blocks.remove(), standby, active);
     awaitAllCopied(standby);
+    standby.awaitCommitted("billing", "orders", 1);
     assertThat(follow(blocks.remove(), standby, active)).contains("orders-0 lacks");
     standby.write("orders", "e");
 
