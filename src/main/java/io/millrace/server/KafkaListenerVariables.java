@@ -5,6 +5,7 @@ import io.millrace.model.config.SecuritySettings;
 import io.millrace.model.config.SecuritySettings.SecurityMode;
 import io.millrace.server.GivenSettings.Given;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -155,9 +156,30 @@ final class KafkaListenerVariables {
 
   /** Whether a setting is for a listener of controllers alone. */
   boolean isOfController(String setting) {
-    String name = setting.toUpperCase(Locale.ROOT).replace('_', '.');
-    return controllers.stream()
-        .anyMatch(listener -> name.startsWith("LISTENER.NAME." + listener.replace('_', '.') + "."));
+    return controllers.stream().anyMatch(listener -> isOf(listener, setting));
+  }
+
+  /** The names of the listeners for clients that demand a log-in. */
+  List<String> withLogins() {
+    return entries(LISTENERS).stream()
+        .filter(entry -> protocolOf(entry).startsWith("SASL_"))
+        .map(KafkaListenerVariables::nameOf)
+        .toList();
+  }
+
+  /** The listener for clients that a setting names. One name may begin with another. */
+  Optional<String> namedBy(String setting) {
+    return entries(LISTENERS).stream()
+        .map(KafkaListenerVariables::nameOf)
+        .filter(listener -> isOf(listener, setting))
+        .max(Comparator.comparingInt(String::length));
+  }
+
+  private static boolean isOf(String listener, String setting) {
+    return setting
+        .toUpperCase(Locale.ROOT)
+        .replace('_', '.')
+        .startsWith("LISTENER.NAME." + listener.replace('_', '.') + ".");
   }
 
   private String protocolOf(String entry) {

@@ -9,6 +9,7 @@ import io.millrace.server.GivenSettings.Given;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +37,18 @@ final class KafkaLogins {
               + "(?:(?<quote>[\"'])(?<quoted>(?:\\\\.|(?!\\k<quote>).)*+)\\k<quote>|(?<bare>[^\\s;]+))");
 
   private static final String USER = "user_";
+  private static final String OF_LISTENER = "listener.name.";
+  private static final String ALL_LISTENERS = "";
 
   private final Map<String, Given> kafka;
   private final GivenSettings own;
   private final KafkaListenerVariables listeners;
   private final Path root;
   private final Map<String, String> passwords = new TreeMap<>();
+  private final List<Listing> listings = new ArrayList<>();
+
+  /** A user in the list of one listener, or in that of all which have none. */
+  private record Listing(String user, String listener, Given source) {}
 
   /**
    * @param kafka Kafka's settings, from which {@link #apply} takes those that it understands
@@ -58,9 +65,10 @@ final class KafkaLogins {
   Map<String, String> apply() {
     take(listeners::isOfController).forEach(own::ignore);
     Set<String> protocols = listeners.protocols();
-    boolean hasLogins = protocols.stream().anyMatch(protocol -> protocol.startsWith("SASL_"));
+    boolean hasLogins = !listeners.withLogins().isEmpty();
     if (hasLogins) {
       readUsers();
+      listeners.withLogins().forEach(this::refuseUnlisted);
     }
     Optional<Given> list = listeners.given();
     if (list.isEmpty()) {
@@ -136,13 +144,20 @@ final class KafkaLogins {
         own.refuse(mechanisms, "expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
       }
     }
-    take(name -> name.endsWith("sasl.jaas.config")).forEach(jaas -> readJaas(jaas.text(), jaas));
+    new TreeMap<>(kafka)
+        .forEach(
+            (name, jaas) -> {
+              if (name.endsWith("sasl.jaas.config")) {
+                kafka.remove(name);
+                readJaas(jaas.text(), listenerOf(name), jaas);
+              }
+            });
     Given options = kafka.get("opts");
     Matcher file = JAAS_FILE.matcher(options == null ? "" : options.text());
     if (options != null && file.find()) {
       kafka.remove("opts");
       try {
-        readJaas(Files.readString(root.resolve(file.group(1))), options);
+        readJaas(Files.readString(root.resolve(file.group(1))), ALL_LISTENERS, options);
       } catch (IOException e) {
         own.refuse(options, "its JAAS file cannot be read: " + e);
       }
@@ -161,12 +176,13 @@ final class KafkaLogins {
       return;
     }
     for (int i = 0; i < names.length; i++) {
-      add(names[i], words[i], users);
+      add(names[i], words[i], ALL_LISTENERS, users);
     }
   }
 
   /** Reads the options {@code user_NAME}, except in the sections for ZooKeeper and controllers. */
-  private void readJaas(String text, Given source) {
+  private void readJaas(String text, String ofListener, Given source) {
+    String listener = ofListener;
     boolean isForClients = true;
     Matcher part = JAAS_PART.matcher(text);
     while (part.find()) {
@@ -174,17 +190,45 @@ final class KafkaLogins {
       String key = part.group("key");
       if (section != null) {
         isForClients =
-            section.endsWith("KafkaServer")
-                && !listeners.isOfController("listener.name." + section);
+            section.endsWith("KafkaServer") && !listeners.isOfController(OF_LISTENER + section);
+        listener = section.contains(".") ? listenerOf(OF_LISTENER + section) : ALL_LISTENERS;
       } else if (isForClients && key != null && key.startsWith(USER)) {
         String quoted = part.group("quoted");
         String password = quoted == null ? part.group("bare") : quoted.replaceAll("\\\\(.)", "$1");
-        add(key.substring(USER.length()), password, source);
+        add(key.substring(USER.length()), password, listener, source);
       }
     }
   }
 
-  private void add(String name, String password, Given source) {
+  /** A setting for a listener that does not exist stands for itself, and so counts for none. */
+  private String listenerOf(String setting) {
+    return setting.startsWith(OF_LISTENER)
+        ? listeners.namedBy(setting).orElse(setting)
+        : ALL_LISTENERS;
+  }
+
+  /** Users belong to the cluster, so the password of an inner listener would open the outer one. */
+  private void refuseUnlisted(String listener) {
+    Set<String> listed = usersOf(usersOf(listener).isEmpty() ? ALL_LISTENERS : listener);
+    listings.stream()
+        .filter(listing -> !listed.contains(listing.user()))
+        .forEach(
+            listing ->
+                own.refuse(
+                    listing.source(),
+                    "'%s' is not listed for the listener %s, but could log in there; list that user for every SASL listener, or for none"
+                        .formatted(listing.user(), listener)));
+  }
+
+  private Set<String> usersOf(String listener) {
+    return listings.stream()
+        .filter(listing -> listing.listener().equals(listener))
+        .map(Listing::user)
+        .collect(Collectors.toSet());
+  }
+
+  private void add(String name, String password, String listener, Given source) {
+    listings.add(new Listing(name, listener, source));
     if (!name.matches("[!-~]{1,255}") || (User.isReserved(name) && !name.equals(User.ADMIN))) {
       own.refuse(source, "no user can have the name '" + name + "'");
     } else if (password.isEmpty() || password.matches("\\$\\{.*:.*}")) {

@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaVariablesTest {
   private static final String LOGINS = "KAFKA_LISTENERS=SASL_PLAINTEXT://:9092,CONTROLLER://:9093";
+  private static final String TWO_LOGINS =
+      "KAFKA_LISTENERS=SASL://:9092,SASL_HOST://:9094"
+          + " KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=SASL:SASL_PLAINTEXT,SASL_HOST:SASL_PLAINTEXT";
   private static final String VOTERS =
       "KAFKA_CONTROLLER_QUORUM_VOTERS=1@127.0.0.1:9093,2@127.0.0.2:9093,3@127.0.0.3:9093";
 
@@ -135,6 +138,48 @@ class KafkaVariablesTest {
     // then
     assertThat(loaded.settings().given()).containsEntry("super.users", "User:admin;User:bob");
     assertThat(loaded.users().administratorsPassword()).contains("a//\"b user_no=1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SASL_PLAIN, SASL_HOST_PLAIN, user_ann=b, SASL_HOST",
+    "SASL_HOST_PLAIN, SASL_PLAIN, user_ann=b, SASL",
+    "SASL_PLAIN, SASL_HOST_OAUTHBEARER, required, SASL_HOST",
+    "GONE_PLAIN, SASL_PLAIN, user_ann=b, SASL"
+  })
+  void shouldRefuseAUserThatAnotherListenerKeepsOut(
+      String inner, String outer, String outerList, String closed) {
+    // given
+    String variables = TWO_LOGINS + jaas(inner, "user_admin=a;user_ann=b") + jaas(outer, outerList);
+
+    // when // then
+    assertThatThrownBy(() -> load(variables))
+        .hasMessageContaining("'admin' is not listed for the listener " + closed + ",");
+  }
+
+  @Test
+  void shouldLetAListenersOwnUsersReplaceThoseOfTheJaasFile() throws IOException {
+    // given
+    write("jaas.conf", "KafkaServer { user_admin=a; }; sasl_host.KafkaServer { user_ann=b; };");
+    String variables = TWO_LOGINS + " KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf";
+
+    // when // then
+    assertThatThrownBy(() -> load(variables))
+        .hasMessageContaining("'admin' is not listed for the listener SASL_HOST,");
+  }
+
+  @Test
+  void shouldTakeUsersThatEveryListenerLists() {
+    // when
+    Configuration loaded =
+        load(TWO_LOGINS + jaas("SASL_PLAIN", "user_ann=b") + jaas("SASL_HOST_PLAIN", "user_ann=b"));
+
+    // then
+    assertThat(loaded.settings().given()).containsEntry("super.users", "User:ann");
+  }
+
+  private static String jaas(String listenerAndMechanism, String options) {
+    return " KAFKA_LISTENER_NAME_" + listenerAndMechanism + "_SASL_JAAS_CONFIG=" + options;
   }
 
   @Test
