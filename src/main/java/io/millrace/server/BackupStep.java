@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.bus.client.NodeClients;
 import io.millrace.diagnosis.BackupStatus;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
@@ -34,7 +35,7 @@ final class BackupStep implements StartStep {
       StoreStep store,
       StateMemory memory,
       Supplier<NodeId> self,
-      Supplier<EventLoopClients.Clients> clients) {
+      Supplier<NodeClients> clients) {
     this.data = data;
     this.trustsCopy = settings.get(RaftSettings.TRUST_COPY);
     this.loops = loops;
@@ -44,9 +45,7 @@ final class BackupStep implements StartStep {
                 new BackupEnvironment(
                     self.get(),
                     settings,
-                    clients.get().metadata(),
-                    clients.get().partitions(),
-                    clients.get().groups(),
+                    clients.get(),
                     store.store().uploads(),
                     memory.ownLimitBytes(),
                     BackupStep::startThread,

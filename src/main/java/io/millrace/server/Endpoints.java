@@ -173,12 +173,7 @@ final class Endpoints {
     return new KafkaEndpoint(
         new KafkaServices(
             listenerServices(),
-            () -> clients.current().localPartitions(),
-            () -> clients.current().partitions(),
-            () -> clients.current().localShares(),
-            () -> clients.current().metadata(),
-            () -> clients.current().localGroups(),
-            () -> clients.current().localTransactions(),
+            clients::current,
             fetchSessions,
             shareSessions,
             readers,
@@ -219,22 +214,13 @@ final class Endpoints {
 
   /** The dependencies of the sessions on the present event loop. */
   private SessionServices sessionServices() {
-    EventLoopClients.Clients own = clients.current();
+    EventLoopClients.OfContext own = clients.ofContext();
     return new SessionServices(
         settings,
-        own.partitions(),
-        own.metadata(),
-        own.groups(),
-        own.transactions(),
+        own.clients(),
         own.blockingTransactions(),
-        own.reports(),
         sourceAcls,
-        restores.clientOf(
-            loops.vertx().getOrCreateContext(),
-            own.metadata(),
-            own.partitions(),
-            own.groups(),
-            own.reports()),
+        restores.clientOf(loops.vertx().getOrCreateContext(), own.clients(), own.reports()),
         own.transactionWriter(),
         new ConsumerProtocolCodec(),
         recordSchemas,
@@ -248,22 +234,19 @@ final class Endpoints {
         this::nodeId,
         ownListeners,
         version(),
-        own.shares(),
-        own.keys(),
         delayMs -> loops.vertx().timer(delayMs).map(delayMs),
         LoopTasks.of(loops.vertx().getOrCreateContext()));
   }
 
   /** The dependencies of the schema registry's routes on the present event loop. */
   private SchemaServices schemaServices() {
-    EventLoopClients.Clients own = clients.current();
     return new SchemaServices(
         loops.vertx(),
         settings,
         schemas,
         schemaParser,
         schemaLookups,
-        own.schemas(),
+        clients.current().schemas(),
         TimeSource.SYSTEM);
   }
 

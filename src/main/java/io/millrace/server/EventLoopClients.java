@@ -9,21 +9,16 @@ import io.millrace.bus.client.BusMetadataClient;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.BusTransactionClient;
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.KeyClient;
 import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.SchemaClient;
-import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.ShareStateClient;
-import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.transaction.AbandonedTransactions;
 import io.millrace.endpoint.transaction.ProducerPool;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TransactionSettings;
-import io.millrace.verticle.shard.ShareEnvironment;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.Map;
@@ -46,7 +41,7 @@ final class EventLoopClients {
   private final Admission schemaAdmission;
   private final Admission shareAdmission;
   private final BusLimits limits;
-  private final Map<Context, Clients> byContext = new ConcurrentHashMap<>();
+  private final Map<Context, OfContext> byContext = new ConcurrentHashMap<>();
   private final AtomicInteger producerPools = new AtomicInteger();
 
   EventLoopClients(
@@ -67,7 +62,11 @@ final class EventLoopClients {
   }
 
   /** The clients of the present context. */
-  Clients current() {
+  NodeClients current() {
+    return ofContext().clients();
+  }
+
+  OfContext ofContext() {
     Context context = Vertx.currentContext();
     if (context == null) {
       throw new IllegalStateException("the bus is used from a Vert.x context");
@@ -75,7 +74,7 @@ final class EventLoopClients {
     return byContext.computeIfAbsent(context, this::open);
   }
 
-  private Clients open(Context context) {
+  private OfContext open(Context context) {
     LoopBus loop = LoopBus.open(context.owner(), shards.bus(), TimeSource.SYSTEM, limits);
     MetadataClient changes =
         new BusMetadataClient(
@@ -87,36 +86,35 @@ final class EventLoopClients {
         BusPartitionClient.ofLeader(loop, shards.admissions(), identity.self(), metadata.latest());
     BusPartitionClient partitions =
         BusPartitionClient.ofCluster(loop, shards.admissions(), identity.self(), metadata.latest());
-    GroupClient groups = new BusGroupClient(loop, changes, groupAdmission, settings);
-    TransactionClient transactions =
-        new BusTransactionClient(loop, changes, transactionAdmission, settings, false);
+    BusNodeReportClient reports = new BusNodeReportClient(loop, identity.self(), changes::image);
+    NodeClients clients =
+        new NodeClients(
+            changes,
+            partitions,
+            new BusGroupClient(loop, changes, groupAdmission, settings),
+            new BusTransactionClient(loop, changes, transactionAdmission, settings, false),
+            partitions.shares(changes::image),
+            partitions.keys(),
+            reports,
+            new ShareStateClient(loop, changes, shareAdmission, settings),
+            new SchemaClient(loop, changes, schemaAdmission, settings),
+            local,
+            new BusGroupClient(loop, changes, groupAdmission, settings, true),
+            new BusTransactionClient(loop, changes, transactionAdmission, settings, true),
+            local.shares(changes::image));
     ProducerPool.Services producers =
         new ProducerPool.Services(
             TimeSource.SYSTEM,
             loop::later,
-            partitions,
-            groups,
-            transactions,
-            () -> changes.image().version(),
+            clients,
             Math.min(
                 settings.get(ServerSettings.REQUEST_TIMEOUT_MS),
                 settings.get(TransactionSettings.TRANSACTION_MAX_TIMEOUT_MS)));
-    return new Clients(
-        partitions,
-        local,
-        partitions.keys(),
-        partitions.shares(changes::image),
-        local.shares(changes::image),
-        new ShareStateClient(loop, changes, shareAdmission, settings),
-        changes,
-        groups,
-        new BusGroupClient(loop, changes, groupAdmission, settings, true),
-        transactions,
-        new BusTransactionClient(loop, changes, transactionAdmission, settings, true),
-        new SchemaClient(loop, changes, schemaAdmission, settings),
+    return new OfContext(
+        clients,
         new ProducerPool(producers, idPrefix() + producerPools.getAndIncrement() + "-"),
         new AbandonedTransactions(producers, this::isAbandoned),
-        new BusNodeReportClient(loop, identity.self(), changes::image));
+        reports);
   }
 
   /** Begins the transactional ids of this node's own transactions. */
@@ -131,38 +129,21 @@ final class EventLoopClients {
   }
 
   /**
-   * The clients of one context.
-   *
-   * <p>The local ones reach only the partitions and coordinators of this node, for a protocol whose
-   * clients find the others themselves.
+   * The clients of one context, and what is built on them.
    *
    * @param transactionWriter the writer of transactions for sessions
    * @param abandoned the transactions that this node had left open when it was killed
    */
-  record Clients(
-      PartitionClient partitions,
-      PartitionClient localPartitions,
-      KeyClient keys,
-      ShareClient shares,
-      ShareClient localShares,
-      ShareStateClient shareStates,
-      MetadataClient metadata,
-      GroupClient groups,
-      GroupClient localGroups,
-      TransactionClient transactions,
-      TransactionClient localTransactions,
-      SchemaClient schemas,
+  record OfContext(
+      NodeClients clients,
       ProducerPool transactionWriter,
       AbandonedTransactions abandoned,
       BusNodeReportClient reports) {
-    /** The clients that the leaders of queues need. */
-    ShareEnvironment.Clients ofShareLeaders() {
-      return new ShareEnvironment.Clients(shareStates, groups, partitions, metadata);
-    }
 
     /** Finds the transactions that hold readers back. */
     BlockingTransactionFinder blockingTransactions() {
-      return new BlockingTransactionFinder(partitions, transactions, metadata, TimeSource.SYSTEM);
+      return new BlockingTransactionFinder(
+          clients.partitions(), clients.transactions(), clients.metadata(), TimeSource.SYSTEM);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.bus.client.NodeClients;
 import io.millrace.diagnosis.LinkProblems;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.link.MirrorAcls;
@@ -51,7 +52,7 @@ final class LinkStep implements StartStep {
       VertxStep loops,
       Supplier<NodeId> self,
       Supplier<ClusterImage> images,
-      Supplier<EventLoopClients.Clients> clients) {
+      Supplier<NodeClients> clients) {
     this.loops = loops;
     this.settings = settings;
     this.sources = new SourceClusters(settings, images, LinkStep::startThread, TimeSource.SYSTEM);
@@ -71,17 +72,9 @@ final class LinkStep implements StartStep {
     thread.start();
   }
 
-  private LinkEnvironment environment(NodeId self, EventLoopClients.Clients own) {
+  private LinkEnvironment environment(NodeId self, NodeClients own) {
     return new LinkEnvironment(
-        loops.vertx().getOrCreateContext(),
-        self,
-        settings,
-        own.metadata(),
-        own.partitions(),
-        own.groups(),
-        own.reports(),
-        mirrors,
-        TimeSource.SYSTEM);
+        loops.vertx().getOrCreateContext(), self, settings, own, mirrors, TimeSource.SYSTEM);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.BusLimits;
 import io.millrace.bus.client.CommandClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.TransactionClient;
 import io.millrace.bus.report.ComparisonReport;
 import io.millrace.bus.report.JournalReport;
@@ -137,7 +138,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
             this::transactions,
             new SchemaValidation(schemas)::refuse,
             links.mirrors(),
-            new ShareEnvironment(memory, () -> clients().ofShareLeaders()),
+            new ShareEnvironment(memory, this::clients),
             store);
     this.metadata =
         new MetadataStep(
@@ -315,7 +316,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
       throw new StreamException(
           ErrorCode.UNKNOWN_SERVER_ERROR, "the broker did not start: " + e, e);
     }
-    loops.vertx().runOnContext(now -> clients.current().abandoned().abort());
+    loops.vertx().runOnContext(now -> clients.ofContext().abandoned().abort());
     endpoints.measure();
     memory.measure(loops.metrics());
     new ListenerProblems(metadataLog.self())
@@ -344,7 +345,7 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
     return metadata.replication();
   }
 
-  private EventLoopClients.Clients clients() {
+  private NodeClients clients() {
     return clients.current();
   }
 
@@ -354,7 +355,6 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
 
   /** This node's reports on itself. */
   private Map<String, NodeReportVerticle.Source> reports(ShardsStep shards, RestoreStep restores) {
-    EventLoopClients.Clients own = clients.current();
     NodeLoad load =
         new NodeLoad(
             loops.vertx(), shards.topicMeters(), data.directory().path(), TimeSource.SYSTEM);
@@ -368,14 +368,8 @@ public final class Server implements ServerStarter.Running, AutoCloseable {
                 loops.vertx(),
                 metadataLog.self(),
                 settings,
-                own.metadata(),
-                own.partitions(),
-                own.localGroups(),
-                own.shares(),
-                own.localTransactions(),
-                own.transactions(),
-                own.blockingTransactions(),
-                own.reports(),
+                clients.current(),
+                clients.ofContext().blockingTransactions(),
                 new ConsumerProtocolCodec(),
                 events,
                 rebalances,

@@ -8,6 +8,7 @@ import io.millrace.bus.MemoryBudget;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NoGroups;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.bus.client.TestClients;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.AuditTrail;
 import io.millrace.endpoint.access.ClientLogins;
@@ -103,16 +104,19 @@ public abstract class EndpointFixture implements AutoCloseable {
   private SessionServices sessionServices() {
     return new SessionServices(
         settings,
-        partitions,
-        metadata,
-        new NoGroups(),
-        new NoTransactions(),
+        TestClients.of(
+            metadata,
+            partitions,
+            new NoGroups(),
+            new NoTransactions(),
+            null,
+            null,
+            (report, about) -> Future.succeededFuture(new NodeReports(Map.of(), List.of()))),
         new BlockingTransactionFinder(
             partitions,
             null,
             new InMemoryMetadata(partitions).withoutTransactions(),
             TimeSource.SYSTEM),
-        (report, about) -> Future.succeededFuture(new NodeReports(Map.of(), List.of())),
         null,
         null,
         null,
@@ -132,8 +136,6 @@ public abstract class EndpointFixture implements AutoCloseable {
         () -> 0,
         List::of,
         "test",
-        null,
-        null,
         null,
         LoopTasks.of(vertx.getOrCreateContext()));
   }

@@ -12,6 +12,7 @@ import io.millrace.bus.client.BusPartitionClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.NoGroups;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.TestClients;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.bus.request.Addresses;
 import io.millrace.cluster.ClusterConfig;
@@ -551,9 +552,8 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         new BackupEnvironment(
             node.id(),
             settings,
-            metadata,
-            BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
-            null,
+            TestClients.of(
+                metadata, BusPartitionClient.ofCluster(calls, admissions, node.id(), latest), null),
             world.store().client(),
             1 << 20,
             threads,
@@ -570,10 +570,14 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
                     loop.vertx().getOrCreateContext(),
                     node.id(),
                     settings,
-                    metadata,
-                    BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
-                    new NoGroups(),
-                    new BusNodeReportClient(calls, node.id(), latest::get),
+                    TestClients.of(
+                        metadata,
+                        BusPartitionClient.ofCluster(calls, admissions, node.id(), latest),
+                        new NoGroups(),
+                        null,
+                        null,
+                        null,
+                        new BusNodeReportClient(calls, node.id(), latest::get)),
                     mirrors,
                     node));
     LinkStatuses statuses = new LinkStatuses(latest::get, mirrors, links::statuses, node);

@@ -1,12 +1,7 @@
 package io.millrace.endpoint.admin;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.NodeReportClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.RestoreClient;
-import io.millrace.bus.client.ShareClient;
-import io.millrace.bus.client.TransactionClient;
 import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.group.SubscriptionCodec;
@@ -24,12 +19,7 @@ import java.util.function.LongSupplier;
  * @param timers run a task after so many milliseconds
  */
 public record AdminServices(
-    MetadataClient metadata,
-    PartitionClient partitions,
-    GroupClient groups,
-    ShareClient shares,
-    TransactionClient transactions,
-    NodeReportClient reports,
+    NodeClients clients,
     LinkAdmin.SourceAcls sourceAcls,
     RestoreClient restores,
     SubscriptionCodec subscriptions,
@@ -40,7 +30,7 @@ public record AdminServices(
     BiConsumer<Long, Runnable> timers) {
 
   ClusterImage image() {
-    return metadata.image();
+    return clients.image();
   }
 
   /** The monotonic time this many milliseconds from now. */

@@ -52,7 +52,7 @@ public final class ClusterAdmin {
     ClusterImage image = services.image();
     return new Status(
         image,
-        ReplicationSummary.of(image, services.metadata().unserved()),
+        ReplicationSummary.of(image, services.clients().metadata().unserved()),
         services.lease().lapsedMs(),
         access.topics(Operation.DESCRIBE).size());
   }
@@ -60,15 +60,15 @@ public final class ClusterAdmin {
   /** Asks all nodes for their load. */
   public Future<Reports<LoadReport>> loads() {
     access.require(Operation.DESCRIBE);
-    return LoadReport.ask(services.reports());
+    return LoadReport.ask(services.clients().reports());
   }
 
   /** Asks all nodes for their figures of the object store, if some partition is tiered. */
   public Future<Map<NodeId, StoreReport>> stores() {
     access.require(Operation.DESCRIBE);
-    return services.metadata().image().tiers().pointerCount() == 0
+    return services.clients().image().tiers().pointerCount() == 0
         ? Future.succeededFuture(Map.of())
-        : StoreReport.ask(services.reports()).map(Reports::byNode);
+        : StoreReport.ask(services.clients().reports()).map(Reports::byNode);
   }
 
   /** Distributes replicas and leaders evenly over the nodes; returns the number of moves. */

@@ -74,7 +74,10 @@ public final class GroupAdmin {
     this.access = access;
     this.requests = new GroupRequests(services, access);
     this.finder =
-        new ProgressFinder(services.partitions(), services.metadata(), services.subscriptions());
+        new ProgressFinder(
+            services.clients().partitions(),
+            services.clients().metadata(),
+            services.subscriptions());
   }
 
   /**
@@ -119,7 +122,7 @@ public final class GroupAdmin {
             groups ->
                 groups.isEmpty()
                     ? Future.succeededFuture(new GroupOverview(groups, Map.of(), List.of()))
-                    : GroupReport.ask(services.reports())
+                    : GroupReport.ask(services.clients().reports())
                         .map(reports -> overview(groups, reports)));
   }
 
@@ -357,6 +360,7 @@ public final class GroupAdmin {
                         finder.supported(Isolation.COMMITTED)))
             .toList();
     return services
+        .clients()
         .partitions()
         .offsets(
             new OffsetsRequest(entries, services.image().version(), services.requestDeadline()))

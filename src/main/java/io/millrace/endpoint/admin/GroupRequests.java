@@ -34,7 +34,7 @@ public final class GroupRequests {
 
   public GroupRequests(AdminServices services, ClientAccess access) {
     this.services = services;
-    this.groups = new GroupAccess(access, services.groups());
+    this.groups = new GroupAccess(access, services.clients().groups());
   }
 
   /** For requests that are sent once. */

@@ -80,7 +80,10 @@ public final class LinkAdmin {
     return links.isEmpty()
         ? Future.succeededFuture(List.of())
         : LinkReport.ask(
-                services.reports(), image, name, services.time().monotonicNanos() / SHARED_NANOS)
+                services.clients().reports(),
+                image,
+                name,
+                services.time().monotonicNanos() / SHARED_NANOS)
             .map(report -> links.stream().map(link -> describe(image, link, report)).toList());
   }
 
@@ -223,7 +226,8 @@ public final class LinkAdmin {
             ErrorCode.NOT_FOUND, "link '%s' has no mirror '%s'".formatted(name, topic));
       }
     }
-    return ComparisonReport.ask(services.reports(), new ComparisonReport.Subject(name, request));
+    return ComparisonReport.ask(
+        services.clients().reports(), new ComparisonReport.Subject(name, request));
   }
 
   private static List<TopicName> names(List<String> topics) {

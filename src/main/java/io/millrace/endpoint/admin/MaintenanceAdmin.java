@@ -47,7 +47,7 @@ public final class MaintenanceAdmin {
   /** All moves, whoever may know them. */
   static Future<List<MoveProgress.Move>> pending(AdminServices services) {
     return PendingMoves.exist(services.image())
-        ? MoveReport.ask(services.reports())
+        ? MoveReport.ask(services.clients().reports())
             .map(replicas -> PendingMoves.of(services.image(), replicas))
         : Future.succeededFuture(List.of());
   }
@@ -63,6 +63,7 @@ public final class MaintenanceAdmin {
     // Answers are shared by subject, and an earlier one may be from a node that has failed since.
     String subject = Long.toString(services.time().monotonicNanos());
     return services
+        .clients()
         .reports()
         .ask(LoadReport.NAME, subject)
         .map(

@@ -152,7 +152,8 @@ public final class PreviewAdmin {
         youngEnough.add(new OffsetsRequest.Entry(id, firstKeptMs));
       }
     }
-    Future<LogsReply> logs = services.partitions().describeLogs(ids, services.inMs(PATIENCE_MS));
+    Future<LogsReply> logs =
+        services.clients().partitions().describeLogs(ids, services.inMs(PATIENCE_MS));
     Future<Iterator<OffsetResult>> starts = offsets(localStarts);
     Future<Iterator<OffsetResult>> young = offsets(youngEnough);
     return Future.all(logs, starts, young)
@@ -173,6 +174,7 @@ public final class PreviewAdmin {
 
   private Future<Iterator<OffsetResult>> offsets(List<OffsetsRequest.Entry> entries) {
     return services
+        .clients()
         .partitions()
         .offsets(
             new OffsetsRequest(entries, services.image().version(), services.inMs(PATIENCE_MS)))

@@ -131,7 +131,7 @@ public final class ProblemAdmin {
           ErrorCode.INVALID_REQUEST,
           "of is '" + of + "', expected records, bytes, topic:T or group:G");
     }
-    Future<Reports<HistoryReport>> rates = HistoryReport.ask(services.reports(), of);
+    Future<Reports<HistoryReport>> rates = HistoryReport.ask(services.clients().reports(), of);
     return events()
         .compose(
             events ->
@@ -140,7 +140,7 @@ public final class ProblemAdmin {
 
   /** The changes that all nodes have seen, the newest first. */
   public Future<List<ClusterEvent>> events() {
-    return EventReport.ask(services.reports(), MAX_EVENTS)
+    return EventReport.ask(services.clients().reports(), MAX_EVENTS)
         .map(
             all ->
                 EventReport.merge(all).stream()
@@ -168,7 +168,7 @@ public final class ProblemAdmin {
   }
 
   private Future<Diagnosis> examine(String about) {
-    Future<Reports<ProblemReport>> reports = ProblemReport.ask(services.reports(), about);
+    Future<Reports<ProblemReport>> reports = ProblemReport.ask(services.clients().reports(), about);
     return notes(about).compose(notes -> reports.map(all -> diagnosis(about, all, notes)));
   }
 
@@ -186,7 +186,7 @@ public final class ProblemAdmin {
   private Future<Diagnosis> aboutTopic(String name) {
     access.require(DESCRIBE, TOPIC, name);
     String about = "topic " + new TopicName(name);
-    Future<Reports<JournalReport>> journals = JournalReport.ask(services.reports(), name);
+    Future<Reports<JournalReport>> journals = JournalReport.ask(services.clients().reports(), name);
     return examine(about).compose(found -> journals.map(all -> withRemovals(name, found, all)));
   }
 

@@ -74,7 +74,10 @@ public final class QueueAdmin {
     this.requests = new GroupRequests(services, access);
     this.finder =
         new QueueFinder(
-            services.shares(), services.partitions(), services.metadata(), services.time());
+            services.clients().shares(),
+            services.clients().partitions(),
+            services.clients().metadata(),
+            services.time());
   }
 
   /**
@@ -460,6 +463,7 @@ public final class QueueAdmin {
         .compose(
             done ->
                 services
+                    .clients()
                     .shares()
                     .inspect(
                         request.groupId(),

@@ -74,6 +74,7 @@ public final class RecordSkip {
     OffsetsRequest.Entry latest =
         new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, Isolation.UNCOMMITTED);
     return services
+        .clients()
         .partitions()
         .offsets(
             new OffsetsRequest(

@@ -54,7 +54,7 @@ public final class SettingsAdmin {
     access.require(Operation.DESCRIBE_CONFIGS);
     node.ifPresent(services.image()::requireBroker);
     List<Setting<?>> named = names.stream().<Setting<?>>map(LiveSettings::require).toList();
-    return StartReport.ask(services.reports())
+    return StartReport.ask(services.clients().reports())
         .map(starts -> new Description(services.image(), node, starts).of(named));
   }
 
@@ -69,7 +69,7 @@ public final class SettingsAdmin {
     if (changes.keySet().stream().allMatch(name -> LoggerSettings.loggerOf(name).isEmpty())) {
       return access.controller().alterBrokerSettings(node, changes, validateOnly);
     }
-    return StartReport.ask(services.reports())
+    return StartReport.ask(services.clients().reports())
         .compose(
             starts -> {
               Set<String> loggers = new HashSet<>();

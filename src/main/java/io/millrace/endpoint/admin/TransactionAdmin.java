@@ -44,7 +44,7 @@ public final class TransactionAdmin {
   public TransactionAdmin(AdminServices services, ClientAccess access) {
     this.services = services;
     this.access = access;
-    this.coordinators = new TransactionAccess(access, services.transactions());
+    this.coordinators = new TransactionAccess(access, services.clients().transactions());
   }
 
   /**
@@ -164,8 +164,8 @@ public final class TransactionAdmin {
           ErrorCode.POLICY_VIOLATION, found.readOnlyMirror().get().refusal(found.name()));
     }
     return new HangingTransaction(
-            services.partitions(),
-            services.transactions(),
+            services.clients().partitions(),
+            services.clients().transactions(),
             Topics.requirePartition(found, partition),
             startOffset,
             services.requestDeadline())

@@ -74,7 +74,7 @@ public final class TrashAdmin {
     String checked = topic.isEmpty() ? topic : new TopicName(topic).value();
     TrashReport.Question question =
         new TrashReport.Question(checked, services.image().version(), purges);
-    return TrashReport.ask(services.reports(), question).map(this::merge);
+    return TrashReport.ask(services.clients().reports(), question).map(this::merge);
   }
 
   /** A drained node that is down is missed too: its trash has all that it gave away. */

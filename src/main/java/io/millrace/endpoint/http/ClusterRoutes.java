@@ -160,7 +160,7 @@ final class ClusterRoutes implements HttpRoutes {
   }
 
   private boolean isDraining(NodeId node) {
-    return services.metadata().image().broker(node).filter(BrokerImage::draining).isPresent();
+    return services.clients().image().broker(node).filter(BrokerImage::draining).isPresent();
   }
 
   private void cancelDrain(RoutingContext context, ClientAccess access) {

@@ -73,7 +73,7 @@ final class HealthRoutes implements HttpRoutes {
     if (state.hasCaughtUp(
         () ->
             services.lease().isValid()
-                && ReplicationSummary.isInSync(services.metadata().image(), self))) {
+                && ReplicationSummary.isInSync(services.clients().image(), self))) {
       JsonReply.send(context, 200, new JsonObject().put("status", "caught-up"));
     } else {
       JsonReply.send(

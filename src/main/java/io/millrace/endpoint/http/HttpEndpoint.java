@@ -133,9 +133,9 @@ public final class HttpEndpoint extends ListenerVerticle {
   }
 
   private void makeRoutes(SessionServices shared, SessionLoop loop, RequestBodies bodies) {
-    PartitionClient partitions = shared.partitions();
-    MetadataClient metadata = shared.metadata();
-    TopicListing listing = new TopicListing(shared.reports(), loop.settings());
+    PartitionClient partitions = shared.clients().partitions();
+    MetadataClient metadata = shared.clients().metadata();
+    TopicListing listing = new TopicListing(shared.clients().reports(), loop.settings());
     TopicDescriptions descriptions =
         new TopicDescriptions(
             partitions,

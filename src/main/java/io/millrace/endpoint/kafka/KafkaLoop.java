@@ -2,6 +2,7 @@ package io.millrace.endpoint.kafka;
 
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.client.ShareClient;
 import io.millrace.bus.client.TransactionClient;
@@ -73,15 +74,16 @@ public final class KafkaLoop {
     this.view =
         new ListenerView(
             listener.name(), listener.equals(KafkaListeners.first(services.listener().settings())));
-    this.metadata = services.metadata().get();
+    NodeClients clients = services.clients().get();
+    this.metadata = clients.metadata();
     this.settings =
         NodeSettings.of(
             services.listener().settings(), () -> new NodeId(nodeId()), metadata::image);
     this.limits = KafkaLimits.of(settings.ofBroker());
     this.decoder = new RequestDecoder(settings().get(KafkaSettings.KAFKA_REQUEST_MAX_FIELDS));
-    this.partitions = services.partitions().get();
-    this.groups = services.groups().get();
-    this.transactions = services.transactions().get();
+    this.partitions = clients.localPartitions();
+    this.groups = clients.localGroups();
+    this.transactions = clients.localTransactions();
     this.access =
         new AccessControl(
             services.listener().settings(),
@@ -97,8 +99,8 @@ public final class KafkaLoop {
             this::nowNanos,
             () -> image().version(),
             partitions::endSession);
-    this.clusterPartitions = services.clusterPartitions().get();
-    this.shares = services.shares().get();
+    this.clusterPartitions = clients.partitions();
+    this.shares = clients.localShares();
     this.shareSessions = new ShareSessions(this, services.shareSessions());
     this.meters = new RequestMeters(services.listener().metrics(), Listener.KAFKA);
     this.apis = handlers.apply(this);

@@ -1,10 +1,6 @@
 package io.millrace.endpoint.kafka;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.client.ShareClient;
-import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.ListenerServices;
 import io.millrace.model.RecordConverter;
@@ -19,10 +15,9 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * The dependencies of a Kafka endpoint. Each endpoint calls the suppliers of clients once, on its
+ * The dependencies of a Kafka endpoint. Each endpoint calls the supplier of clients once, on its
  * event loop; the rest is shared by all endpoints.
  *
- * @param clusterPartitions reaches the partitions that other nodes lead, too
  * @param fetchSessions limits the fetch sessions of the node
  * @param shareSessions limits its share sessions
  * @param readers is told where to ask who reads
@@ -34,12 +29,7 @@ import java.util.function.Supplier;
  */
 public record KafkaServices(
     ListenerServices listener,
-    Supplier<PartitionClient> partitions,
-    Supplier<PartitionClient> clusterPartitions,
-    Supplier<ShareClient> shares,
-    Supplier<MetadataClient> metadata,
-    Supplier<GroupClient> groups,
-    Supplier<TransactionClient> transactions,
+    Supplier<NodeClients> clients,
     FetchSessionSlots fetchSessions,
     Semaphore shareSessions,
     Readers readers,

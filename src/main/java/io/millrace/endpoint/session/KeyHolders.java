@@ -42,7 +42,7 @@ public final class KeyHolders {
             questions,
             1,
             some ->
-                loop.services()
+                loop.clients()
                     .keys()
                     .find(topic, OptionalInt.empty(), some, deadlineNanos)
                     .onSuccess(answers -> note(some, answers, holders))

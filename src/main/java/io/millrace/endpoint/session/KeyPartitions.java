@@ -103,7 +103,7 @@ public final class KeyPartitions {
             List.copyOf(byHash.entrySet()),
             PARTITIONS_AT_ONCE,
             own ->
-                loop.services()
+                loop.clients()
                     .keys()
                     .find(topic, OptionalInt.of(own.getKey()), own.getValue(), deadlineNanos)
                     .onSuccess(answers -> KeyHolders.note(own.getValue(), answers, holders)))
@@ -163,7 +163,7 @@ public final class KeyPartitions {
             IntStream.range(0, topic.partitions().size()).boxed().toList(),
             PARTITIONS_AT_ONCE,
             partition ->
-                loop.services()
+                loop.clients()
                     .keys()
                     .find(topic, OptionalInt.of(partition), keys, deadlineNanos)
                     .transform(

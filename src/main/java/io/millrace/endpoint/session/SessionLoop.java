@@ -1,6 +1,7 @@
 package io.millrace.endpoint.session;
 
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.PartitionClient;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.bus.request.OffsetsRequest;
@@ -87,25 +88,20 @@ public final class SessionLoop implements AutoCloseable {
         NodeSettings.of(
             services.settings(),
             () -> new NodeId(services.nodeId().getAsInt()),
-            services.metadata()::image);
+            services.clients()::image);
     this.limits = SessionLimits.of(services.settings());
     this.sweepRounds = new SweepRounds(sessions, limits);
     this.access =
         new AccessControl(
             services.settings(),
-            services.metadata(),
+            services.clients().metadata(),
             services.quotas(),
             services.journal(),
             services.tokenNames(),
             services.time());
     this.admin =
         new AdminServices(
-            services.metadata(),
-            services.partitions(),
-            services.groups(),
-            services.shares(),
-            services.transactionCoordinators(),
-            services.reports(),
+            services.clients(),
             services.sourceAcls(),
             services.restores(),
             services.subscriptions(),
@@ -116,7 +112,7 @@ public final class SessionLoop implements AutoCloseable {
             this::after);
     this.isolation = new IsolationDetector(services.lease());
     this.messages = handlers.apply(this);
-    this.imageSubscription = services.metadata().onImage(this::onImage);
+    this.imageSubscription = services.clients().metadata().onImage(this::onImage);
   }
 
   /** Hands a message to its handler, and counts a refusal that never became a {@link Request}. */
@@ -243,8 +239,12 @@ public final class SessionLoop implements AutoCloseable {
     return services.tasks();
   }
 
+  public NodeClients clients() {
+    return services.clients();
+  }
+
   public PartitionClient partitions() {
-    return services.partitions();
+    return services.clients().partitions();
   }
 
   /** Access control for the clients of this loop. */
@@ -277,11 +277,11 @@ public final class SessionLoop implements AutoCloseable {
   }
 
   public MetadataClient metadata() {
-    return services.metadata();
+    return services.clients().metadata();
   }
 
   public ClusterImage image() {
-    return services.metadata().image();
+    return services.clients().image();
   }
 
   /** The isolation level at which partitions are read for clients who ask for this one. */

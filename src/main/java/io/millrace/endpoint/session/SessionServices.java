@@ -2,14 +2,8 @@ package io.millrace.endpoint.session;
 
 import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.KeyClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.NodeReportClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.RestoreClient;
-import io.millrace.bus.client.ShareClient;
-import io.millrace.bus.client.TransactionClient;
 import io.millrace.endpoint.access.AccessJournal;
 import io.millrace.endpoint.access.ClientLogins;
 import io.millrace.endpoint.admin.LinkAdmin;
@@ -33,12 +27,7 @@ import java.util.function.Supplier;
 /**
  * The dependencies of the sessions on one event loop.
  *
- * @param partitions this loop's client
- * @param metadata this loop's client
- * @param groups this loop's client
- * @param transactionCoordinators this loop's client
  * @param blockingTransactions this loop's finder
- * @param reports this loop's client
  * @param sourceAcls of the node's links
  * @param transactions this loop's writer of transactions
  * @param subscriptions decodes the subscriptions and assignments of classic group members
@@ -52,19 +41,13 @@ import java.util.function.Supplier;
  * @param nodeId this node's number, once it has one
  * @param ownListeners the open ones that a single node advertises
  * @param serverVersion the release, for display
- * @param shares this loop's client
- * @param keys this loop's client
  * @param later returns a future that completes after this many milliseconds, finer than the tick
  * @param tasks this loop's
  */
 public record SessionServices(
     SettingValues settings,
-    PartitionClient partitions,
-    MetadataClient metadata,
-    GroupClient groups,
-    TransactionClient transactionCoordinators,
+    NodeClients clients,
     BlockingTransactionFinder blockingTransactions,
-    NodeReportClient reports,
     LinkAdmin.SourceAcls sourceAcls,
     RestoreClient restores,
     TransactionWriter transactions,
@@ -80,8 +63,6 @@ public record SessionServices(
     IntSupplier nodeId,
     Supplier<List<BrokerEndpoint>> ownListeners,
     String serverVersion,
-    ShareClient shares,
-    KeyClient keys,
     LongFunction<Future<Long>> later,
     LoopTasks tasks) {
   /**

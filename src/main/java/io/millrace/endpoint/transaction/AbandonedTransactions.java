@@ -39,7 +39,8 @@ public final class AbandonedTransactions {
   /** Begins to look for them. */
   public void abort() {
     services
-        .coordinators()
+        .clients()
+        .transactions()
         .list(deadlineNanos())
         .onSuccess(
             listed ->
@@ -58,7 +59,8 @@ public final class AbandonedTransactions {
   /** Without effect if the transactional id is used again in the meantime, by a later epoch. */
   private void abort(ListedTransaction left) {
     services
-        .coordinators()
+        .clients()
+        .transactions()
         .ask(
             new EndTransaction(
                 left.transactionalId(), left.producer(), false, TransactionVersion.V2),

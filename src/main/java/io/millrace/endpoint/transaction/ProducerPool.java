@@ -1,8 +1,6 @@
 package io.millrace.endpoint.transaction;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
@@ -11,7 +9,6 @@ import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 
 /**
  * The transactional producers of one event loop. Their transactional ids are the same after a
@@ -48,16 +45,12 @@ public final class ProducerPool implements TransactionWriter {
    * What producers work with.
    *
    * @param later returns a future that completes after this many milliseconds
-   * @param imageVersion of the newest image on this node
    * @param transactionTimeoutMs after which a coordinator aborts what a lost node has left open
    */
   public record Services(
       TimeSource time,
       LongFunction<Future<Long>> later,
-      PartitionClient partitions,
-      GroupClient groups,
-      TransactionClient coordinators,
-      LongSupplier imageVersion,
+      NodeClients clients,
       int transactionTimeoutMs) {}
 
   @Override

@@ -94,7 +94,8 @@ final class TransactionalProducer {
   /** The state of its transactional id, without beginning a session; an unknown id is empty. */
   Future<TransactionState> state() {
     return services
-        .coordinators()
+        .clients()
+        .transactions()
         .ask(new TransactionRequest.Describe(transactionalId), deadlineNanos)
         .map(TransactionReply.Described::state);
   }
@@ -138,12 +139,18 @@ final class TransactionalProducer {
         new InitProducerId(
             transactionalId, services.transactionTimeoutMs(), ProducerIdAndEpoch.NONE);
     return retry(
-        () -> services.coordinators().findCoordinator(transactionalId).compose(found -> ask(init)));
+        () ->
+            services
+                .clients()
+                .transactions()
+                .findCoordinator(transactionalId)
+                .compose(found -> ask(init)));
   }
 
   private <R extends TransactionReply> Future<R> ask(TransactionRequest<R> request) {
     return services
-        .coordinators()
+        .clients()
+        .transactions()
         .ask(request, deadlineNanos)
         .map(
             reply -> {
@@ -183,9 +190,10 @@ final class TransactionalProducer {
             new ProducerTransaction(transactionalId, TransactionVersion.V2));
     ProduceRequest request =
         new ProduceRequest(
-            List.of(entry), Acks.ALL, services.imageVersion().getAsLong(), deadlineNanos);
+            List.of(entry), Acks.ALL, services.clients().image().version(), deadlineNanos);
     Promise<BatchResult> promise = Promise.promise();
     services
+        .clients()
         .partitions()
         .produce(
             request,
@@ -206,9 +214,10 @@ final class TransactionalProducer {
         new GroupRequest.CommitInTransaction(
             offsets, transactionalId, session, TransactionVersion.V2);
     return services
+        .clients()
         .groups()
         .findCoordinator(offsets.groupId())
-        .compose(found -> services.groups().ask(request, deadlineNanos).answer())
+        .compose(found -> services.clients().groups().ask(request, deadlineNanos).answer())
         .map(
             reply -> {
               requireNone(reply.error().code(), reply.error().reason());
@@ -256,7 +265,8 @@ final class TransactionalProducer {
         services.time().monotonicNanos()
             + TimeUnit.MILLISECONDS.toNanos(services.transactionTimeoutMs());
     services
-        .coordinators()
+        .clients()
+        .transactions()
         .ask(new EndTransaction(transactionalId, session, false, TransactionVersion.V2), endNanos);
   }
 

@@ -1,8 +1,6 @@
 package io.millrace.verticle.backup;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.model.NodeId;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
@@ -18,9 +16,7 @@ import io.millrace.tier.ObjectStore;
 public record BackupEnvironment(
     NodeId self,
     SettingValues settings,
-    MetadataClient metadata,
-    PartitionClient partitions,
-    GroupClient groups,
+    NodeClients clients,
     ObjectStore store,
     long maxSchemaBytes,
     BackupThreads threads,

@@ -48,9 +48,12 @@ public final class BackupVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     BackupEnvironment node = environment.get();
-    NodeSettings settings = new NodeSettings(node.settings(), node.metadata()::image);
-    images = node.metadata().onImage(image -> follow(node, isWanted(node.self(), settings, image)));
-    ClusterImage image = node.metadata().image();
+    NodeSettings settings = new NodeSettings(node.settings(), node.clients()::image);
+    images =
+        node.clients()
+            .metadata()
+            .onImage(image -> follow(node, isWanted(node.self(), settings, image)));
+    ClusterImage image = node.clients().image();
     boolean hasUploaded = image.tiers().pointerCount() > 0 && !image.tiers().owner().isReadOnly();
     return hasUploaded && image.supports(Feature.SAFE_REMOVAL)
         ? compareWithStore(node)
@@ -63,7 +66,7 @@ public final class BackupVerticle extends VerticleBase {
    */
   private Future<?> compareWithStore(BackupEnvironment node) {
     BusClusterPort cluster = new BusClusterPort(context, node);
-    ClusterImage image = node.metadata().image();
+    ClusterImage image = node.clients().image();
     boolean takesWrites = !image.awaitsStoreTakeover() && !image.tiers().owner().isBehind();
     mayBeBehindStore = takesWrites;
     CompletableFuture<Boolean> ended = new CompletableFuture<>();

@@ -77,20 +77,22 @@ final class BusClusterPort implements ClusterPort {
 
   @Override
   public ClusterImage image() {
-    return node.metadata().image();
+    return node.clients().image();
   }
 
   @Override
   public void change(TierChange change) throws IOException {
     call(
         "change the metadata",
-        () -> node.metadata().execute(new ControllerCommand.ChangeTier(change)));
+        () -> node.clients().metadata().execute(new ControllerCommand.ChangeTier(change)));
   }
 
   @Override
   public void awaitStore() throws IOException {
     image().require(Feature.SAFE_REMOVAL, "wait for the object store");
-    call("change the metadata", () -> node.metadata().execute(new ControllerCommand.AwaitStore()));
+    call(
+        "change the metadata",
+        () -> node.clients().metadata().execute(new ControllerCommand.AwaitStore()));
   }
 
   @Override
@@ -98,7 +100,10 @@ final class BusClusterPort implements ClusterPort {
     ControllerResult done =
         call(
             "move a pointer",
-            () -> node.metadata().execute(new ControllerCommand.CommitTier(List.of(commit))));
+            () ->
+                node.clients()
+                    .metadata()
+                    .execute(new ControllerCommand.CommitTier(List.of(commit))));
     PartitionResult result = ((ControllerResult.PartitionsDone) done).results().get(0);
     if (result.error() != ErrorCode.NONE) {
       throw new IOException(
@@ -127,7 +132,7 @@ final class BusClusterPort implements ClusterPort {
     }
     positionsOf(action, List.copyOf(probes.values()));
     List<Listed> groups =
-        call(action, () -> node.groups().list(Set.of(), Set.of(), deadlineNanos()));
+        call(action, () -> node.clients().groups().list(Set.of(), Set.of(), deadlineNanos()));
     if (!epochs.equals(coordinatorEpochs())) {
       throw new IOException("cannot " + action + ": a coordinator has moved");
     }
@@ -187,7 +192,8 @@ final class BusClusterPort implements ClusterPort {
 
   /** A group that was deleted meanwhile has no offsets. */
   private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
-    return node.groups()
+    return node.clients()
+        .groups()
         .ask(request, deadlineNanos())
         .answer()
         .map(
@@ -210,7 +216,8 @@ final class BusClusterPort implements ClusterPort {
         call(
                 "read the partitions' ends",
                 () ->
-                    node.partitions()
+                    node.clients()
+                        .partitions()
                         .offsets(new OffsetsRequest(entries, image().version(), deadlineNanos())))
             .results();
     Map<PartitionId, Long> ends = new HashMap<>();
@@ -270,7 +277,8 @@ final class BusClusterPort implements ClusterPort {
         () -> {
           Promise<ReadResult> result = Promise.promise();
           var unused =
-              node.partitions()
+              node.clients()
+                  .partitions()
                   .fetch(
                       new FetchRequest(entries, 0, FETCH_BYTES, image().version(), deadlineNanos()),
                       reply -> result.complete(reply.results().get(0)));

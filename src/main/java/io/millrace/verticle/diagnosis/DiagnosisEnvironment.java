@@ -1,12 +1,7 @@
 package io.millrace.verticle.diagnosis;
 
 import io.millrace.bus.client.BlockingTransactionFinder;
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.NodeReportClient;
-import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.client.ShareClient;
-import io.millrace.bus.client.TransactionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.diagnosis.EventLog;
 import io.millrace.diagnosis.ProblemSource;
 import io.millrace.diagnosis.Readers;
@@ -30,11 +25,6 @@ import java.util.function.Supplier;
 /**
  * The parts of the node that {@link NodeDiagnosis} looks at. The clients are of its event loop.
  *
- * @param partitions of all nodes
- * @param groups of this node's coordinators
- * @param transactions of this node's coordinators
- * @param allTransactions of the coordinators of all nodes
- * @param reports of all nodes
  * @param readers from this node
  * @param pauses of this node's clients because of quotas
  * @param offline the replicas that this node cannot use, each with the reason
@@ -45,14 +35,8 @@ public record DiagnosisEnvironment(
     Vertx vertx,
     NodeId self,
     SettingValues settings,
-    MetadataClient metadata,
-    PartitionClient partitions,
-    GroupClient groups,
-    ShareClient shares,
-    TransactionClient transactions,
-    TransactionClient allTransactions,
+    NodeClients clients,
     BlockingTransactionFinder blocking,
-    NodeReportClient reports,
     SubscriptionCodec subscriptions,
     EventLog events,
     RebalanceLog rebalances,
@@ -66,6 +50,6 @@ public record DiagnosisEnvironment(
     TimeSource time) {
 
   NodeSettings nodeSettings() {
-    return new NodeSettings(settings, () -> metadata.image());
+    return new NodeSettings(settings, () -> clients.image());
   }
 }

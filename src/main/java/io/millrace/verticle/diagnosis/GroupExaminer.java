@@ -70,8 +70,15 @@ final class GroupExaminer {
   GroupExaminer(DiagnosisEnvironment node) {
     this.node = node;
     this.nodeSettings = node.nodeSettings();
-    this.progress = new ProgressFinder(node.partitions(), node.metadata(), node.subscriptions());
-    this.queues = new QueueFinder(node.shares(), node.partitions(), node.metadata(), node.time());
+    this.progress =
+        new ProgressFinder(
+            node.clients().partitions(), node.clients().metadata(), node.subscriptions());
+    this.queues =
+        new QueueFinder(
+            node.clients().shares(),
+            node.clients().partitions(),
+            node.clients().metadata(),
+            node.time());
   }
 
   /**
@@ -97,7 +104,7 @@ final class GroupExaminer {
 
   /** Whether this node coordinates the group; for any thread. */
   boolean isHere(String groupId) {
-    return GroupCoordinators.nodeOf(node.metadata().image(), groupId)
+    return GroupCoordinators.nodeOf(node.clients().image(), groupId)
         .filter(node.self()::equals)
         .isPresent();
   }
@@ -156,7 +163,8 @@ final class GroupExaminer {
   }
 
   private Future<List<String>> groupIds(long deadlineNanos) {
-    return node.groups()
+    return node.clients()
+        .localGroups()
         .list(Set.of(), Set.of(), deadlineNanos)
         .map(
             listed -> {
@@ -216,14 +224,18 @@ final class GroupExaminer {
   private Future<Found> find(String groupId, int timedPartitions, long deadlineNanos) {
     long nowMs = node.time().wallClockMs();
     Future<OffsetsFetched> offsets =
-        node.groups()
+        node.clients()
+            .localGroups()
             .ask(
                 new GroupRequest.FetchOffsets(
                     groupId, null, GroupRequest.NO_GENERATION, null, false),
                 deadlineNanos)
             .answer();
     Future<Described> group =
-        node.groups().ask(new GroupRequest.Describe(groupId), deadlineNanos).answer();
+        node.clients()
+            .localGroups()
+            .ask(new GroupRequest.Describe(groupId), deadlineNanos)
+            .answer();
     return Future.all(offsets, group)
         .compose(
             known ->
@@ -240,7 +252,8 @@ final class GroupExaminer {
   }
 
   private Future<Found> findQueue(Described group, int timedPartitions, long deadlineNanos) {
-    return node.groups()
+    return node.clients()
+        .localGroups()
         .ask(new GroupRequest.DescribeShareOffsets(group.groupId()), deadlineNanos)
         .answer()
         .compose(
@@ -326,7 +339,7 @@ final class GroupExaminer {
                     each.behindTransaction(),
                     each.first().timestampMs(),
                     times.standstillMs(group.groupId(), each, nowMs),
-                    node.metadata()
+                    node.clients()
                         .image()
                         .topic(each.partition().topic())
                         .map(this::retentionMs)
@@ -344,7 +357,7 @@ final class GroupExaminer {
             .map(Unread::partition)
             .orElse(null);
     TopicImage topic =
-        waiting == null ? null : node.metadata().image().topic(waiting.topic()).orElse(null);
+        waiting == null ? null : node.clients().image().topic(waiting.topic()).orElse(null);
     if (waiting == null || topic == null) {
       return Future.succeededFuture(Optional.empty());
     }

@@ -46,7 +46,7 @@ final class MirroredTransactionFinder {
         }
       }
     }
-    return BlockingTransactionFinder.blocked(node.partitions(), image, led, deadlineNanos)
+    return BlockingTransactionFinder.blocked(node.clients().partitions(), image, led, deadlineNanos)
         .map(blocked -> late(image, blocked));
   }
 

@@ -102,10 +102,10 @@ public final class NodeDiagnosis {
     this.transactions = new TransactionExaminer(node, transactionRules);
     this.hanging =
         new HangingTransactionFinder(
-            node.self(), node.partitions(), node.allTransactions()::listAll);
+            node.self(), node.clients().partitions(), node.clients().transactions()::listAll);
     this.mirrored = new MirroredTransactionFinder(node, transactionRules);
     this.known = new ProblemLog(delayMs);
-    node.metadata().onImage(node.events()::onImage);
+    node.clients().metadata().onImage(node.events()::onImage);
     sampleTraffic();
     node.vertx()
         .setPeriodic(
@@ -185,7 +185,7 @@ public final class NodeDiagnosis {
   }
 
   private Future<ProblemReport> problems(String about) {
-    ClusterImage image = node.metadata().image();
+    ClusterImage image = node.clients().image();
     return (about.startsWith(GROUP) ? examineGroup(about.substring(GROUP.length())) : examine())
         .map(
             found -> {
@@ -197,7 +197,7 @@ public final class NodeDiagnosis {
               node.pauses().get().forEach(each -> all.add(QuotaRule.slowed(each, nowMs)));
               all.addAll(
                   new ReplicationRules(
-                          image, node.metadata().unserved(), settings, MAX_PROBLEMS + 1)
+                          image, node.clients().metadata().unserved(), settings, MAX_PROBLEMS + 1)
                       .examine(about));
               List<ProblemReport.Entry> problems = new ArrayList<>();
               List<Problem> lasting = known.lasting(all, about, nowMs);
@@ -236,8 +236,8 @@ public final class NodeDiagnosis {
     long deadlineNanos = node.time().monotonicNanos() + EXAMINATION_NANOS;
     Future<Examined> statuses = withReaders(groups.examineAll(deadlineNanos));
     Future<List<OpenTransaction>> open = transactions.examine(deadlineNanos);
-    Future<List<Problem>> endless = hanging.find(node.metadata().image(), deadlineNanos);
-    Future<List<Problem>> ofSources = mirrored.find(node.metadata().image(), deadlineNanos);
+    Future<List<Problem>> endless = hanging.find(node.clients().image(), deadlineNanos);
+    Future<List<Problem>> ofSources = mirrored.find(node.clients().image(), deadlineNanos);
     Future<List<Problem>> own = node.vertx().executeBlocking(this::problemsOfNode, false);
     Future<Findings> result =
         Future.join(statuses, open, endless, ofSources, own)
@@ -317,7 +317,7 @@ public final class NodeDiagnosis {
     List<Problem> problems = new ArrayList<>();
     for (ProblemSource source : sources) {
       try {
-        problems.addAll(source.problems(node.metadata().image()));
+        problems.addAll(source.problems(node.clients().image()));
       } catch (IOException | RuntimeException e) {
         problems.add(unknownSelf(e));
       }
@@ -357,7 +357,7 @@ public final class NodeDiagnosis {
   private DiskStatus disk() throws IOException {
     FileStore store = Files.getFileStore(node.data());
     long recordBytes = node.topics().totals().values().stream().mapToLong(Totals::sizeBytes).sum();
-    ClusterImage image = node.metadata().image();
+    ClusterImage image = node.clients().image();
     Map<TopicPartition, String> offline = new HashMap<>();
     node.offline()
         .get()

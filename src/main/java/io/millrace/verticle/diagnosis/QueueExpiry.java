@@ -38,7 +38,7 @@ final class QueueExpiry {
    *     batch is read
    */
   Future<List<QueuePartition>> mark(List<QueuePartition> all, int timed, long deadlineNanos) {
-    ClusterImage image = node.metadata().image();
+    ClusterImage image = node.clients().image();
     if (!image.supports(Feature.QUEUE_RETENTION)) {
       return Future.succeededFuture(all);
     }
@@ -51,7 +51,7 @@ final class QueueExpiry {
             .flatMap(i -> candidate(image, i, all.get(i)).stream())
             .limit(timed)
             .toList();
-    return new RecordTimes(node.partitions(), image, deadlineNanos)
+    return new RecordTimes(node.clients().partitions(), image, deadlineNanos)
         .find(candidates.stream().map(Candidate::start).toList())
         .map(
             found -> {

@@ -54,7 +54,7 @@ final class ReaderFinder {
     for (int i = 0; i < partitions.size(); i++) {
       TopicPartition partition = partitions.get(i);
       int index = i;
-      node.metadata()
+      node.clients()
           .image()
           .topic(partition.topic())
           .ifPresent(topic -> asked.put(topic.partitionId(partition.partition()), index));
@@ -99,7 +99,7 @@ final class ReaderFinder {
     }
     List<TopicPartition> asked = places.stream().map(Place::partition).distinct().toList();
     Promise<List<Found>> answer = Promise.promise();
-    ReaderReport.ask(node.reports(), asked)
+    ReaderReport.ask(node.clients().reports(), asked)
         .onSuccess(reports -> answer.tryComplete(found(reports, asked)));
     node.vertx().setTimer(WAIT_MS, late -> answer.tryComplete(List.of()));
     return answer

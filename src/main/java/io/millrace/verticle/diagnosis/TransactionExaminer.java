@@ -32,7 +32,8 @@ final class TransactionExaminer {
   /** Fails while a coordinator is loading. */
   Future<List<OpenTransaction>> examine(long deadlineNanos) {
     long nowMs = node.time().wallClockMs();
-    return node.transactions()
+    return node.clients()
+        .localTransactions()
         .list(deadlineNanos)
         .compose(
             all -> {
@@ -49,13 +50,14 @@ final class TransactionExaminer {
 
   private Future<OpenTransaction> describe(ListedTransaction listed, long deadlineNanos) {
     String id = listed.transactionalId();
-    return node.transactions()
+    return node.clients()
+        .localTransactions()
         .ask(new TransactionRequest.Describe(id), deadlineNanos)
         .map(described -> openTransaction(id, described));
   }
 
   private OpenTransaction openTransaction(String id, TransactionReply.Described described) {
-    ClusterImage image = node.metadata().image();
+    ClusterImage image = node.clients().image();
     List<TopicPartition> partitions = new ArrayList<>();
     for (PartitionId each : described.partitions()) {
       image

@@ -82,7 +82,8 @@ final class ComparedLogs {
     }
     return entries.isEmpty()
         ? Future.succeededFuture(Map.of())
-        : node.partitions()
+        : node.clients()
+            .partitions()
             .offsets(new OffsetsRequest(entries, node.image().version(), node.deadlineNanos()))
             .map(reply -> byPartition(topics, reply.results().iterator()));
   }
@@ -184,7 +185,8 @@ final class ComparedLogs {
 
   private Future<Fetched> here(PartitionId partition, long offset) {
     Promise<ReadResult> read = Promise.promise();
-    node.partitions()
+    node.clients()
+        .partitions()
         .fetch(
             new FetchRequest(
                 List.of(new FetchRequest.Entry(partition, offset, -1, READ_BYTES)),

@@ -75,7 +75,8 @@ final class ComparedReaders {
 
   Future<Void> compare() {
     // Listed first, so that the copy of a new group is not taken for that of a deleted one.
-    return node.groups()
+    return node.clients()
+        .groups()
         .list(Set.of(), Set.of(), node.deadlineNanos())
         .compose(here -> groups().compose(done -> queues()).compose(done -> leftBehind(here)));
   }
@@ -176,7 +177,8 @@ final class ComparedReaders {
   }
 
   private Future<Void> readHere(String name, Function<String, Future<Void>> reader) {
-    return node.groups()
+    return node.clients()
+        .groups()
         .findCoordinator(name)
         .compose(found -> reader.apply(name))
         .recover(

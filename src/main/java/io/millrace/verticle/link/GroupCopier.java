@@ -46,7 +46,8 @@ final class GroupCopier {
                     round.end(group, theirs.partition()).map(end -> here(theirs, end)).stream())
             .toList();
     List<TopicPartition> partitions = wanted.stream().map(OffsetCommit::partition).toList();
-    return node.groups()
+    return node.clients()
+        .groups()
         .findCoordinator(group)
         .compose(
             found ->

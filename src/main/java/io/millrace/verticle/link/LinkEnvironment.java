@@ -1,9 +1,6 @@
 package io.millrace.verticle.link;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.NodeReportClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.report.LinkReport;
 import io.millrace.link.Mirrors;
 import io.millrace.link.Source;
@@ -44,16 +41,13 @@ public record LinkEnvironment(
     Context context,
     NodeId self,
     SettingValues settings,
-    MetadataClient metadata,
-    PartitionClient partitions,
-    GroupClient groups,
-    NodeReportClient reports,
+    NodeClients clients,
     Mirrors mirrors,
     TimeSource time) {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   ClusterImage image() {
-    return metadata.image();
+    return clients.image();
   }
 
   /** The mirrors of a link that are in such a state now. */
@@ -71,17 +65,18 @@ public record LinkEnvironment(
 
   /** The present status of a link's partitions. */
   Future<Map<PartitionId, MirrorStatus>> statuses(String link) {
-    return LinkReport.ask(reports, image(), link, time.monotonicNanos())
+    return LinkReport.ask(clients.reports(), image(), link, time.monotonicNanos())
         .map(LinkReport::partitions);
   }
 
   Future<Void> change(String link, LinkChange change) {
-    return metadata.execute(new ControllerCommand.ChangeLink(link, change)).mapEmpty();
+    return clients.metadata().execute(new ControllerCommand.ChangeLink(link, change)).mapEmpty();
   }
 
   /** Asks a group's coordinator; fails with the error of its reply. */
   <R extends GroupReply> Future<R> askGroup(GroupRequest<R> request) {
-    return groups
+    return clients
+        .groups()
         .ask(request, deadlineNanos())
         .answer()
         .map(

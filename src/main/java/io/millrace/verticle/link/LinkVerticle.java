@@ -91,7 +91,7 @@ public final class LinkVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     LinkEnvironment node = environment.get();
-    images = node.metadata().onImage(image -> follow(node, image));
+    images = node.clients().metadata().onImage(image -> follow(node, image));
     return Future.succeededFuture();
   }
 

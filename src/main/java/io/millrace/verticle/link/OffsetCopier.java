@@ -114,7 +114,8 @@ final class OffsetCopier {
                         entries.add(
                             new OffsetsRequest.Entry(
                                 topic.partitionId(each.partition()), OffsetsRequest.LATEST))));
-    return node.partitions()
+    return node.clients()
+        .partitions()
         .offsets(new OffsetsRequest(entries, node.image().version(), node.deadlineNanos()))
         .compose(
             reply ->

@@ -87,7 +87,8 @@ public final class OwnGroups {
   }
 
   private Future<?> check(LinkImage link, String name) {
-    return node.groups()
+    return node.clients()
+        .groups()
         .findCoordinator(name)
         .compose(found -> ifExists(checkGroup(link, name)))
         .compose(checked -> ifExists(checkQueue(link, name)))

@@ -46,7 +46,8 @@ final class QueueCopier {
    */
   Future<Void> copy(
       CopyRound round, LinkImage link, String name, Source.Queue queue, boolean isWhole) {
-    return node.groups()
+    return node.clients()
+        .groups()
         .findCoordinator(name)
         .compose(found -> node.askGroup(new GroupRequest.OpenShareGroup(name)))
         .compose(opened -> node.askGroup(new GroupRequest.DescribeShareOffsets(name)))
@@ -111,7 +112,10 @@ final class QueueCopier {
     Future<Void> stored =
         changes.isEmpty()
             ? Future.succeededFuture()
-            : node.metadata().execute(new ControllerCommand.AlterGroup(name, changes)).mapEmpty();
+            : node.clients()
+                .metadata()
+                .execute(new ControllerCommand.AlterGroup(name, changes))
+                .mapEmpty();
     return stored.onSuccess(
         done -> {
           names.removeAll(wanted.keySet());

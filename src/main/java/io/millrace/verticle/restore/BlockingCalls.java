@@ -1,8 +1,6 @@
 package io.millrace.verticle.restore;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.Acks;
@@ -50,9 +48,7 @@ final class BlockingCalls {
   private static final GroupRequest.Member NOBODY = new GroupRequest.Member("", Optional.empty());
 
   private final Context context;
-  private final MetadataClient metadata;
-  private final PartitionClient partitions;
-  private final GroupClient groups;
+  private final NodeClients clients;
   private final TimeSource time;
   private final Wait wait;
 
@@ -62,26 +58,13 @@ final class BlockingCalls {
         throws ExecutionException, InterruptedException, TimeoutException;
   }
 
-  BlockingCalls(
-      Context context,
-      MetadataClient metadata,
-      PartitionClient partitions,
-      GroupClient groups,
-      TimeSource time) {
-    this(context, metadata, partitions, groups, time, BlockingCalls::inRealTime);
+  BlockingCalls(Context context, NodeClients clients, TimeSource time) {
+    this(context, clients, time, BlockingCalls::inRealTime);
   }
 
-  BlockingCalls(
-      Context context,
-      MetadataClient metadata,
-      PartitionClient partitions,
-      GroupClient groups,
-      TimeSource time,
-      Wait wait) {
+  BlockingCalls(Context context, NodeClients clients, TimeSource time, Wait wait) {
     this.context = context;
-    this.metadata = metadata;
-    this.partitions = partitions;
-    this.groups = groups;
+    this.clients = clients;
     this.time = time;
     this.wait = wait;
   }
@@ -94,7 +77,7 @@ final class BlockingCalls {
 
   /** The node's image, which has the changes of all calls that have returned. */
   ClusterImage image() {
-    return metadata.image();
+    return clients.image();
   }
 
   TopicImage topic(TopicName name) {
@@ -108,7 +91,7 @@ final class BlockingCalls {
   }
 
   void execute(ControllerCommand command) {
-    call(() -> metadata.execute(command));
+    call(() -> clients.metadata().execute(command));
   }
 
   void change(TierChange change) {
@@ -129,9 +112,11 @@ final class BlockingCalls {
     Promise<BatchResult> result = Promise.promise();
     ProduceRequest.Entry entry =
         new ProduceRequest.Entry(partition, new OwnedBuffer(Unpooled.copiedBuffer(batch)));
-    partitions.produce(
-        new ProduceRequest(List.of(entry), Acks.ALL, image().version(), deadlineNanos()),
-        reply -> result.complete(reply.results().get(0)));
+    clients
+        .partitions()
+        .produce(
+            new ProduceRequest(List.of(entry), Acks.ALL, image().version(), deadlineNanos()),
+            reply -> result.complete(reply.results().get(0)));
     return result
         .future()
         .map(
@@ -159,9 +144,10 @@ final class BlockingCalls {
   }
 
   private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
-    return groups
+    return clients
+        .groups()
         .findCoordinator(request.groupId())
-        .compose(found -> groups.ask(request, deadlineNanos()).answer())
+        .compose(found -> clients.groups().ask(request, deadlineNanos()).answer())
         .map(
             reply -> {
               require(reply.error().code(), reply.error().reason());

@@ -1,7 +1,7 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.bus.client.BusNodeReportClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.report.RestoreSteps;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
@@ -33,19 +33,19 @@ final class NodeCalls {
   private final Context context;
   private final BlockingCalls calls;
   private final BusNodeReportClient nodes;
-  private final PartitionClient partitions;
+  private final NodeClients clients;
   private final TimeSource time;
 
   NodeCalls(
       Context context,
       BlockingCalls calls,
       BusNodeReportClient nodes,
-      PartitionClient partitions,
+      NodeClients clients,
       TimeSource time) {
     this.context = context;
     this.calls = calls;
     this.nodes = nodes;
-    this.partitions = partitions;
+    this.clients = clients;
     this.time = time;
   }
 
@@ -106,7 +106,8 @@ final class NodeCalls {
     long version = calls.image().version();
     return calls.call(
         () ->
-            partitions
+            clients
+                .partitions()
                 .offsets(
                     new OffsetsRequest(entries, version, time.monotonicNanos() + ATTEMPT_NANOS))
                 .map(reply -> reply.results().stream().map(NodeCalls::served).toList()));

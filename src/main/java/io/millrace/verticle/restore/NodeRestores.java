@@ -1,9 +1,7 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.bus.client.BusNodeReportClient;
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.RestoreClient;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
@@ -58,14 +56,9 @@ public final class NodeRestores {
   }
 
   /** The client for a context, which the given clients belong to. */
-  public RestoreClient clientOf(
-      Context context,
-      MetadataClient metadata,
-      PartitionClient partitions,
-      GroupClient groups,
-      BusNodeReportClient reports) {
-    BlockingCalls calls = new BlockingCalls(context, metadata, partitions, groups, time);
-    NodeCalls nodes = new NodeCalls(context, calls, reports, partitions, time);
+  public RestoreClient clientOf(Context context, NodeClients clients, BusNodeReportClient reports) {
+    BlockingCalls calls = new BlockingCalls(context, clients, time);
+    NodeCalls nodes = new NodeCalls(context, calls, reports, clients, time);
     return new RestoreClient() {
       @Override
       public Future<RestoreReport> restoreCluster(boolean isReadOnly, boolean isForced) {

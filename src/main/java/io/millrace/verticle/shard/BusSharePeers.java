@@ -1,5 +1,6 @@
 package io.millrace.verticle.shard;
 
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.Acks;
@@ -54,7 +55,7 @@ final class BusSharePeers implements SharePeers {
   }
 
   private <T> void call(
-      Function<ShareEnvironment.Clients, Future<T>> request,
+      Function<NodeClients, Future<T>> request,
       BiFunction<ErrorCode, String, T> failed,
       Consumer<T> whenAnswered) {
     onLoop.execute(
@@ -78,7 +79,10 @@ final class BusSharePeers implements SharePeers {
   @Override
   public <R extends ShareStateReply> void ask(
       ShareStateRequest<R> request, Consumer<R> whenAnswered) {
-    call(clients -> clients.states().ask(request, deadlineNanos()), request::failed, whenAnswered);
+    call(
+        clients -> clients.shareStates().ask(request, deadlineNanos()),
+        request::failed,
+        whenAnswered);
   }
 
   @Override

@@ -1,9 +1,6 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.bus.client.GroupClient;
-import io.millrace.bus.client.MetadataClient;
-import io.millrace.bus.client.PartitionClient;
-import io.millrace.bus.client.ShareStateClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.model.StateMemory;
 import java.util.function.Supplier;
 
@@ -13,11 +10,4 @@ import java.util.function.Supplier;
  * @param memory the node's budget for state
  * @param clients returns those of the event loop that asks for them
  */
-public record ShareEnvironment(StateMemory memory, Supplier<Clients> clients) {
-  /** The clients through which leaders reach coordinators and dead-letter topics, on all nodes. */
-  public record Clients(
-      ShareStateClient states,
-      GroupClient groups,
-      PartitionClient partitions,
-      MetadataClient metadata) {}
-}
+public record ShareEnvironment(StateMemory memory, Supplier<NodeClients> clients) {}

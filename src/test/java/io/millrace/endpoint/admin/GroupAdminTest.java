@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.GroupClient;
+import io.millrace.bus.client.TestClients;
 import io.millrace.endpoint.InMemoryMetadata;
 import io.millrace.endpoint.InMemoryPartitions;
 import io.millrace.endpoint.access.AccessControl;
@@ -60,12 +61,7 @@ class GroupAdminTest {
             .of(Identity.of(Principal.ANONYMOUS), "127.0.0.1", GroupAdmin.TO_DESCRIBE);
     return new GroupAdmin(
         new AdminServices(
-            metadata,
-            null,
-            silent,
-            null,
-            null,
-            null,
+            TestClients.of(metadata, null, silent),
             null,
             null,
             null,

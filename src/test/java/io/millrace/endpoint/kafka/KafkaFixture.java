@@ -1,5 +1,6 @@
 package io.millrace.endpoint.kafka;
 
+import io.millrace.bus.client.TestClients;
 import io.millrace.diagnosis.Readers;
 import io.millrace.endpoint.EndpointFixture;
 import io.millrace.endpoint.kafka.listener.ApiHandlers;
@@ -37,12 +38,7 @@ final class KafkaFixture extends EndpointFixture {
     services =
         new KafkaServices(
             listener,
-            () -> partitions,
-            () -> partitions,
-            () -> shares,
-            () -> metadata,
-            () -> groups,
-            () -> transactions,
+            () -> TestClients.of(metadata, partitions, groups, transactions, shares, null, null),
             fetchSessions,
             new Semaphore(1),
             new Readers(),

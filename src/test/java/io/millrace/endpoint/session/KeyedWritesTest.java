@@ -35,7 +35,7 @@ final class KeyedWritesTest {
 
   @AutoClose private final SessionFixture fixture = SessionFixture.greeted(WireFormat.AVRO);
   private final TopicImage topic = fixture.broker.indexedTopic("t", 2);
-  private final FakeKeys keys = (FakeKeys) fixture.loop.services().keys();
+  private final FakeKeys keys = (FakeKeys) fixture.loop.clients().keys();
 
   private void send(long id, String value, int timeoutMs) {
     PlainRecord record =

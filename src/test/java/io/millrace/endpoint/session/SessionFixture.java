@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.access.login.TokenNames;
 import io.millrace.bus.client.BlockingTransactionFinder;
 import io.millrace.bus.client.NodeReportClient.NodeReports;
+import io.millrace.bus.client.TestClients;
 import io.millrace.endpoint.Listener;
 import io.millrace.endpoint.RequestMeters;
 import io.millrace.endpoint.access.AccessJournal;
@@ -109,12 +110,16 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
         new SessionLoop(
             new SessionServices(
                 given,
-                broker,
-                broker,
-                groups,
-                null,
+                TestClients.of(
+                    broker,
+                    broker,
+                    groups,
+                    null,
+                    shares,
+                    new FakeKeys(broker),
+                    (report, about) ->
+                        Future.succeededFuture(new NodeReports(reports, silentNodes))),
                 new BlockingTransactionFinder(broker, null, broker, TimeSource.SYSTEM),
-                (report, about) -> Future.succeededFuture(new NodeReports(reports, silentNodes)),
                 null,
                 null,
                 null,
@@ -141,8 +146,6 @@ public final class SessionFixture implements TimeSource, AutoCloseable {
                 () -> 5,
                 List::of,
                 "1.0",
-                shares,
-                new FakeKeys(broker),
                 this::later,
                 tasks),
             new RequestMeters(Metrics.NONE, Listener.TCP),

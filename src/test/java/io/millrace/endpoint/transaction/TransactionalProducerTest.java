@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bus.client.CoordinatorLocation;
 import io.millrace.bus.client.NoGroups;
+import io.millrace.bus.client.TestClients;
 import io.millrace.bus.client.TransactionClient;
+import io.millrace.endpoint.InMemoryMetadata;
 import io.millrace.endpoint.InMemoryPartitions;
 import io.millrace.endpoint.transaction.TransactionContent.Batch;
 import io.millrace.endpoint.transaction.TransactionContent.PartitionBatches;
@@ -51,7 +53,17 @@ class TransactionalProducerTest implements TimeSource, TransactionClient {
   private final ProducerPool pool =
       new ProducerPool(
           new ProducerPool.Services(
-              this, this::later, partitions, new NoGroups(), this, () -> 1, 1_000),
+              this,
+              this::later,
+              TestClients.of(
+                  new InMemoryMetadata(partitions),
+                  partitions,
+                  new NoGroups(),
+                  this,
+                  null,
+                  null,
+                  null),
+              1_000),
           "pool-");
   private long nowNanos;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bus.client.GroupClient;
 import io.millrace.bus.client.MetadataClient;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.TestClients;
 import io.millrace.bus.request.FetchReply;
 import io.millrace.bus.request.OffsetsReply;
 import io.millrace.diagnosis.GroupLag;
@@ -133,13 +134,10 @@ class GroupExaminerTest {
             null,
             node,
             BrokerSettings.of(Map.of()),
-            fake(MetadataClient.class, (method, none) -> image),
-            fake(PartitionClient.class, this::ofPartitions),
-            fake(GroupClient.class, this::ofCoordinator),
-            null,
-            null,
-            null,
-            null,
+            TestClients.of(
+                fake(MetadataClient.class, (method, none) -> image),
+                fake(PartitionClient.class, this::ofPartitions),
+                fake(GroupClient.class, this::ofCoordinator)),
             null,
             null,
             null,

@@ -2,7 +2,9 @@ package io.millrace.verticle.restore;
 
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.MetadataClient;
+import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.client.PartitionClient;
+import io.millrace.bus.client.TestClients;
 import io.millrace.log.directory.DataDirectory;
 import io.millrace.model.RestoreRequest;
 import io.millrace.model.StreamException;
@@ -70,11 +72,11 @@ public record SimulatedRestores(
   }
 
   public Future<TopicRestoreReport> run(RestoreRequest request, Random random) {
-    BlockingCalls calls =
-        new BlockingCalls(context, metadata, partitions, null, time, threads::await);
+    NodeClients clients = TestClients.of(metadata, partitions, null);
+    BlockingCalls calls = new BlockingCalls(context, clients, time, threads::await);
     TrashRestore trash =
         new TrashRestore(
-            calls, new NodeCalls(context, calls, reports, partitions, time), request, random);
+            calls, new NodeCalls(context, calls, reports, clients, time), request, random);
     Promise<TopicRestoreReport> report = Promise.promise();
     threads.start(
         "restore",

@@ -84,7 +84,7 @@ final class TopicHandlers {
     message.getTopics().forEach(name -> access.requireTopic(DESCRIBE, name));
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
-        TopicReport.ask(session.loop().services().reports(), names.size() == 1 ? names.get(0) : ""),
+        TopicReport.ask(session.loop().clients().reports(), names.size() == 1 ? names.get(0) : ""),
         reports ->
             new TopicLoadsDescribed(
                 message.getRequestId(),

@@ -81,7 +81,7 @@ record QueueAccess(SessionLoop loop, ClientAccess client, Worker worker) {
   /** Sends a request that takes no records; it never fails. */
   Future<List<ShareResult>> send(ShareRequest request) {
     Promise<List<ShareResult>> results = Promise.promise();
-    loop.services().shares().exchange(request, results::complete);
+    loop.clients().shares().exchange(request, results::complete);
     return results.future();
   }
 

@@ -338,7 +338,7 @@ final class QueueFetcher {
         onResults(List.of());
       } else {
         ShareRequest request = access.request(entries, limits, waitMs, "");
-        pending = loop.services().shares().exchange(request, this::onResults);
+        pending = loop.clients().shares().exchange(request, this::onResults);
       }
     }
 

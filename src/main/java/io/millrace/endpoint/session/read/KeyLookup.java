@@ -111,13 +111,13 @@ public final class KeyLookup {
    * is random so that no client can write it.
    */
   private Future<LatestRecord> lookUpUnwrittenKey(OptionalInt partition) {
-    return loop.services()
+    return loop.clients()
         .keys()
         .latest(topic, partition, StandardCharsets.UTF_8.encode(UNWRITTEN_KEY), deadlineNanos);
   }
 
   private Future<Optional<Found>> lookUp(ByteBuffer key, OptionalInt partition) {
-    return loop.services()
+    return loop.clients()
         .keys()
         .latest(topic, partition, key, deadlineNanos)
         .compose(

@@ -88,7 +88,7 @@ final class TableCursor {
 
   private static Future<KeyOffsets> find(
       SessionLoop loop, Supplier<TopicImage> topic, int partition, List<ByteBuffer> keys) {
-    return loop.services()
+    return loop.clients()
         .keys()
         .find(topic.get(), OptionalInt.of(partition), keys, loop.requestDeadline())
         .map(all -> all.get(0));

@@ -262,7 +262,7 @@ public final class RecordEncoder {
             doubtful,
             READS_AT_ONCE,
             one ->
-                loop.services()
+                loop.clients()
                     .keys()
                     .latest(topic, OptionalInt.of(one.partition()), one.form(), deadlineNanos)
                     .map(

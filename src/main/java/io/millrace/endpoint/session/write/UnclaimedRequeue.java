@@ -54,7 +54,7 @@ final class UnclaimedRequeue {
                         0,
                         0))
             .toList();
-    return loop.services()
+    return loop.clients()
         .shares()
         .inspect(group.substring(0, queueLength), notes, deadlineNanos)
         .compose(UnclaimedRequeue::verdict);

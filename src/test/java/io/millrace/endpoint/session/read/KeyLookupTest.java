@@ -29,7 +29,7 @@ final class KeyLookupTest {
     for (String record : new String[] {"unread=0", "hidden=0", "own=1"}) {
       fixture.broker.appendKeyed(topic, 0, record);
     }
-    ((FakeKeys) fixture.loop.services().keys()).unreadEndOffset = 1;
+    ((FakeKeys) fixture.loop.clients().keys()).unreadEndOffset = 1;
     Scope ticket = new Scope(Set.of("t"), Set.of(Operation.READ), Set.of(), "value = 1");
     fixture.session.onLoggedIn(new Identity(new Principal("ann"), Identity.NEVER, ticket, null));
 
