@@ -361,9 +361,7 @@ public final class GroupAdmin {
             .toList();
     return services
         .clients()
-        .partitions()
-        .offsets(
-            new OffsetsRequest(entries, services.image().version(), services.requestDeadline()))
+        .offsets(entries, services.requestDeadline())
         .map(
             reply -> {
               List<OffsetCommit> offsets = new ArrayList<>();

@@ -4,7 +4,6 @@ import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
-import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.vertx.core.Future;
@@ -52,17 +51,7 @@ public final class GroupRequests {
             groups
                 .findCoordinator(GroupAccess.operation(request), request.groupId())
                 .compose(found -> groups.ask(request, deadline).answer())
-                .map(
-                    response -> {
-                      requireNone(response.error());
-                      return response;
-                    }));
-  }
-
-  public static void requireNone(GroupError error) {
-    if (error.isError()) {
-      throw new StreamException(error.code(), error.reason());
-    }
+                .map(GroupReply::requireSuccess));
   }
 
   /** Retries until success, an error that does not match, or the deadline. */

@@ -175,9 +175,7 @@ public final class PreviewAdmin {
   private Future<Iterator<OffsetResult>> offsets(List<OffsetsRequest.Entry> entries) {
     return services
         .clients()
-        .partitions()
-        .offsets(
-            new OffsetsRequest(entries, services.image().version(), services.inMs(PATIENCE_MS)))
+        .offsets(entries, services.inMs(PATIENCE_MS))
         .map(reply -> reply.results().iterator());
   }
 

@@ -2,7 +2,6 @@ package io.millrace.endpoint.admin;
 
 import static io.millrace.model.access.Operation.READ;
 
-import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.Topics;
 import io.millrace.model.ErrorCode;
@@ -71,17 +70,12 @@ public final class RecordSkip {
   }
 
   private Future<Void> requireUnread(long position, long offset) {
-    OffsetsRequest.Entry latest =
-        new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, Isolation.UNCOMMITTED);
     return services
         .clients()
-        .partitions()
-        .offsets(
-            new OffsetsRequest(
-                List.of(latest), services.image().version(), services.requestDeadline()))
+        .endOffsets(List.of(id), Isolation.UNCOMMITTED, services.requestDeadline())
         .compose(
-            reply -> {
-              OffsetResult end = reply.results().get(0);
+            ends -> {
+              OffsetResult end = ends.get(0);
               if (end.error() != ErrorCode.NONE) {
                 return refuse(end.error(), end.reason());
               }
@@ -120,7 +114,7 @@ public final class RecordSkip {
         .compose(
             fetched -> {
               CommittedOffset now = fetched.offsets().get(0);
-              GroupRequests.requireNone(now.error());
+              now.error().requireNone();
               return now.offset() == position
                   ? Future.succeededFuture(now)
                   : refuse(

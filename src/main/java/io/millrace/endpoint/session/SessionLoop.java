@@ -321,7 +321,7 @@ public final class SessionLoop implements AutoCloseable {
 
   /** Asks partitions for offsets. */
   public Future<OffsetsReply> offsets(List<OffsetsRequest.Entry> entries) {
-    return partitions().offsets(new OffsetsRequest(entries, image().version(), requestDeadline()));
+    return clients().offsets(entries, requestDeadline());
   }
 
   /** The deadline of a request that begins now, unless the client has set one. */

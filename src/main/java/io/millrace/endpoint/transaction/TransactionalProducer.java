@@ -6,7 +6,6 @@ import io.millrace.endpoint.transaction.TransactionContent.Batch;
 import io.millrace.endpoint.transaction.TransactionContent.CommitId;
 import io.millrace.endpoint.transaction.TransactionContent.PartitionBatches;
 import io.millrace.endpoint.transaction.TransactionWriter.Outcome;
-import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
@@ -26,7 +25,6 @@ import io.millrace.record.BatchHeader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -188,25 +186,17 @@ final class TransactionalProducer {
             partition.id(),
             new OwnedBuffer(copy.writeBytes(batch.duplicate())),
             new ProducerTransaction(transactionalId, TransactionVersion.V2));
-    ProduceRequest request =
-        new ProduceRequest(
-            List.of(entry), Acks.ALL, services.clients().image().version(), deadlineNanos);
-    Promise<BatchResult> promise = Promise.promise();
-    services
+    return services
         .clients()
-        .partitions()
-        .produce(
-            request,
-            reply -> {
-              BatchResult result = reply.results().get(0);
-              if (result.error() == ErrorCode.NONE) {
-                promise.complete(result);
-              } else {
+        .append(entry, deadlineNanos)
+        .map(
+            result -> {
+              if (result.error() != ErrorCode.NONE) {
                 String reason = "partition " + partition.name() + ": " + result.reason();
-                promise.fail(new StreamException(result.error(), reason));
+                throw new StreamException(result.error(), reason);
               }
+              return result;
             });
-    return promise.future();
   }
 
   private Future<GroupReply.OffsetsCommitted> commit(GroupRequest.CommitOffsets offsets) {
@@ -215,12 +205,9 @@ final class TransactionalProducer {
             offsets, transactionalId, session, TransactionVersion.V2);
     return services
         .clients()
-        .groups()
-        .findCoordinator(offsets.groupId())
-        .compose(found -> services.clients().groups().ask(request, deadlineNanos).answer())
+        .askGroup(request, () -> deadlineNanos)
         .map(
             reply -> {
-              requireNone(reply.error().code(), reply.error().reason());
               for (GroupReply.PartitionResult one : reply.partitions()) {
                 requireNone(one.error().code(), one.partition() + ": " + one.error().reason());
               }

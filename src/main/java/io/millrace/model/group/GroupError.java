@@ -1,6 +1,7 @@
 package io.millrace.model.group;
 
 import io.millrace.model.ErrorCode;
+import io.millrace.model.StreamException;
 
 /**
  * The error of a group request, or of one entry in it.
@@ -18,5 +19,12 @@ public record GroupError(ErrorCode code, String reason) {
 
   public boolean isError() {
     return code != ErrorCode.NONE;
+  }
+
+  /** Throws this as a {@link StreamException} if it is an error. */
+  public void requireNone() {
+    if (isError()) {
+      throw new StreamException(code, reason);
+    }
   }
 }

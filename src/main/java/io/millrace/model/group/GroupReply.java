@@ -10,6 +10,12 @@ public sealed interface GroupReply {
   /** The error of the request as a whole. */
   GroupError error();
 
+  /** Returns the reply, or throws its error as a StreamException. */
+  static <R extends GroupReply> R requireSuccess(R reply) {
+    reply.error().requireNone();
+    return reply;
+  }
+
   /** A response without further content. */
   record Done(GroupError error) implements GroupReply {}
 

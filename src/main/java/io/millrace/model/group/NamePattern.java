@@ -30,9 +30,7 @@ public final class NamePattern {
    */
   public static NamePattern parse(String regex, int maxSize) {
     GroupError error = check(regex, maxSize);
-    if (error.isError()) {
-      throw new StreamException(error.code(), error.reason());
-    }
+    error.requireNone();
     return of(regex);
   }
 

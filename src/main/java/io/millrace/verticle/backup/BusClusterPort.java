@@ -1,7 +1,5 @@
 package io.millrace.verticle.backup;
 
-import io.millrace.bus.request.FetchRequest;
-import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.InternalTopics;
@@ -35,7 +33,6 @@ import io.millrace.tier.backup.Catalog.SchemaVisitor;
 import io.millrace.tier.backup.ClusterPort;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -208,18 +205,10 @@ final class BusClusterPort implements ClusterPort {
   @Override
   public Map<PartitionId, Long> ends(List<PartitionId> partitions, Isolation isolation)
       throws IOException {
-    List<OffsetsRequest.Entry> entries =
-        partitions.stream()
-            .map(id -> new OffsetsRequest.Entry(id, OffsetsRequest.LATEST, -1, isolation))
-            .toList();
     List<OffsetResult> results =
         call(
-                "read the partitions' ends",
-                () ->
-                    node.clients()
-                        .partitions()
-                        .offsets(new OffsetsRequest(entries, image().version(), deadlineNanos())))
-            .results();
+            "read the partitions' ends",
+            () -> node.clients().endOffsets(partitions, isolation, deadlineNanos()));
     Map<PartitionId, Long> ends = new HashMap<>();
     for (int i = 0; i < partitions.size(); i++) {
       if (results.get(i).error() == ErrorCode.NONE) {
@@ -270,20 +259,9 @@ final class BusClusterPort implements ClusterPort {
   }
 
   private ReadResult fetch(PartitionId partition, long offset) throws IOException {
-    List<FetchRequest.Entry> entries =
-        List.of(new FetchRequest.Entry(partition, offset, -1, FETCH_BYTES));
     return call(
         "read the schemas",
-        () -> {
-          Promise<ReadResult> result = Promise.promise();
-          var unused =
-              node.clients()
-                  .partitions()
-                  .fetch(
-                      new FetchRequest(entries, 0, FETCH_BYTES, image().version(), deadlineNanos()),
-                      reply -> result.complete(reply.results().get(0)));
-          return result.future();
-        },
+        () -> node.clients().read(partition, offset, 0, FETCH_BYTES, deadlineNanos()),
         unwanted -> unwanted.slice().ifPresent(RecordSlice::release));
   }
 

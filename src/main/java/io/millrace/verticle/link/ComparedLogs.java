@@ -1,6 +1,5 @@
 package io.millrace.verticle.link;
 
-import io.millrace.bus.request.FetchRequest;
 import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.link.ComparedSchemas;
 import io.millrace.link.FetchedRecords;
@@ -83,8 +82,7 @@ final class ComparedLogs {
     return entries.isEmpty()
         ? Future.succeededFuture(Map.of())
         : node.clients()
-            .partitions()
-            .offsets(new OffsetsRequest(entries, node.image().version(), node.deadlineNanos()))
+            .offsets(entries, node.deadlineNanos())
             .map(reply -> byPartition(topics, reply.results().iterator()));
   }
 
@@ -184,18 +182,8 @@ final class ComparedLogs {
   }
 
   private Future<Fetched> here(PartitionId partition, long offset) {
-    Promise<ReadResult> read = Promise.promise();
-    node.clients()
-        .partitions()
-        .fetch(
-            new FetchRequest(
-                List.of(new FetchRequest.Entry(partition, offset, -1, READ_BYTES)),
-                1,
-                READ_BYTES,
-                node.image().version(),
-                node.deadlineNanos()),
-            reply -> read.complete(reply.results().get(0)));
-    return read.future()
+    return node.clients()
+        .read(partition, offset, 1, READ_BYTES, node.deadlineNanos())
         .compose(
             result ->
                 onWorker(() -> copy(result, offset)).onComplete(copied -> result.releaseRecords()));

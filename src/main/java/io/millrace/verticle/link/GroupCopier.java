@@ -46,14 +46,10 @@ final class GroupCopier {
                     round.end(group, theirs.partition()).map(end -> here(theirs, end)).stream())
             .toList();
     List<TopicPartition> partitions = wanted.stream().map(OffsetCommit::partition).toList();
+    GroupRequest.FetchOffsets fetch =
+        new GroupRequest.FetchOffsets(group, null, GroupRequest.NO_GENERATION, partitions, false);
     return node.clients()
-        .groups()
-        .findCoordinator(group)
-        .compose(
-            found ->
-                node.askGroup(
-                    new GroupRequest.FetchOffsets(
-                        group, null, GroupRequest.NO_GENERATION, partitions, false)))
+        .askGroup(fetch, node::deadlineNanos)
         .compose(
             present -> {
               Map<TopicPartition, Long> own = new HashMap<>();
@@ -116,7 +112,7 @@ final class GroupCopier {
             new GroupRequest.CommitOffsets(group, NOBODY, GroupRequest.NO_GENERATION, due))
         .compose(
             reply -> {
-              reply.partitions().forEach(result -> LinkEnvironment.require(result.error()));
+              reply.partitions().forEach(result -> result.error().requireNone());
               Map<TopicPartition, Copied> last =
                   copied.computeIfAbsent(group, first -> new HashMap<>());
               due.forEach(

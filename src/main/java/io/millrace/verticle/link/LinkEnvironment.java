@@ -7,11 +7,9 @@ import io.millrace.link.Source;
 import io.millrace.link.SourceException;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
-import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.millrace.model.image.ClusterImage;
@@ -75,21 +73,7 @@ public record LinkEnvironment(
 
   /** Asks a group's coordinator; fails with the error of its reply. */
   <R extends GroupReply> Future<R> askGroup(GroupRequest<R> request) {
-    return clients
-        .groups()
-        .ask(request, deadlineNanos())
-        .answer()
-        .map(
-            reply -> {
-              require(reply.error());
-              return reply;
-            });
-  }
-
-  static void require(GroupError error) {
-    if (error.isError()) {
-      throw new StreamException(error.code(), error.reason());
-    }
+    return clients.groups().ask(request, deadlineNanos()).answer().map(GroupReply::requireSuccess);
   }
 
   long deadlineNanos() {

@@ -115,8 +115,7 @@ final class OffsetCopier {
                             new OffsetsRequest.Entry(
                                 topic.partitionId(each.partition()), OffsetsRequest.LATEST))));
     return node.clients()
-        .partitions()
-        .offsets(new OffsetsRequest(entries, node.image().version(), node.deadlineNanos()))
+        .offsets(entries, node.deadlineNanos())
         .compose(
             reply ->
                 node.statuses(link.name())

@@ -47,9 +47,7 @@ final class QueueCopier {
   Future<Void> copy(
       CopyRound round, LinkImage link, String name, Source.Queue queue, boolean isWhole) {
     return node.clients()
-        .groups()
-        .findCoordinator(name)
-        .compose(found -> node.askGroup(new GroupRequest.OpenShareGroup(name)))
+        .askGroup(new GroupRequest.OpenShareGroup(name), node::deadlineNanos)
         .compose(opened -> node.askGroup(new GroupRequest.DescribeShareOffsets(name)))
         .compose(
             present ->

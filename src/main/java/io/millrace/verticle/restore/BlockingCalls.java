@@ -3,7 +3,6 @@ package io.millrace.verticle.restore;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
-import io.millrace.model.Acks;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -109,19 +108,15 @@ final class BlockingCalls {
   }
 
   private Future<BatchResult> append(PartitionId partition, ByteBuffer batch) {
-    Promise<BatchResult> result = Promise.promise();
     ProduceRequest.Entry entry =
         new ProduceRequest.Entry(partition, new OwnedBuffer(Unpooled.copiedBuffer(batch)));
-    clients
-        .partitions()
-        .produce(
-            new ProduceRequest(List.of(entry), Acks.ALL, image().version(), deadlineNanos()),
-            reply -> result.complete(reply.results().get(0)));
-    return result
-        .future()
+    return clients
+        .append(entry, deadlineNanos())
         .map(
             done -> {
-              require(done.error(), done.reason());
+              if (done.error() != ErrorCode.NONE) {
+                throw new StreamException(done.error(), done.reason());
+              }
               return done;
             });
   }
@@ -132,9 +127,7 @@ final class BlockingCalls {
             ask(new GroupRequest.CommitOffsets(group, NOBODY, GroupRequest.NO_GENERATION, offsets))
                 .map(
                     reply -> {
-                      reply
-                          .partitions()
-                          .forEach(each -> require(each.error().code(), each.error().reason()));
+                      reply.partitions().forEach(each -> each.error().requireNone());
                       return reply;
                     }));
   }
@@ -144,21 +137,7 @@ final class BlockingCalls {
   }
 
   private <R extends GroupReply> Future<R> ask(GroupRequest<R> request) {
-    return clients
-        .groups()
-        .findCoordinator(request.groupId())
-        .compose(found -> clients.groups().ask(request, deadlineNanos()).answer())
-        .map(
-            reply -> {
-              require(reply.error().code(), reply.error().reason());
-              return reply;
-            });
-  }
-
-  private static void require(ErrorCode code, String reason) {
-    if (code != ErrorCode.NONE) {
-      throw new StreamException(code, reason);
-    }
+    return clients.askGroup(request, this::deadlineNanos);
   }
 
   private long deadlineNanos() {

@@ -3,8 +3,8 @@ package io.millrace.verticle.restore;
 import io.millrace.bus.client.BusNodeReportClient;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.report.RestoreSteps;
-import io.millrace.bus.request.OffsetsRequest;
 import io.millrace.model.ErrorCode;
+import io.millrace.model.Isolation;
 import io.millrace.model.NodeId;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -101,16 +101,11 @@ final class NodeCalls {
 
   /** Waits until the leaders of these partitions answer with their offsets. */
   List<OffsetResult> offsets(List<PartitionId> ids) {
-    List<OffsetsRequest.Entry> entries =
-        ids.stream().map(id -> new OffsetsRequest.Entry(id, OffsetsRequest.LATEST)).toList();
-    long version = calls.image().version();
     return calls.call(
         () ->
             clients
-                .partitions()
-                .offsets(
-                    new OffsetsRequest(entries, version, time.monotonicNanos() + ATTEMPT_NANOS))
-                .map(reply -> reply.results().stream().map(NodeCalls::served).toList()));
+                .endOffsets(ids, Isolation.UNCOMMITTED, time.monotonicNanos() + ATTEMPT_NANOS)
+                .map(ends -> ends.stream().map(NodeCalls::served).toList()));
   }
 
   private static OffsetResult served(OffsetResult result) {

@@ -3,7 +3,6 @@ package io.millrace.verticle.shard;
 import io.millrace.bus.client.NodeClients;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
-import io.millrace.model.Acks;
 import io.millrace.model.AppendOrigin;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
@@ -21,9 +20,7 @@ import io.millrace.model.share.ShareStateRequest;
 import io.millrace.share.SharePeers;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -90,14 +87,7 @@ final class BusSharePeers implements SharePeers {
     call(
         clients ->
             clients
-                .groups()
-                .findCoordinator(groupId)
-                .compose(
-                    found ->
-                        clients
-                            .groups()
-                            .ask(new GroupRequest.OpenShareGroup(groupId), deadlineNanos())
-                            .answer())
+                .askGroup(new GroupRequest.OpenShareGroup(groupId), this::deadlineNanos)
                 .map(GroupReply::error),
         GroupError::new,
         whenAnswered);
@@ -107,7 +97,6 @@ final class BusSharePeers implements SharePeers {
   public void append(PartitionId partition, ByteBuffer batch, Consumer<BatchResult> whenAnswered) {
     call(
         clients -> {
-          Promise<BatchResult> result = Promise.promise();
           ProduceRequest.Entry entry =
               new ProduceRequest.Entry(
                   partition,
@@ -118,16 +107,7 @@ final class BusSharePeers implements SharePeers {
           long timeoutNanos =
               TimeUnit.MILLISECONDS.toNanos(
                   environment.settings().get(ServerSettings.REQUEST_TIMEOUT_MS));
-          clients
-              .partitions()
-              .produce(
-                  new ProduceRequest(
-                      List.of(entry),
-                      Acks.ALL,
-                      clients.metadata().image().version(),
-                      environment.time().monotonicNanos() + timeoutNanos),
-                  reply -> result.complete(reply.results().get(0)));
-          return result.future();
+          return clients.append(entry, environment.time().monotonicNanos() + timeoutNanos);
         },
         BatchResult::failed,
         whenAnswered);

@@ -81,9 +81,7 @@ final class GroupStartResolver {
   }
 
   private Future<Found> resolve(List<StreamCursor> cursors, OffsetsFetched fetched) {
-    if (fetched.error().isError()) {
-      throw new StreamException(fetched.error().code(), fetched.error().reason());
-    }
+    fetched.error().requireNone();
     Map<PartitionId, ResumeToken.Position> committed = new HashMap<>();
     List<StreamCursor> resumed = new ArrayList<>();
     List<StreamCursor> asked = new ArrayList<>();

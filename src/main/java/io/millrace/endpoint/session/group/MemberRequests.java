@@ -1,12 +1,12 @@
 package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.access.GroupAccess;
-import io.millrace.endpoint.admin.GroupRequests;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.read.SubscribedTopics;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.access.Operation;
+import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupReply.ConsumerHeartbeatDone;
 import io.millrace.model.group.GroupRequest.ClientOrigin;
 import io.millrace.model.group.GroupRequest.ConsumerHeartbeat;
@@ -64,11 +64,7 @@ final class MemberRequests {
             all ? topics.patternText() : null,
             all ? options.assignor() : null,
             joining ? List.of() : owned))
-        .map(
-            done -> {
-              GroupRequests.requireNone(done.error());
-              return done;
-            })
+        .map(GroupReply::requireSuccess)
         .onSuccess(done -> tellsAll = false)
         .onFailure(cause -> tellsAll = true);
   }

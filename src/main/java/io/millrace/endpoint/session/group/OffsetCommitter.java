@@ -153,7 +153,7 @@ public final class OffsetCommitter {
         .answer()
         .map(
             answer -> {
-              GroupRequests.requireNone(answer.error());
+              answer.error().requireNone();
               return answer.partitions();
             });
   }
