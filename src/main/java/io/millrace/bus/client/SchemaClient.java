@@ -3,8 +3,8 @@ package io.millrace.bus.client;
 import io.millrace.bus.Admission;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.CoordinatorReply;
+import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
-import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
@@ -62,13 +62,11 @@ public final class SchemaClient {
    * @param deadlineNanos monotonic
    */
   public Future<SchemaReply> ask(SchemaRequest request, long deadlineNanos) {
-    return send(request, attemptDeadlineNanos(request, deadlineNanos))
-        .recover(
-            failure ->
-                isPassing(failure, request)
-                        && deadlineNanos - loop.nowNanos() > TimeUnit.MILLISECONDS.toNanos(RETRY_MS)
-                    ? loop.later(RETRY_MS).compose(now -> ask(request, deadlineNanos))
-                    : Future.failedFuture(failure));
+    return new Retry(RETRY_MS, loop::nowNanos, loop::later)
+        .until(
+            deadlineNanos,
+            code -> isRetriable(code, request),
+            () -> send(request, attemptDeadlineNanos(request, deadlineNanos)));
   }
 
   /** A node that has just died answers nothing: what can be repeated does not wait long for it. */
@@ -90,11 +88,8 @@ public final class SchemaClient {
         .map(reply -> (SchemaReply) ((CoordinatorReply.Answered) reply).response());
   }
 
-  private static boolean isPassing(Throwable failure, SchemaRequest request) {
-    if (!(failure instanceof StreamException refused)) {
-      return false;
-    }
-    return switch (refused.code()) {
+  private static boolean isRetriable(ErrorCode code, SchemaRequest request) {
+    return switch (code) {
       case COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS -> true;
       // It may have been executed.
       case NOT_COORDINATOR, REQUEST_TIMED_OUT, SHUTTING_DOWN ->

@@ -6,6 +6,7 @@ import io.millrace.model.Lease;
 import io.millrace.model.TimeSource;
 import io.millrace.model.group.SubscriptionCodec;
 import io.millrace.model.image.ClusterImage;
+import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
@@ -45,5 +46,9 @@ public record AdminServices(
 
   void after(long delayMs, Runnable task) {
     timers.accept(delayMs, task);
+  }
+
+  Future<Void> later(long delayMs) {
+    return Future.future(due -> after(delayMs, due::complete));
   }
 }

@@ -1,13 +1,12 @@
 package io.millrace.endpoint.admin;
 
+import io.millrace.bus.client.Retry;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.access.GroupAccess;
 import io.millrace.model.ErrorCode;
-import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,27 +56,7 @@ public final class GroupRequests {
   /** Retries until success, an error that does not match, or the deadline. */
   public <T> Future<T> retryUntil(
       long deadlineNanos, Predicate<ErrorCode> retried, Supplier<Future<T>> attempt) {
-    Promise<T> promise = Promise.promise();
-    tryOnce(deadlineNanos, retried, attempt, promise);
-    return promise.future();
-  }
-
-  private <T> void tryOnce(
-      long deadlineNanos,
-      Predicate<ErrorCode> retried,
-      Supplier<Future<T>> attempt,
-      Promise<T> promise) {
-    attempt
-        .get()
-        .onSuccess(promise::complete)
-        .onFailure(
-            cause -> {
-              boolean inTime = deadlineNanos - services.inMs(RETRY_MS) > 0;
-              if (inTime && retried.test(StreamException.of(cause).code())) {
-                services.after(RETRY_MS, () -> tryOnce(deadlineNanos, retried, attempt, promise));
-              } else {
-                promise.fail(cause);
-              }
-            });
+    return new Retry(RETRY_MS, services.time()::monotonicNanos, services::later)
+        .until(deadlineNanos, retried, attempt);
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.endpoint.transaction;
 
+import io.millrace.bus.client.Retry;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.transaction.TransactionContent.Batch;
@@ -42,7 +43,6 @@ import java.util.function.Supplier;
  */
 final class TransactionalProducer {
   private static final int RETRY_MS = 50;
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
 
   /** Errors that pass by themselves. */
   private static final Set<ErrorCode> TEMPORARY =
@@ -258,15 +258,8 @@ final class TransactionalProducer {
   }
 
   private <T> Future<T> retry(Supplier<Future<T>> attempt) {
-    return attempt
-        .get()
-        .recover(
-            cause -> {
-              long leftNanos = deadlineNanos - services.time().monotonicNanos();
-              return TEMPORARY.contains(StreamException.of(cause).code()) && leftNanos > RETRY_NANOS
-                  ? services.later().apply(RETRY_MS).compose(later -> retry(attempt))
-                  : Future.failedFuture(cause);
-            });
+    return new Retry(RETRY_MS, services.time()::monotonicNanos, services.later())
+        .until(deadlineNanos, TEMPORARY::contains, attempt);
   }
 
   /** The outcome of a batch may be unknown, but not that of a transaction without a commit. */

@@ -1,6 +1,7 @@
 package io.millrace.verticle.restore;
 
 import io.millrace.bus.client.NodeClients;
+import io.millrace.bus.client.Retry;
 import io.millrace.bus.request.OwnedBuffer;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.model.BatchResult;
@@ -146,9 +147,14 @@ final class BlockingCalls {
 
   /** Makes a request on the context, and returns its answer. */
   <T> T call(Supplier<Future<T>> request) {
-    long endNanos = time.monotonicNanos() + PATIENCE_NANOS;
+    // An attempt that fails within the timeout is followed by another.
+    long endNanos =
+        time.monotonicNanos() + PATIENCE_NANOS + TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
+    Retry retry = new Retry(RETRY_MS, time::monotonicNanos, this::later);
+    Supplier<Future<T>> attempt = () -> Future.succeededFuture().compose(start -> request.get());
     Promise<T> done = Promise.promise();
-    context.runOnContext(now -> attempt(request, endNanos, done));
+    context.runOnContext(
+        now -> retry.until(endNanos, BlockingCalls::isRetriable, attempt).onComplete(done));
     try {
       return wait.forResult(done.future().toCompletionStage().toCompletableFuture());
     } catch (ExecutionException e) {
@@ -163,20 +169,12 @@ final class BlockingCalls {
     }
   }
 
-  private <T> void attempt(Supplier<Future<T>> request, long endNanos, Promise<T> done) {
-    Future.succeededFuture()
-        .compose(start -> request.get())
-        .onSuccess(done::complete)
-        .onFailure(
-            failure -> {
-              ErrorCode code = StreamException.of(failure).code();
-              if ((code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME)
-                  && code != ErrorCode.SHUTTING_DOWN
-                  && endNanos - time.monotonicNanos() > 0) {
-                context.owner().setTimer(RETRY_MS, id -> attempt(request, endNanos, done));
-              } else {
-                done.fail(failure);
-              }
-            });
+  private Future<Long> later(long delayMs) {
+    return Future.future(due -> context.owner().setTimer(delayMs, due::complete));
+  }
+
+  private static boolean isRetriable(ErrorCode code) {
+    return (code.retriable() || code == ErrorCode.UNKNOWN_OUTCOME)
+        && code != ErrorCode.SHUTTING_DOWN;
   }
 }
