@@ -13,7 +13,6 @@ import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.NodeIdentity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -134,7 +133,7 @@ final class JoinClient {
    */
   NodeId allocate(JoinDecision.Join join, int wanted) throws Exception {
     NodeIdentity via = join.via();
-    ControllerCommand command =
+    ControllerCommand.AllocateNodeId command =
         new ControllerCommand.AllocateNodeId(join.clusterId(), node.self().directoryId(), wanted);
     for (int round = 0; ; round++) {
       for (NodeId candidate : candidates(via)) {
@@ -159,7 +158,8 @@ final class JoinClient {
     return some;
   }
 
-  private Optional<NodeId> allocated(NodeId candidate, ControllerCommand command) throws Exception {
+  private Optional<NodeId> allocated(NodeId candidate, ControllerCommand.AllocateNodeId command)
+      throws Exception {
     ControllerReply reply;
     try {
       reply =
@@ -171,7 +171,7 @@ final class JoinClient {
       return Optional.empty();
     }
     if (reply instanceof ControllerReply.Answered answered) {
-      return Optional.of(((ControllerResult.NodeIdAllocated) answered.result()).nodeId());
+      return Optional.of(command.resultOf(answered.result()).nodeId());
     }
     ControllerReply.Refused refused = (ControllerReply.Refused) reply;
     boolean mayChange = refused.error() == ErrorCode.NOT_CONTROLLER || refused.error().retriable();

@@ -222,7 +222,11 @@ public final class InMemoryMetadata implements MetadataClient {
   }
 
   @Override
-  public synchronized Future<ControllerResult> execute(ControllerCommand ask) {
+  public synchronized <R extends ControllerResult> Future<R> execute(ControllerCommand<R> command) {
+    return answer(command).map(command::resultOf);
+  }
+
+  private Future<ControllerResult> answer(ControllerCommand<?> ask) {
     if (ask instanceof ControllerCommand.DrainBroker drain) {
       for (BrokerImage broker : brokers) {
         if (broker.id().equals(drain.nodeId())) {

@@ -122,7 +122,7 @@ final class Operator {
   }
 
   /** Gives a command to some node; returns whether it succeeded. */
-  boolean command(ControllerCommand command) {
+  boolean command(ControllerCommand<?> command) {
     if (!world.await(() -> !serving().isEmpty(), COMMAND_MS)) {
       return false;
     }

@@ -108,7 +108,7 @@ public class AccessBenchmark {
     }
 
     @Override
-    public Future<ControllerResult> execute(ControllerCommand command) {
+    public <R extends ControllerResult> Future<R> execute(ControllerCommand<R> command) {
       throw new UnsupportedOperationException();
     }
   }

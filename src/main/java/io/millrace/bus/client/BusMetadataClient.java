@@ -89,10 +89,10 @@ public final class BusMetadataClient implements MetadataClient {
   }
 
   @Override
-  public Future<ControllerResult> execute(ControllerCommand command) {
+  public <R extends ControllerResult> Future<R> execute(ControllerCommand<R> command) {
     return this.<MetadataReply.CommandExecuted>call(
             id -> new MetadataRequest.ExecuteCommand(id, loop.address(), command))
-        .map(MetadataReply.CommandExecuted::result);
+        .map(executed -> command.resultOf(executed.result()));
   }
 
   @SuppressWarnings("unchecked") // each request names the kind of its reply

@@ -20,7 +20,7 @@ public interface CommandClient {
    * Has the controller execute a command, on whichever node it is. Fails with POLICY_VIOLATION for
    * a command that makes no sense on a single-node cluster.
    */
-  Future<ControllerResult> execute(ControllerCommand command);
+  <R extends ControllerResult> Future<R> execute(ControllerCommand<R> command);
 
   /**
    * Creates a topic.
@@ -54,7 +54,7 @@ public interface CommandClient {
     return changeTopic(new ControllerCommand.CreatePartitions(name, totalPartitions));
   }
 
-  private Future<TopicImage> changeTopic(ControllerCommand command) {
-    return execute(command).map(result -> ((ControllerResult.TopicChanged) result).topic());
+  private Future<TopicImage> changeTopic(ControllerCommand<ControllerResult.TopicChanged> command) {
+    return execute(command).map(ControllerResult.TopicChanged::topic);
   }
 }

@@ -176,7 +176,7 @@ final class CoordinatorClient {
       pendingCreation =
           metadata
               .execute(topic.creation())
-              .map(result -> ((ControllerResult.TopicChanged) result).topic())
+              .map(ControllerResult.TopicChanged::topic)
               .recover(this::notCreated);
       creation = pendingCreation;
       pendingCreation.onComplete(done -> creation = null);

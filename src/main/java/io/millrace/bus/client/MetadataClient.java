@@ -43,8 +43,7 @@ public interface MetadataClient extends CommandClient {
     if (refusal.isPresent()) {
       return Future.failedFuture(refusal.get());
     }
-    return execute(new ControllerCommand.ChangeAccess(change))
-        .map(result -> ((ControllerResult.Done) result).count());
+    return execute(new ControllerCommand.ChangeAccess(change)).map(ControllerResult.Done::count);
   }
 
   /** Allocates a producer id that is unique in this cluster for ever; its epoch is 0. */

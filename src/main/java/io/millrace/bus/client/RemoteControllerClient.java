@@ -35,7 +35,8 @@ public final class RemoteControllerClient {
    *     not received the command. Fails with REQUEST_TIMED_OUT if there was no reply: the node may
    *     have received the command
    */
-  public Future<ControllerReply> send(NodeId node, ControllerCommand command, long deadlineNanos) {
+  public Future<ControllerReply> send(
+      NodeId node, ControllerCommand<?> command, long deadlineNanos) {
     long sentNanos = loop.nowNanos();
     PendingCall<ControllerReply> call =
         new PendingCall<>(

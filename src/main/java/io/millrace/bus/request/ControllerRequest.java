@@ -10,5 +10,8 @@ import io.millrace.model.control.ControllerCommand;
  * @param deadlineNanos monotonic; a request that is read later is not executed
  */
 public record ControllerRequest(
-    long correlationId, Address<ReplyBatch> replyTo, ControllerCommand command, long deadlineNanos)
+    long correlationId,
+    Address<ReplyBatch> replyTo,
+    ControllerCommand<?> command,
+    long deadlineNanos)
     implements BusMessage {}

@@ -17,6 +17,7 @@ public sealed interface MetadataRequest extends BusMessage {
       implements MetadataRequest {}
 
   /** A command for the controller; answered by {@link MetadataReply.CommandExecuted}. */
-  record ExecuteCommand(long correlationId, Address<ReplyBatch> replyTo, ControllerCommand command)
+  record ExecuteCommand(
+      long correlationId, Address<ReplyBatch> replyTo, ControllerCommand<?> command)
       implements MetadataRequest {}
 }

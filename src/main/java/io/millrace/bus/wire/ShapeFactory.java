@@ -76,7 +76,8 @@ final class ShapeFactory {
     }
     Schema schema = fields == null ? null : fields.next();
     if (type instanceof ParameterizedType generic) {
-      return container(generic, schema);
+      Class<?> raw = (Class<?>) generic.getRawType();
+      return raw.isSealed() && schema != null ? union(raw, schema) : container(generic, schema);
     } else if (type instanceof Class<?> raw && raw.isSealed() && schema != null) {
       return union(raw, schema);
     }

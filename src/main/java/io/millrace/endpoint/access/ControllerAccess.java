@@ -47,7 +47,7 @@ public final class ControllerAccess implements CommandClient {
   }
 
   @Override
-  public Future<ControllerResult> execute(ControllerCommand command) {
+  public <R extends ControllerResult> Future<R> execute(ControllerCommand<R> command) {
     try {
       require(command);
       int partitions = partitionsChangedBy(command);
@@ -121,7 +121,7 @@ public final class ControllerAccess implements CommandClient {
     Map<String, String> checked = LiveSettings.checked(changes, node.isPresent());
     control.image().require(Feature.BROKER_SETTINGS, "change broker settings");
     return execute(new ControllerCommand.AlterBrokerSettings(node, checked, validateOnly))
-        .map(done -> ((ControllerResult.Done) done).count());
+        .map(ControllerResult.Done::count);
   }
 
   /** Lets partitions continue without lost records; see {@link ControllerCommand.AcceptLoss}. */
@@ -133,10 +133,7 @@ public final class ControllerAccess implements CommandClient {
       return Future.failedFuture(refusal.get());
     }
     return execute(new ControllerCommand.AcceptLoss(name, partitions, dryRun))
-        .map(
-            done ->
-                ((ControllerResult.PartitionsDone) done)
-                    .results().stream().map(ControllerAccess::report).toList());
+        .map(done -> done.results().stream().map(ControllerAccess::report).toList());
   }
 
   private static LossReport report(PartitionResult result) {
@@ -148,7 +145,7 @@ public final class ControllerAccess implements CommandClient {
         result.reason());
   }
 
-  private void require(ControllerCommand command) {
+  private void require(ControllerCommand<?> command) {
     if (command instanceof ControllerCommand.CreateTopic create) {
       if (!access.mayCreate(create.name().value())) {
         throw access.refusal(CREATE, TOPIC, create.name().value());
@@ -171,7 +168,7 @@ public final class ControllerAccess implements CommandClient {
     }
   }
 
-  private int partitionsChangedBy(ControllerCommand command) {
+  private int partitionsChangedBy(ControllerCommand<?> command) {
     if (command instanceof ControllerCommand.CreateTopic create) {
       return control.image().topic(create.name()).isPresent()
           ? 0

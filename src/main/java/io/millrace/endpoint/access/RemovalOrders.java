@@ -55,7 +55,7 @@ public final class RemovalOrders {
   }
 
   /** Notes a command for the controller, if it can remove records. */
-  void note(ControllerCommand command, AsyncResult<?> done) {
+  void note(ControllerCommand<?> command, AsyncResult<?> done) {
     if (command instanceof ControllerCommand.DeleteTopic delete) {
       note(delete.name().value(), RemovalHistory.DELETED_TOPIC, done);
     } else if (command instanceof ControllerCommand.AlterTopic alter) {

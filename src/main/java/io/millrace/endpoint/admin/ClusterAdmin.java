@@ -76,7 +76,7 @@ public final class ClusterAdmin {
     return access
         .controller()
         .execute(new ControllerCommand.Rebalance())
-        .map(answer -> ((ControllerResult.Done) answer).count());
+        .map(ControllerResult.Done::count);
   }
 
   /** Begins or cancels the drain of a node; returns how many replicas the node has now. */

@@ -178,7 +178,7 @@ final class TopicRoutes implements HttpRoutes {
             .controller()
             .execute(
                 new ControllerCommand.CreateTopic(name, partitions, factor, settings, validateOnly))
-            .map(result -> ((ControllerResult.TopicChanged) result).topic());
+            .map(ControllerResult.TopicChanged::topic);
     if (validateOnly) {
       created
           .onSuccess(topic -> JsonReply.send(context, 200, TopicDescriptions.summary(topic)))

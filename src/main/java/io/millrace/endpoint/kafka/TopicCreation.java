@@ -68,7 +68,7 @@ public final class TopicCreation {
         access
             .controller()
             .execute(command)
-            .map(result -> ((ControllerResult.TopicChanged) result).topic())
+            .map(ControllerResult.TopicChanged::topic)
             .recover(failure -> existing(name, access, failure));
     underWay.put(name, created);
     created.onComplete(done -> underWay.remove(name, created));

@@ -5,6 +5,12 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.access.AccessChange;
+import io.millrace.model.control.ControllerResult.Done;
+import io.millrace.model.control.ControllerResult.NodeIdAllocated;
+import io.millrace.model.control.ControllerResult.PartitionsDone;
+import io.millrace.model.control.ControllerResult.ProducerIdsAllocated;
+import io.millrace.model.control.ControllerResult.Registered;
+import io.millrace.model.control.ControllerResult.TopicChanged;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.link.LinkChange;
 import java.util.List;
@@ -14,65 +20,64 @@ import java.util.Optional;
 /**
  * A command for the controller. Sending one again after a lost reply is safe: what is done already
  * is answered as done, and a command for an older state is refused.
+ *
+ * @param <R> the type of its result
  */
-public sealed interface ControllerCommand {
-  /**
-   * Allocates a node id for a new data directory; answered by {@link
-   * ControllerResult.NodeIdAllocated}.
-   */
+public sealed interface ControllerCommand<R extends ControllerResult> {
+  /** Gives the controller's answer to this command its type back, which the bus does not keep. */
+  @SuppressWarnings("unchecked") // the controller's table pairs each command with its result
+  default R resultOf(ControllerResult answer) {
+    return (R) answer;
+  }
+
+  /** Allocates a node id for a new data directory. */
   record AllocateNodeId(String clusterId, String directoryId, int wanted)
-      implements ControllerCommand {}
+      implements ControllerCommand<NodeIdAllocated> {}
 
-  /** Registers a broker that starts; answered by {@link ControllerResult.Registered}. */
+  /** Registers a broker that starts. */
   record RegisterBroker(String clusterId, BrokerRegistration registration)
-      implements ControllerCommand {}
+      implements ControllerCommand<Registered> {}
 
-  /**
-   * Gives a registration all endpoints of its broker; answered by {@link ControllerResult.Done}.
-   */
+  /** Gives a registration all endpoints of its broker. */
   record NameListeners(NodeId nodeId, long incarnation, List<BrokerEndpoint> endpoints)
-      implements ControllerCommand {
+      implements ControllerCommand<Done> {
     public NameListeners {
       endpoints = List.copyOf(endpoints);
     }
   }
 
-  /** The heartbeat of a broker; answered by {@link ControllerResult.BrokerHeartbeat}. */
-  record BrokerHeartbeat(HeartbeatRequest request) implements ControllerCommand {}
+  /** The heartbeat of a broker. */
+  record BrokerHeartbeat(HeartbeatRequest request)
+      implements ControllerCommand<ControllerResult.BrokerHeartbeat> {}
 
-  /**
-   * The heartbeat with all its components, once every broker can read it; answered by {@link
-   * ControllerResult.BrokerStatus}.
-   */
-  record BrokerStatus(HeartbeatRequest request) implements ControllerCommand {}
+  /** The heartbeat with all its components, once every broker can read it. */
+  record BrokerStatus(HeartbeatRequest request)
+      implements ControllerCommand<ControllerResult.BrokerStatus> {}
 
-  /**
-   * Changes the in-sync replicas of partitions, at the request of their leader; answered by {@link
-   * ControllerResult.PartitionsDone}.
-   */
+  /** Changes the in-sync replicas of partitions, at the request of their leader. */
   record AlterPartition(NodeId nodeId, long incarnation, List<IsrChange> changes)
-      implements ControllerCommand {
+      implements ControllerCommand<PartitionsDone> {
     public AlterPartition {
       changes = List.copyOf(changes);
     }
   }
 
   /**
-   * Reports intact replicas of a node, so that moves may remove the others; answered by {@link
-   * ControllerResult.Done}, with the number of moves that this completes.
+   * Reports intact replicas of a node, so that moves may remove the others; answered with the
+   * number of moves that this completes.
    */
   record ConfirmReplicas(NodeId nodeId, List<VerifiedReplica> replicas)
-      implements ControllerCommand {
+      implements ControllerCommand<Done> {
     public ConfirmReplicas {
       replicas = List.copyOf(replicas);
     }
   }
 
-  /** Answered by {@link ControllerResult.ProducerIdsAllocated}. */
-  record AllocateProducerIds(NodeId nodeId) implements ControllerCommand {}
+  /** Allocates a block of producer ids. */
+  record AllocateProducerIds(NodeId nodeId) implements ControllerCommand<ProducerIdsAllocated> {}
 
   /**
-   * Answered by {@link ControllerResult.TopicChanged}.
+   * Creates a topic.
    *
    * @param partitions may be {@link #DEFAULT}
    * @param replicationFactor may be {@link #DEFAULT}
@@ -83,7 +88,7 @@ public sealed interface ControllerCommand {
       int replicationFactor,
       Map<String, String> settings,
       boolean validateOnly)
-      implements ControllerCommand {
+      implements ControllerCommand<TopicChanged> {
     /** Stands for the number that the controller's settings name. */
     public static final int DEFAULT = -1;
 
@@ -92,39 +97,38 @@ public sealed interface ControllerCommand {
     }
   }
 
-  /** Answered by {@link ControllerResult.Done}. */
-  record DeleteTopic(TopicName name) implements ControllerCommand {}
+  /** Deletes a topic. */
+  record DeleteTopic(TopicName name) implements ControllerCommand<Done> {}
 
-  /**
-   * Answered by {@link ControllerResult.TopicChanged}; an empty value resets a setting to its
-   * default.
-   */
-  record AlterTopic(TopicName name, Map<String, String> changes) implements ControllerCommand {
+  /** Changes settings of a topic; an empty value resets a setting to its default. */
+  record AlterTopic(TopicName name, Map<String, String> changes)
+      implements ControllerCommand<TopicChanged> {
     public AlterTopic {
       changes = Map.copyOf(changes);
     }
   }
 
   /**
-   * Answered by {@link ControllerResult.Done}; an empty text is the broker's value.
+   * Changes settings of a group; an empty text is the broker's value.
    *
    * @param changes see {@link io.millrace.model.config.OwnGroupSettings}
    */
-  record AlterGroup(String groupId, Map<String, String> changes) implements ControllerCommand {
+  record AlterGroup(String groupId, Map<String, String> changes)
+      implements ControllerCommand<Done> {
     public AlterGroup {
       changes = Map.copyOf(changes);
     }
   }
 
   /**
-   * Changes broker settings; an empty text removes a value. Answered by {@link
-   * ControllerResult.Done}, with the number of values that change.
+   * Changes broker settings; an empty text removes a value. Answered with the number of values that
+   * change.
    *
    * @param node empty for the cluster
    */
   record AlterBrokerSettings(
       Optional<NodeId> node, Map<String, String> changes, boolean validateOnly)
-      implements ControllerCommand {
+      implements ControllerCommand<Done> {
     public AlterBrokerSettings {
       changes = Map.copyOf(changes);
     }
@@ -137,34 +141,31 @@ public sealed interface ControllerCommand {
     }
   }
 
-  /** Changes users, ACLs or quotas; answered by {@link ControllerResult.Done}. */
-  record ChangeAccess(AccessChange change) implements ControllerCommand {}
+  /** Changes users, ACLs or quotas. */
+  record ChangeAccess(AccessChange change) implements ControllerCommand<Done> {}
 
-  /** Changes a link to another cluster; answered by {@link ControllerResult.Done}. */
-  record ChangeLink(String name, LinkChange change) implements ControllerCommand {}
+  /** Changes a link to another cluster. */
+  record ChangeLink(String name, LinkChange change) implements ControllerCommand<Done> {}
 
   /**
    * Begins a promotion on its {@link io.millrace.model.link.PromotionTerms}; no topics stand for
    * all.
    */
   record PromoteLink(String name, List<TopicName> topics, long deadlineMs, List<String> accepted)
-      implements ControllerCommand {}
+      implements ControllerCommand<Done> {}
 
-  /**
-   * Moves pointers into the object store, one after the other; answered by {@link
-   * ControllerResult.PartitionsDone}, in the same order.
-   */
-  record CommitTier(List<TierCommit> commits) implements ControllerCommand {
+  /** Moves pointers into the object store, one after the other; answered in the same order. */
+  record CommitTier(List<TierCommit> commits) implements ControllerCommand<PartitionsDone> {
     public CommitTier {
       commits = List.copyOf(commits);
     }
   }
 
-  /** Answered by {@link ControllerResult.Done}. */
-  record ChangeTier(TierChange change) implements ControllerCommand {}
+  /** Changes what the metadata says of the object store. */
+  record ChangeTier(TierChange change) implements ControllerCommand<Done> {}
 
   /**
-   * Creates a topic whose logs wait on the nodes; answered by {@link ControllerResult.Done}.
+   * Creates a topic whose logs wait on the nodes.
    *
    * @param replicationFactor -1 for the default
    * @param logs the other partitions begin empty
@@ -176,7 +177,7 @@ public sealed interface ControllerCommand {
       int replicationFactor,
       Map<String, String> settings,
       List<AdoptedLog> logs)
-      implements ControllerCommand {
+      implements ControllerCommand<Done> {
     public AdoptTopic {
       settings = Map.copyOf(settings);
       logs = List.copyOf(logs);
@@ -190,66 +191,55 @@ public sealed interface ControllerCommand {
    */
   record AdoptedLog(int partition, NodeId nodeId, int leaderEpoch) {}
 
-  /**
-   * Stops uploads, and writes to tiered topics, until {@link TierChange.SetOwner}. Answered by
-   * {@link ControllerResult.Done}.
-   */
-  record AwaitStore() implements ControllerCommand {}
+  /** Stops uploads, and writes to tiered topics, until {@link TierChange.SetOwner}. */
+  record AwaitStore() implements ControllerCommand<Done> {}
 
-  /** Answered by {@link ControllerResult.TopicChanged}. */
-  record CreatePartitions(TopicName name, int totalPartitions) implements ControllerCommand {}
+  /** Adds partitions to a topic. */
+  record CreatePartitions(TopicName name, int totalPartitions)
+      implements ControllerCommand<TopicChanged> {}
 
-  /**
-   * Moves partitions to these replicas, or, where none are given, cancels the reassignment;
-   * answered by {@link ControllerResult.PartitionsDone}.
-   */
+  /** Moves partitions to these replicas, or, where none are given, cancels the reassignment. */
   record ReassignPartitions(Map<PartitionId, Optional<List<NodeId>>> targets)
-      implements ControllerCommand {
+      implements ControllerCommand<PartitionsDone> {
     public ReassignPartitions {
       targets = Map.copyOf(targets);
     }
   }
 
-  /**
-   * Starts or stops draining a broker: moving its replicas to other brokers; answered by {@link
-   * ControllerResult.Done}.
-   */
-  record DrainBroker(NodeId nodeId, boolean draining) implements ControllerCommand {}
+  /** Starts or stops draining a broker: moving its replicas to other brokers. */
+  record DrainBroker(NodeId nodeId, boolean draining) implements ControllerCommand<Done> {}
 
-  /** Removes a stopped broker from the cluster; answered by {@link ControllerResult.Done}. */
-  record ForgetBroker(NodeId nodeId) implements ControllerCommand {}
+  /** Removes a stopped broker from the cluster. */
+  record ForgetBroker(NodeId nodeId) implements ControllerCommand<Done> {}
 
-  /** Answered by {@link ControllerResult.Done}; replicas are added and removed afterwards. */
+  /** Changes a replication factor; replicas are added and removed afterwards. */
   record AlterReplicationFactor(TopicName name, int replicationFactor)
-      implements ControllerCommand {}
+      implements ControllerCommand<Done> {}
+
+  /** Spreads replicas and leaders evenly over the brokers. */
+  record Rebalance() implements ControllerCommand<Done> {}
 
   /**
-   * Spreads replicas and leaders evenly over the brokers; answered by {@link
-   * ControllerResult.Done}.
-   */
-  record Rebalance() implements ControllerCommand {}
-
-  /**
-   * Elects the preferred replicas as leaders or, if unclean, any replica where there is no leader;
-   * answered by {@link ControllerResult.PartitionsDone}.
+   * Elects the preferred replicas as leaders or, if unclean, any replica where there is no leader.
    *
    * @param partitions empty for all
    */
-  record ElectLeaders(List<PartitionId> partitions, boolean unclean) implements ControllerCommand {
+  record ElectLeaders(List<PartitionId> partitions, boolean unclean)
+      implements ControllerCommand<PartitionsDone> {
     public ElectLeaders {
       partitions = List.copyOf(partitions);
     }
   }
 
   /**
-   * Lets partitions continue without the records that they have lost; answered by {@link
-   * ControllerResult.PartitionsDone}, whose reasons say what is lost.
+   * Lets partitions continue without the records that they have lost; the reasons of the results
+   * say what is lost.
    *
    * @param partitions empty for all that have lost records
    * @param dryRun whether only to tell
    */
   record AcceptLoss(TopicName name, List<Integer> partitions, boolean dryRun)
-      implements ControllerCommand {
+      implements ControllerCommand<PartitionsDone> {
     public AcceptLoss {
       partitions = List.copyOf(partitions);
     }

@@ -94,14 +94,14 @@ final class BusClusterPort implements ClusterPort {
 
   @Override
   public void commit(TierCommit commit) throws IOException {
-    ControllerResult done =
+    ControllerResult.PartitionsDone done =
         call(
             "move a pointer",
             () ->
                 node.clients()
                     .metadata()
                     .execute(new ControllerCommand.CommitTier(List.of(commit))));
-    PartitionResult result = ((ControllerResult.PartitionsDone) done).results().get(0);
+    PartitionResult result = done.results().get(0);
     if (result.error() != ErrorCode.NONE) {
       throw new IOException(
           "cannot move a pointer: " + result.reason(),

@@ -244,11 +244,10 @@ final class BrokerLifecycle {
             registration.unclean() && !registeredBefore,
             registration.life());
     controller
-        .send(new ControllerCommand.RegisterBroker(clusterId, now), REGISTER_TIMEOUT_MS)
+        .execute(new ControllerCommand.RegisterBroker(clusterId, now), REGISTER_TIMEOUT_MS)
         .onComplete(done -> registering = false)
         .onSuccess(
-            answer -> {
-              ControllerResult.Registered registered = (ControllerResult.Registered) answer;
+            registered -> {
               incarnation = registered.incarnation();
               registeredBefore = true;
               LOG.info(
@@ -275,16 +274,11 @@ final class BrokerLifecycle {
   private void sendHeartbeat() {
     long sentAt = time.monotonicNanos();
     long life = incarnation;
-    controller
-        .send(heartbeat(life), heartbeatTimeoutMs)
+    heartbeat(life)
         .onSuccess(
             answer -> {
               if (life == incarnation) {
-                onAnswered(
-                    answer instanceof ControllerResult.BrokerStatus status
-                        ? status.reply()
-                        : ((ControllerResult.BrokerHeartbeat) answer).reply(),
-                    sentAt);
+                onAnswered(answer, sentAt);
               }
             })
         .onFailure(error -> onHeartbeatFailed(error, life));
@@ -298,7 +292,7 @@ final class BrokerLifecycle {
             && appliedImage.broker(registration.nodeId()).orElseThrow().fenced());
   }
 
-  private ControllerCommand heartbeat(long life) {
+  private Future<HeartbeatReply> heartbeat(long life) {
     boolean isKnownToAll = appliedImage.supports(Feature.SAFE_OPERATIONS);
     HeartbeatRequest report =
         new HeartbeatRequest(
@@ -314,8 +308,12 @@ final class BrokerLifecycle {
             state.coordinatedBytes(),
             state.ownLimitBytes());
     return isKnownToAll
-        ? new ControllerCommand.BrokerStatus(report)
-        : new ControllerCommand.BrokerHeartbeat(report);
+        ? controller
+            .execute(new ControllerCommand.BrokerStatus(report), heartbeatTimeoutMs)
+            .map(ControllerResult.BrokerStatus::reply)
+        : controller
+            .execute(new ControllerCommand.BrokerHeartbeat(report), heartbeatTimeoutMs)
+            .map(ControllerResult.BrokerHeartbeat::reply);
   }
 
   /** The positions that the heartbeat of earlier releases can tell: those of whole logs. */

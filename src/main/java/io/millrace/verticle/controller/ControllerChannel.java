@@ -11,5 +11,11 @@ interface ControllerChannel {
    * Sends a command; completes once its changes are committed, and fails with {@link
    * io.millrace.model.StreamException}.
    */
-  Future<ControllerResult> send(ControllerCommand command, int timeoutMs);
+  Future<ControllerResult> send(ControllerCommand<?> command, int timeoutMs);
+
+  /** As {@link #send}, for a caller that reads the result. */
+  default <R extends ControllerResult> Future<R> execute(
+      ControllerCommand<R> command, int timeoutMs) {
+    return send(command, timeoutMs).map(command::resultOf);
+  }
 }

@@ -44,7 +44,7 @@ final class ControllerClient implements ControllerChannel {
    */
   @FunctionalInterface
   interface Peers {
-    Future<ControllerReply> send(NodeId node, ControllerCommand command, long deadlineNanos);
+    Future<ControllerReply> send(NodeId node, ControllerCommand<?> command, long deadlineNanos);
   }
 
   /**
@@ -69,10 +69,10 @@ final class ControllerClient implements ControllerChannel {
 
   /** A command that is sent until it is answered or its deadline passes. */
   private record Request(
-      ControllerCommand command, long deadlineNanos, Promise<ControllerResult> promise) {}
+      ControllerCommand<?> command, long deadlineNanos, Promise<ControllerResult> promise) {}
 
   @Override
-  public Future<ControllerResult> send(ControllerCommand command, int timeoutMs) {
+  public Future<ControllerResult> send(ControllerCommand<?> command, int timeoutMs) {
     Promise<ControllerResult> promise = Promise.promise();
     attempt(new Request(command, time.monotonicNanos() + timeoutMs * NANOS_PER_MS, promise));
     return promise.future();
@@ -135,7 +135,7 @@ final class ControllerClient implements ControllerChannel {
   }
 
   /** Whether the command is safe to repeat; see {@link ControllerCommand}. */
-  private static boolean isRepeatable(ControllerCommand command) {
+  private static boolean isRepeatable(ControllerCommand<?> command) {
     return !(command instanceof ControllerCommand.CreateTopic
         || command instanceof ControllerCommand.DeleteTopic
         || command instanceof ControllerCommand.AcceptLoss

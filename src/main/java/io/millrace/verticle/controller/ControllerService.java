@@ -8,9 +8,45 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.control.ControllerCommand;
+import io.millrace.model.control.ControllerCommand.AcceptLoss;
+import io.millrace.model.control.ControllerCommand.AdoptTopic;
+import io.millrace.model.control.ControllerCommand.AllocateNodeId;
+import io.millrace.model.control.ControllerCommand.AllocateProducerIds;
+import io.millrace.model.control.ControllerCommand.AlterBrokerSettings;
+import io.millrace.model.control.ControllerCommand.AlterGroup;
+import io.millrace.model.control.ControllerCommand.AlterPartition;
+import io.millrace.model.control.ControllerCommand.AlterReplicationFactor;
+import io.millrace.model.control.ControllerCommand.AlterTopic;
+import io.millrace.model.control.ControllerCommand.AwaitStore;
+import io.millrace.model.control.ControllerCommand.BrokerHeartbeat;
+import io.millrace.model.control.ControllerCommand.BrokerStatus;
+import io.millrace.model.control.ControllerCommand.ChangeAccess;
+import io.millrace.model.control.ControllerCommand.ChangeLink;
+import io.millrace.model.control.ControllerCommand.ChangeTier;
+import io.millrace.model.control.ControllerCommand.CommitTier;
+import io.millrace.model.control.ControllerCommand.ConfirmReplicas;
+import io.millrace.model.control.ControllerCommand.CreatePartitions;
+import io.millrace.model.control.ControllerCommand.CreateTopic;
+import io.millrace.model.control.ControllerCommand.DeleteTopic;
+import io.millrace.model.control.ControllerCommand.DrainBroker;
+import io.millrace.model.control.ControllerCommand.ElectLeaders;
+import io.millrace.model.control.ControllerCommand.ForgetBroker;
+import io.millrace.model.control.ControllerCommand.NameListeners;
+import io.millrace.model.control.ControllerCommand.PromoteLink;
+import io.millrace.model.control.ControllerCommand.ReassignPartitions;
+import io.millrace.model.control.ControllerCommand.Rebalance;
+import io.millrace.model.control.ControllerCommand.RegisterBroker;
 import io.millrace.model.control.ControllerResult;
+import io.millrace.model.control.ControllerResult.Done;
+import io.millrace.model.control.ControllerResult.ProducerIdsAllocated;
+import io.millrace.model.control.ControllerResult.TopicChanged;
+import io.millrace.model.control.PartitionResult;
 import io.millrace.model.image.TopicImage;
 import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -22,7 +58,9 @@ final class ControllerService {
   private final ControllerDriver driver;
   private final BrokerSupervisor supervisor;
   private final TimeSource time;
-  private final Function<ControllerCommand.AlterTopic, Future<?>> replicaCheck;
+  private final Map<Class<?>, Function<ControllerCommand<?>, Future<ControllerResult>>> handlers =
+      new HashMap<>();
+  private final Function<AlterTopic, Future<?>> replicaCheck;
 
   /** Creates a service that refuses all commands until this node is the controller. */
   ControllerService(ControllerDriver driver, BrokerSupervisor supervisor, TimeSource time) {
@@ -36,11 +74,71 @@ final class ControllerService {
       ControllerDriver driver,
       BrokerSupervisor supervisor,
       TimeSource time,
-      Function<ControllerCommand.AlterTopic, Future<?>> replicaCheck) {
+      Function<AlterTopic, Future<?>> replicaCheck) {
     this.replicaCheck = replicaCheck;
     this.driver = driver;
     this.supervisor = supervisor;
     this.time = time;
+    addHandlers();
+  }
+
+  private void addHandlers() {
+    on(AllocateNodeId.class, this::allocateNodeId);
+    on(RegisterBroker.class, this::register);
+    on(BrokerHeartbeat.class, this::heartbeat);
+    on(BrokerStatus.class, this::status);
+    on(
+        NameListeners.class,
+        ask ->
+            done(c -> c.brokers().nameListeners(ask.nodeId(), ask.incarnation(), ask.endpoints())));
+    on(AllocateProducerIds.class, this::allocateProducerIds);
+    on(DrainBroker.class, ask -> done(c -> c.brokers().drain(ask.nodeId(), ask.draining())));
+    on(ForgetBroker.class, ask -> done(c -> c.brokers().forget(ask.nodeId())));
+    on(AlterBrokerSettings.class, this::alterBrokerSettings);
+    on(Rebalance.class, ask -> counted(c -> c.brokers().rebalance()));
+
+    on(AcceptLoss.class, ask -> partitions(c -> c.brokers().acceptLoss(ask)));
+    on(
+        AlterPartition.class,
+        ask ->
+            partitions(c -> c.brokers().alterIsr(ask.nodeId(), ask.incarnation(), ask.changes())));
+    on(
+        ConfirmReplicas.class,
+        ask -> counted(c -> c.brokers().confirmReplicas(ask.nodeId(), ask.replicas())));
+    on(ReassignPartitions.class, ask -> partitions(c -> c.brokers().reassign(ask.targets())));
+    on(
+        ElectLeaders.class,
+        ask -> partitions(c -> c.brokers().elect(ask.partitions(), ask.unclean())));
+
+    on(CreateTopic.class, this::createTopic);
+    on(AlterTopic.class, this::alterTopic);
+    on(
+        CreatePartitions.class,
+        ask -> topic(c -> c.createPartitions(ask.name(), ask.totalPartitions())));
+    on(
+        AlterReplicationFactor.class,
+        ask -> done(c -> c.brokers().alterReplicationFactor(ask.name(), ask.replicationFactor())));
+    on(DeleteTopic.class, ask -> done(c -> c.deleteTopic(ask.name())));
+    on(AdoptTopic.class, ask -> counted(c -> c.adoptTopic(ask)));
+
+    on(AlterGroup.class, ask -> done(c -> c.alterGroup(ask.groupId(), ask.changes())));
+    on(
+        ChangeAccess.class,
+        ask -> decide(c -> c.changeAccess(ask.change())).compose(this::onceApplied));
+    on(CommitTier.class, ask -> partitions(c -> c.commitTier(ask.commits())));
+    on(ChangeTier.class, ask -> counted(c -> c.changeTier(ask.change())));
+    on(AwaitStore.class, ask -> counted(Controller::awaitStore));
+    on(PromoteLink.class, ask -> counted(c -> c.promoteLink(ask)));
+    on(ChangeLink.class, ask -> counted(c -> c.changeLink(ask.name(), ask.change())));
+  }
+
+  private <R extends ControllerResult, C extends ControllerCommand<R>> void on(
+      Class<C> type, Function<C, Future<R>> handler) {
+    handlers.put(type, command -> handler.apply(type.cast(command)).map(result -> result));
+  }
+
+  boolean handles(Class<?> command) {
+    return handlers.containsKey(command);
   }
 
   boolean isLeading() {
@@ -48,141 +146,81 @@ final class ControllerService {
   }
 
   /** Executes a command; completes once its changes are committed, fails with StreamException. */
-  Future<ControllerResult> execute(ControllerCommand command) {
+  Future<ControllerResult> execute(ControllerCommand<?> command) {
     if (!driver.isLeading()) {
       return Future.failedFuture(
           new StreamException(
               ErrorCode.NOT_CONTROLLER, "this node is not the controller; retry shortly"));
     }
     try {
-      return executeForPartitions(command);
+      return Objects.requireNonNull(handlers.get(command.getClass()), "no handler").apply(command);
     } catch (StreamException e) {
       return Future.failedFuture(e);
     }
   }
 
-  private Future<ControllerResult> executeForPartitions(ControllerCommand command) {
-    if (command instanceof ControllerCommand.BrokerHeartbeat beat) {
-      return StageFuture.of(supervisor.onHeartbeat(beat.request(), time.monotonicNanos()))
-          .map(ControllerResult.BrokerHeartbeat::new);
-    } else if (command instanceof ControllerCommand.BrokerStatus status) {
-      return StageFuture.of(
-              supervisor.onStatus(status.request(), time.monotonicNanos(), time.wallClockMs()))
-          .map(ControllerResult.BrokerStatus::new);
-    } else if (command instanceof ControllerCommand.AcceptLoss accept) {
-      return decide(c -> c.brokers().acceptLoss(accept))
-          .map(results -> new ControllerResult.PartitionsDone(results, version()));
-    } else if (command instanceof ControllerCommand.AlterPartition alter) {
-      return decide(c -> c.brokers().alterIsr(alter.nodeId(), alter.incarnation(), alter.changes()))
-          .map(results -> new ControllerResult.PartitionsDone(results, version()));
-    } else if (command instanceof ControllerCommand.ConfirmReplicas confirm) {
-      return decide(c -> c.brokers().confirmReplicas(confirm.nodeId(), confirm.replicas()))
-          .map(count -> new ControllerResult.Done(count, version()));
-    } else if (command instanceof ControllerCommand.CommitTier commit) {
-      return decide(c -> c.commitTier(commit.commits()))
-          .map(results -> new ControllerResult.PartitionsDone(results, version()));
-    } else if (command instanceof ControllerCommand.ReassignPartitions reassign) {
-      return decide(c -> c.brokers().reassign(reassign.targets()))
-          .map(results -> new ControllerResult.PartitionsDone(results, version()));
-    } else if (command instanceof ControllerCommand.ElectLeaders elect) {
-      return decide(c -> c.brokers().elect(elect.partitions(), elect.unclean()))
-          .map(results -> new ControllerResult.PartitionsDone(results, version()));
-    }
-    return executeForBroker(command);
+  private Future<ControllerResult.NodeIdAllocated> allocateNodeId(AllocateNodeId ask) {
+    checkCluster(ask.clusterId());
+    return decide(c -> c.brokers().allocateNodeId(ask.directoryId(), ask.wanted()))
+        .map(ControllerResult.NodeIdAllocated::new);
   }
 
-  private Future<ControllerResult> executeForBroker(ControllerCommand command) {
-    if (command instanceof ControllerCommand.RegisterBroker register) {
-      checkCluster(register.clusterId());
-      return decide(c -> c.brokers().register(register.registration()))
-          .map(broker -> new ControllerResult.Registered(broker.incarnation(), version()));
-    } else if (command instanceof ControllerCommand.NameListeners name) {
-      return decide(
-              c -> c.brokers().nameListeners(name.nodeId(), name.incarnation(), name.endpoints()))
-          .map(broker -> new ControllerResult.Done(1, version()));
-    } else if (command instanceof ControllerCommand.AllocateNodeId allocate) {
-      checkCluster(allocate.clusterId());
-      return decide(c -> c.brokers().allocateNodeId(allocate.directoryId(), allocate.wanted()))
-          .map(ControllerResult.NodeIdAllocated::new);
-    } else if (command instanceof ControllerCommand.AllocateProducerIds allocate) {
-      return decide(c -> c.allocateProducerIds(allocate.nodeId()))
-          .map(
-              block ->
-                  new ControllerResult.ProducerIdsAllocated(
-                      block.firstProducerId(), block.endProducerId()));
-    } else if (command instanceof ControllerCommand.DrainBroker drain) {
-      return decide(c -> c.brokers().drain(drain.nodeId(), drain.draining()))
-          .map(broker -> new ControllerResult.Done(1, version()));
-    } else if (command instanceof ControllerCommand.ForgetBroker forget) {
-      return decide(c -> c.brokers().forget(forget.nodeId()))
-          .map(node -> new ControllerResult.Done(1, version()));
-    } else if (command instanceof ControllerCommand.AlterBrokerSettings alter) {
-      return decide(c -> c.alterBrokerSettings(alter.node(), alter.changes(), alter.validateOnly()))
-          .compose(
-              count ->
-                  alter.validateOnly()
-                      ? Future.succeededFuture(new ControllerResult.Done(count, 0))
-                      : onceApplied(count));
-    } else if (command instanceof ControllerCommand.Rebalance) {
-      return decide(c -> c.brokers().rebalance())
-          .map(count -> new ControllerResult.Done(count, version()));
-    }
-    return executeForTopic(command);
+  private Future<ControllerResult.Registered> register(RegisterBroker ask) {
+    checkCluster(ask.clusterId());
+    return decide(c -> c.brokers().register(ask.registration()))
+        .map(broker -> new ControllerResult.Registered(broker.incarnation(), version()));
   }
 
-  private Future<ControllerResult> executeForTopic(ControllerCommand command) {
-    if (command instanceof ControllerCommand.CreateTopic create) {
-      return topic(
-          c ->
-              c.createTopic(
-                  create.name(),
-                  create.partitions(),
-                  create.replicationFactor(),
-                  create.settings(),
-                  create.validateOnly()));
-    } else if (command instanceof ControllerCommand.AlterTopic alter) {
-      return replicaCheck
-          .apply(alter)
-          .compose(allowed -> topic(c -> c.alterTopic(alter.name(), alter.changes())));
-    } else if (command instanceof ControllerCommand.CreatePartitions more) {
-      return topic(c -> c.createPartitions(more.name(), more.totalPartitions()));
-    } else if (command instanceof ControllerCommand.AlterReplicationFactor alter) {
-      return decide(
-              c -> c.brokers().alterReplicationFactor(alter.name(), alter.replicationFactor()))
-          .map(topic -> new ControllerResult.Done(1, version()));
-    } else if (command instanceof ControllerCommand.DeleteTopic delete) {
-      return decide(c -> c.deleteTopic(delete.name()))
-          .map(gone -> new ControllerResult.Done(1, version()));
-    } else if (command instanceof ControllerCommand.AlterGroup alter) {
-      return decide(c -> c.alterGroup(alter.groupId(), alter.changes()))
-          .map(group -> new ControllerResult.Done(1, version()));
-    } else if (command instanceof ControllerCommand.ChangeAccess access) {
-      return decide(c -> c.changeAccess(access.change())).compose(this::onceApplied);
-    } else if (command instanceof ControllerCommand.ChangeTier tier) {
-      return decide(c -> c.changeTier(tier.change()))
-          .map(count -> new ControllerResult.Done(count, version()));
-    } else if (command instanceof ControllerCommand.AwaitStore) {
-      return decide(Controller::awaitStore).map(n -> new ControllerResult.Done(n, version()));
-    } else if (command instanceof ControllerCommand.AdoptTopic adopt) {
-      return decide(c -> c.adoptTopic(adopt))
-          .map(count -> new ControllerResult.Done(count, version()));
-    } else if (command instanceof ControllerCommand.PromoteLink link) {
-      return decide(c -> c.promoteLink(link)).map(n -> new ControllerResult.Done(n, version()));
-    } else if (command instanceof ControllerCommand.ChangeLink link) {
-      return decide(c -> c.changeLink(link.name(), link.change()))
-          .map(count -> new ControllerResult.Done(count, version()));
-    }
-    throw new IllegalStateException("no handler for " + command);
+  private Future<ControllerResult.BrokerHeartbeat> heartbeat(BrokerHeartbeat ask) {
+    return StageFuture.of(supervisor.onHeartbeat(ask.request(), time.monotonicNanos()))
+        .map(ControllerResult.BrokerHeartbeat::new);
+  }
+
+  private Future<ControllerResult.BrokerStatus> status(BrokerStatus ask) {
+    return StageFuture.of(
+            supervisor.onStatus(ask.request(), time.monotonicNanos(), time.wallClockMs()))
+        .map(ControllerResult.BrokerStatus::new);
+  }
+
+  private Future<ProducerIdsAllocated> allocateProducerIds(AllocateProducerIds ask) {
+    return decide(c -> c.allocateProducerIds(ask.nodeId()))
+        .map(block -> new ProducerIdsAllocated(block.firstProducerId(), block.endProducerId()));
+  }
+
+  private Future<Done> alterBrokerSettings(AlterBrokerSettings ask) {
+    return decide(c -> c.alterBrokerSettings(ask.node(), ask.changes(), ask.validateOnly()))
+        .compose(
+            count ->
+                ask.validateOnly()
+                    ? Future.succeededFuture(new Done(count, 0))
+                    : onceApplied(count));
+  }
+
+  private Future<TopicChanged> createTopic(CreateTopic ask) {
+    return topic(
+        c ->
+            c.createTopic(
+                ask.name(),
+                ask.partitions(),
+                ask.replicationFactor(),
+                ask.settings(),
+                ask.validateOnly()));
+  }
+
+  private Future<TopicChanged> alterTopic(AlterTopic ask) {
+    return replicaCheck
+        .apply(ask)
+        .compose(allowed -> topic(c -> c.alterTopic(ask.name(), ask.changes())));
   }
 
   /**
    * Answers when all brokers have applied the change, so that a new user can log in anywhere and a
    * revoked one nowhere, and a new setting holds on every node.
    */
-  private Future<ControllerResult> onceApplied(int count) {
+  private Future<Done> onceApplied(int count) {
     long version = version();
     return StageFuture.of(supervisor.applied(version, time.monotonicNanos()))
-        .map(applied -> new ControllerResult.Done(count, version));
+        .map(applied -> new Done(count, version));
   }
 
   /** Refuses nodes that belong to another cluster. */
@@ -207,8 +245,21 @@ final class ControllerService {
     return driver.committed().version();
   }
 
-  private Future<ControllerResult> topic(Function<Controller, Decision<TopicImage>> request) {
-    return decide(request).map(topic -> new ControllerResult.TopicChanged(topic, version()));
+  private Future<TopicChanged> topic(Function<Controller, Decision<TopicImage>> request) {
+    return decide(request).map(topic -> new TopicChanged(topic, version()));
+  }
+
+  private Future<ControllerResult.PartitionsDone> partitions(
+      Function<Controller, Decision<List<PartitionResult>>> request) {
+    return decide(request).map(results -> new ControllerResult.PartitionsDone(results, version()));
+  }
+
+  private Future<Done> counted(Function<Controller, Decision<Integer>> request) {
+    return decide(request).map(count -> new Done(count, version()));
+  }
+
+  private <T> Future<Done> done(Function<Controller, Decision<T>> request) {
+    return decide(request).map(changed -> new Done(1, version()));
   }
 
   private <T> Future<T> decide(Function<Controller, Decision<T>> request) {

@@ -76,7 +76,7 @@ final class IsrProposals implements ReplicationEnvironment.Controller {
     context.execute(
         () ->
             controller
-                .send(new ControllerCommand.ConfirmReplicas(self, replicas), TIMEOUT_MS)
+                .execute(new ControllerCommand.ConfirmReplicas(self, replicas), TIMEOUT_MS)
                 .onFailure(
                     error ->
                         LOG.debug(
@@ -98,8 +98,8 @@ final class IsrProposals implements ReplicationEnvironment.Controller {
     }
     List<IsrChange> changes = some.stream().map(one -> change(one.proposal())).toList();
     controller
-        .send(new ControllerCommand.AlterPartition(self, life, changes), TIMEOUT_MS)
-        .onSuccess(answer -> answered(some, (ControllerResult.PartitionsDone) answer))
+        .execute(new ControllerCommand.AlterPartition(self, life, changes), TIMEOUT_MS)
+        .onSuccess(answer -> answered(some, answer))
         .onFailure(
             error ->
                 LOG.debug(

@@ -114,13 +114,13 @@ public final class MetadataVerticle extends VerticleBase {
                 });
   }
 
-  private static boolean needsPositions(ControllerCommand command) {
+  private static boolean needsPositions(ControllerCommand<?> command) {
     return command instanceof ControllerCommand.AcceptLoss
         || command instanceof ControllerCommand.ElectLeaders;
   }
 
   private static Future<ControllerResult> execute(
-      ControllerService service, ControllerCommand command) {
+      ControllerService service, ControllerCommand<?> command) {
     if (command instanceof ControllerCommand.DrainBroker
         || command instanceof ControllerCommand.Rebalance) {
       return Future.failedFuture(

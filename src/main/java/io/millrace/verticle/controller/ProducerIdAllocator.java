@@ -3,7 +3,6 @@ package io.millrace.verticle.controller;
 import io.millrace.metadata.ProducerIdBlock;
 import io.millrace.model.NodeId;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -18,7 +17,7 @@ import java.util.Deque;
  */
 final class ProducerIdAllocator {
   private final ControllerChannel controller;
-  private final ControllerCommand nextBlock;
+  private final ControllerCommand.AllocateProducerIds nextBlock;
   private final int timeoutMs;
   private final Deque<Promise<Long>> waiting = new ArrayDeque<>();
   private ProducerIdBlock block = new ProducerIdBlock(0, 0);
@@ -47,12 +46,10 @@ final class ProducerIdAllocator {
     if (!waiting.isEmpty() && !asking) {
       asking = true;
       controller
-          .send(nextBlock, timeoutMs)
+          .execute(nextBlock, timeoutMs)
           .onComplete(done -> asking = false)
           .onSuccess(
-              result -> {
-                ControllerResult.ProducerIdsAllocated ids =
-                    (ControllerResult.ProducerIdsAllocated) result;
+              ids -> {
                 block = new ProducerIdBlock(ids.firstProducerId(), ids.endProducerId());
                 serve();
               })

@@ -34,7 +34,7 @@ final class RecordedRegistration implements ControllerChannel {
   }
 
   @Override
-  public Future<ControllerResult> send(ControllerCommand command, int timeoutMs) {
+  public Future<ControllerResult> send(ControllerCommand<?> command, int timeoutMs) {
     if (!(command instanceof ControllerCommand.RegisterBroker register)) {
       return controller.send(command, timeoutMs);
     }
@@ -44,7 +44,7 @@ final class RecordedRegistration implements ControllerChannel {
   private Future<ControllerResult> register(
       ControllerCommand.RegisterBroker command, ProcessIncarnation process, int timeoutMs) {
     return controller
-        .send(
+        .execute(
             new ControllerCommand.RegisterBroker(
                 command.clusterId(), command.registration().of(process)),
             timeoutMs)
@@ -56,10 +56,11 @@ final class RecordedRegistration implements ControllerChannel {
                     : register(command, record.own(), timeoutMs));
   }
 
-  private Future<ControllerResult> onGranted(ProcessIncarnation process, ControllerResult answer) {
+  private Future<ControllerResult> onGranted(
+      ProcessIncarnation process, ControllerResult.Registered answer) {
     return worker.run(
         () -> {
-          record.granted(process, ((ControllerResult.Registered) answer).incarnation());
+          record.granted(process, answer.incarnation());
           return answer;
         });
   }

@@ -90,7 +90,7 @@ final class BlockingCalls {
                     "topic '" + name + "' was deleted during the restore"));
   }
 
-  void execute(ControllerCommand command) {
+  void execute(ControllerCommand<?> command) {
     call(() -> clients.metadata().execute(command));
   }
 

@@ -207,7 +207,7 @@ final class ClusterRestore {
   }
 
   /** Executes a change of settings; returns why they do not fit this cluster, if so. */
-  private Optional<String> refusal(ControllerCommand command) {
+  private Optional<String> refusal(ControllerCommand<?> command) {
     try {
       calls.execute(command);
       return Optional.empty();

@@ -1,6 +1,5 @@
 package io.millrace.verticle.shard;
 
-import io.millrace.bus.client.CommandClient;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,8 @@ public final class BatchedTierCommits implements TierCommits, AutoCloseable {
   private static final long INTERVAL_MS = 1_000;
 
   private final Supplier<ClusterImage> image;
-  private final CommandClient controller;
+  private final Function<ControllerCommand.CommitTier, Future<ControllerResult.PartitionsDone>>
+      controller;
   private final Timer timer;
   private final List<Waiting> waiting = new ArrayList<>();
   private List<Waiting> sent = List.of();
@@ -47,7 +48,10 @@ public final class BatchedTierCommits implements TierCommits, AutoCloseable {
 
   private record Waiting(TierCommit commit, CompletableFuture<ErrorCode> answer) {}
 
-  public BatchedTierCommits(Supplier<ClusterImage> image, CommandClient controller, Timer timer) {
+  public BatchedTierCommits(
+      Supplier<ClusterImage> image,
+      Function<ControllerCommand.CommitTier, Future<ControllerResult.PartitionsDone>> controller,
+      Timer timer) {
     this.image = image;
     this.controller = controller;
     this.timer = timer;
@@ -102,9 +106,9 @@ public final class BatchedTierCommits implements TierCommits, AutoCloseable {
         .compose(
             start -> {
               image.get().require(Feature.TIERED_STORAGE, "use tiered storage");
-              return controller.execute(new ControllerCommand.CommitTier(commits));
+              return controller.apply(new ControllerCommand.CommitTier(commits));
             })
-        .map(done -> ((ControllerResult.PartitionsDone) done).results())
+        .map(ControllerResult.PartitionsDone::results)
         .onFailure(error -> LOG.debug("no answer to a commit of pointers: {}", error.toString()));
   }
 

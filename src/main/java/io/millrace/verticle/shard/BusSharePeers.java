@@ -115,7 +115,7 @@ final class BusSharePeers implements SharePeers {
 
   @Override
   public void createTopic(TopicName name, Consumer<GroupError> whenAnswered) {
-    ControllerCommand creation =
+    ControllerCommand<?> creation =
         new ControllerCommand.CreateTopic(
             name,
             ControllerCommand.CreateTopic.DEFAULT,
@@ -131,7 +131,7 @@ final class BusSharePeers implements SharePeers {
     execute(new ControllerCommand.AlterTopic(name, changes), whenAnswered);
   }
 
-  private void execute(ControllerCommand command, Consumer<GroupError> whenAnswered) {
+  private void execute(ControllerCommand<?> command, Consumer<GroupError> whenAnswered) {
     call(
         clients -> clients.metadata().execute(command).map(GroupError.NONE),
         GroupError::new,

@@ -65,13 +65,13 @@ class ControllerWireTest {
 
   private final BusCodec codec = new BusCodec(STANDING);
 
-  static Stream<ControllerCommand> asks() {
+  static Stream<ControllerCommand<?>> asks() {
     return Stream.concat(
         Stream.of(ofBrokers(), ofClients(), ofTiers()).flatMap(each -> each),
         TestLinks.changes().map(change -> new ControllerCommand.ChangeLink("east", change)));
   }
 
-  private static Stream<ControllerCommand> ofBrokers() {
+  private static Stream<ControllerCommand<?>> ofBrokers() {
     return Stream.of(
         new ControllerCommand.AllocateNodeId("cluster", "disk", -1),
         new ControllerCommand.NameListeners(
@@ -115,7 +115,7 @@ class ControllerWireTest {
         new ControllerCommand.AllocateProducerIds(NODE));
   }
 
-  private static Stream<ControllerCommand> ofTiers() {
+  private static Stream<ControllerCommand<?>> ofTiers() {
     return Stream.of(
         new ControllerCommand.CommitTier(
             List.of(
@@ -153,7 +153,7 @@ class ControllerWireTest {
         new ControllerCommand.ChangeTier(new TierChange.FinishRestore()));
   }
 
-  private static Stream<ControllerCommand> ofClients() {
+  private static Stream<ControllerCommand<?>> ofClients() {
     return Stream.of(
         new ControllerCommand.CreateTopic(TOPIC, -1, 3, Map.of("retention.ms", "1"), true),
         new ControllerCommand.DeleteTopic(TOPIC),
@@ -233,7 +233,7 @@ class ControllerWireTest {
 
   @ParameterizedTest
   @MethodSource("asks")
-  void shouldReadTheQuestionThatWasWritten(ControllerCommand ask) {
+  void shouldReadTheQuestionThatWasWritten(ControllerCommand<?> ask) {
     // given
     ControllerRequest request = new ControllerRequest(9, LOOP, ask, NOW + 2_000_000_000L);
 
@@ -281,7 +281,7 @@ class ControllerWireTest {
 
   @ParameterizedTest
   @MethodSource("asks")
-  void shouldRefuseWhatIsCut(ControllerCommand ask) {
+  void shouldRefuseWhatIsCut(ControllerCommand<?> ask) {
     // given
     Buffer whole = written(new ControllerRequest(9, LOOP, ask, NOW));
 

@@ -323,7 +323,7 @@ final class WireSamples {
     };
   }
 
-  private static BusMessage request(ControllerCommand command) {
+  private static BusMessage request(ControllerCommand<?> command) {
     return new ControllerRequest(15, LOOP, command, DEADLINE_NANOS);
   }
 

@@ -130,7 +130,7 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   final Map<PartitionId, Log> logs = new HashMap<>();
 
   /** What the controller was asked. */
-  final List<ControllerCommand> asked = new ArrayList<>();
+  final List<ControllerCommand<?>> asked = new ArrayList<>();
 
   final ArrayDeque<Runnable> pendingProduces = new ArrayDeque<>();
   public final List<ProduceRequest> produces = new ArrayList<>();
@@ -478,7 +478,11 @@ public final class FakeBroker implements PartitionClient, MetadataClient {
   }
 
   @Override
-  public Future<ControllerResult> execute(ControllerCommand ask) {
+  public <R extends ControllerResult> Future<R> execute(ControllerCommand<R> command) {
+    return answer(command).map(command::resultOf);
+  }
+
+  private Future<ControllerResult> answer(ControllerCommand<?> ask) {
     if (ask instanceof ControllerCommand.CreateTopic create) {
       if (image.topic(create.name()).isPresent()) {
         return Future.failedFuture(

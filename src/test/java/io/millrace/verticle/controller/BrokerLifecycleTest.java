@@ -39,7 +39,7 @@ class BrokerLifecycleTest {
   private static final NodeId NODE = new NodeId(2);
   private static final ProcessIncarnation LIFE = new ProcessIncarnation(7, "life");
 
-  private final List<ControllerCommand> asked = new ArrayList<>();
+  private final List<ControllerCommand<?>> asked = new ArrayList<>();
   private final List<Promise<ControllerResult>> answers = new ArrayList<>();
   private final Map<PartitionId, ReplicaPosition> positions = new HashMap<>();
   private long nowMs = 10_000;

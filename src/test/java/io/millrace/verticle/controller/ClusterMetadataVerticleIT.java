@@ -211,13 +211,13 @@ class ClusterMetadataVerticleIT {
     ControllerResult ids =
         TestNode.get(
             node.call(() -> metadata.execute(new ControllerCommand.AllocateProducerIds(SELF))));
-    ControllerResult other =
+    ControllerResult.NodeIdAllocated other =
         TestNode.get(
             node.call(
                 () -> metadata.execute(new ControllerCommand.AllocateNodeId("", "other", -1))));
 
     // then
     assertThat(ids).isEqualTo(new ControllerResult.ProducerIdsAllocated(0, 1_000));
-    assertThat(((ControllerResult.NodeIdAllocated) other).nodeId()).isNotEqualTo(SELF);
+    assertThat(other.nodeId()).isNotEqualTo(SELF);
   }
 }

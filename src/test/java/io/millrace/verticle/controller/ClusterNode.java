@@ -16,7 +16,6 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.ReplicaPosition;
 import io.millrace.model.image.BrokerEndpoint;
 import io.millrace.model.image.BrokerImage;
@@ -266,7 +265,7 @@ final class ClusterNode {
     }
   }
 
-  private void answer(ControllerCommand ask, Consumer<ControllerReply> onReply) {
+  private void answer(ControllerCommand<?> ask, Consumer<ControllerReply> onReply) {
     Life life = current;
     if (life != null) {
       life.answer(ask)
@@ -458,11 +457,8 @@ final class ClusterNode {
 
     private void askForProducerIds() {
       controller
-          .send(new ControllerCommand.AllocateProducerIds(self), 2_000)
-          .onSuccess(
-              answer ->
-                  world.onProducerIds(
-                      ((ControllerResult.ProducerIdsAllocated) answer).firstProducerId()));
+          .execute(new ControllerCommand.AllocateProducerIds(self), 2_000)
+          .onSuccess(answer -> world.onProducerIds(answer.firstProducerId()));
     }
 
     private void probe(BrokerImage probed) {
@@ -478,7 +474,8 @@ final class ClusterNode {
       return Future.succeededFuture(found);
     }
 
-    private Future<ControllerReply> askPeer(NodeId to, ControllerCommand ask, long deadlineNanos) {
+    private Future<ControllerReply> askPeer(
+        NodeId to, ControllerCommand<?> ask, long deadlineNanos) {
       Promise<ControllerReply> promise = Promise.promise();
       ClusterNode other = world.node(to);
       Runnable arrival =
@@ -501,7 +498,7 @@ final class ClusterNode {
       return promise.future();
     }
 
-    Future<ControllerReply> answer(ControllerCommand ask) {
+    Future<ControllerReply> answer(ControllerCommand<?> ask) {
       return service
           .execute(ask)
           .<ControllerReply>map(given -> new ControllerReply.Answered(1, given))

@@ -11,7 +11,6 @@ import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.RemoteSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.TierChange;
 import io.millrace.model.control.TierCommit;
 import io.millrace.model.image.ClusterImage;
@@ -147,7 +146,7 @@ final class ClusterTiers {
           @Override
           public void commit(int leaderEpoch, TierPointer next, Consumer<ErrorCode> whenAnswered) {
             epochs.putIfAbsent(next.manifest(), leaderEpoch);
-            ControllerCommand command =
+            ControllerCommand.CommitTier command =
                 new ControllerCommand.CommitTier(List.of(new TierCommit(id, leaderEpoch, next)));
             if (isUnlucky(8)) {
               node.later(0, 10, () -> whenAnswered.accept(ErrorCode.UNKNOWN_SERVER_ERROR));
@@ -158,8 +157,8 @@ final class ClusterTiers {
                 () ->
                     followed.get().tier(id).filter(now -> now.round() >= next.round()).isPresent();
             controller
-                .send(command, 2_000)
-                .map(done -> ((ControllerResult.PartitionsDone) done).results().get(0).error())
+                .execute(command, 2_000)
+                .map(done -> done.results().get(0).error())
                 .otherwise(ErrorCode.REQUEST_TIMED_OUT)
                 .onSuccess(
                     error ->

@@ -38,8 +38,8 @@ class ControllerClientTest {
   private static final NodeId SELF = new NodeId(1);
   private static final NodeId TWO = new NodeId(2);
   private static final NodeId THREE = new NodeId(3);
-  private static final ControllerCommand DRAIN = new ControllerCommand.DrainBroker(THREE, true);
-  private static final ControllerCommand CREATE =
+  private static final ControllerCommand<?> DRAIN = new ControllerCommand.DrainBroker(THREE, true);
+  private static final ControllerCommand<?> CREATE =
       new ControllerCommand.CreateTopic(new TopicName("t"), 1, 1, Map.of(), false);
   private static final ControllerResult DONE = new ControllerResult.Done(1, 9);
 

@@ -44,6 +44,15 @@ class ControllerServiceTest {
       new ControllerService(
           driver, new BrokerSupervisor(driver, 3_000, 1_000), (MonotonicTime) () -> 0);
 
+  @Test
+  void shouldHaveAHandlerForEveryCommand() {
+    // when
+    Class<?>[] commands = ControllerCommand.class.getPermittedSubclasses();
+
+    // then
+    assertThat(commands).isNotEmpty().allMatch(service::handles);
+  }
+
   /** So that whoever asked knows to ask again. */
   @Test
   void shouldSayWithItsCodeThatWhatItDecidedGotLost() {

@@ -68,7 +68,7 @@ class MetadataRequestHandlerIT {
         new ControllerResult.TopicChanged(TOPIC, DECIDED_IN));
   }
 
-  private void assertAnsweredOnceSeen(ControllerCommand command, ControllerResult decided) {
+  private void assertAnsweredOnceSeen(ControllerCommand<?> command, ControllerResult decided) {
     // given
     MetadataRequestHandler requests =
         new MetadataRequestHandler(

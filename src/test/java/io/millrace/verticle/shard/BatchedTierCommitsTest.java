@@ -7,7 +7,6 @@ import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicId;
-import io.millrace.model.control.ControllerCommand;
 import io.millrace.model.control.ControllerResult;
 import io.millrace.model.control.PartitionResult;
 import io.millrace.model.control.TierCommit;
@@ -27,7 +26,7 @@ class BatchedTierCommitsTest {
   private static final TopicId TOPIC = new TopicId(1, 2);
 
   private final List<List<TierCommit>> commands = new ArrayList<>();
-  private final Queue<Promise<ControllerResult>> replies = new ArrayDeque<>();
+  private final Queue<Promise<ControllerResult.PartitionsDone>> replies = new ArrayDeque<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final List<Long> delays = new ArrayList<>();
   private ClusterImage image = ClusterImage.empty().withMetadataVersion(Feature.latestVersion());
@@ -36,8 +35,8 @@ class BatchedTierCommitsTest {
       new BatchedTierCommits(
           () -> image,
           command -> {
-            commands.add(((ControllerCommand.CommitTier) command).commits());
-            Promise<ControllerResult> reply = Promise.promise();
+            commands.add(command.commits());
+            Promise<ControllerResult.PartitionsDone> reply = Promise.promise();
             replies.add(reply);
             return reply.future();
           },

@@ -54,7 +54,7 @@ class TransactionVerticleIT {
 
   @TempDir private Path root;
   private final AtomicLong nextProducerId = new AtomicLong(7);
-  private final BlockingQueue<ControllerCommand> commands = new LinkedBlockingQueue<>();
+  private final BlockingQueue<ControllerCommand<?>> commands = new LinkedBlockingQueue<>();
   private SegmentedLogs logs;
   private TestNode node;
   private TypedBus.Registration metadata;

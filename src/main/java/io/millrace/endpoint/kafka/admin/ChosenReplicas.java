@@ -81,7 +81,7 @@ final class ChosenReplicas {
         .execute(new ControllerCommand.ReassignPartitions(moves))
         .map(
             answer -> {
-              checkDone((ControllerResult.PartitionsDone) answer, topic);
+              checkDone(answer, topic);
               return topic;
             });
   }

@@ -115,10 +115,7 @@ final class CreateTopicsHandler extends ApiHandler<CreateTopicsRequestData> {
 
   /** Creates a topic with an explicit replication factor, which it keeps when brokers join. */
   private Future<TopicImage> asked(ClientAccess access, ControllerCommand.CreateTopic create) {
-    return access
-        .controller()
-        .execute(create)
-        .map(answer -> ((ControllerResult.TopicChanged) answer).topic());
+    return access.controller().execute(create).map(ControllerResult.TopicChanged::topic);
   }
 
   private Future<TopicImage> createOn(

@@ -75,10 +75,11 @@ final class ElectLeadersHandler extends ApiHandler<ElectLeadersRequestData> {
     return new ElectLeadersResponseData().setReplicaElectionResults(results);
   }
 
-  private static ElectLeadersResponseData ofAll(ControllerResult answer, ClientAccess access) {
+  private static ElectLeadersResponseData ofAll(
+      ControllerResult.PartitionsDone answer, ClientAccess access) {
     PartitionResults partitionResults = new PartitionResults(access).with(answer);
     Map<String, List<Integer>> byTopic = new LinkedHashMap<>();
-    for (PartitionResult each : ((ControllerResult.PartitionsDone) answer).results()) {
+    for (PartitionResult each : answer.results()) {
       TopicImage topic = access.topic(ALTER, each.partition().topicId());
       if (topic != null) {
         byTopic

@@ -62,10 +62,7 @@ final class PartitionResults {
   }
 
   /** Adds the controller's results to these. */
-  PartitionResults with(ControllerResult answer) {
-    if (!(answer instanceof ControllerResult.PartitionsDone done)) {
-      throw new IllegalStateException("the controller answered " + answer);
-    }
+  PartitionResults with(ControllerResult.PartitionsDone done) {
     done.results().forEach(result -> byPartition.put(result.partition(), Outcome.of(result)));
     return this;
   }

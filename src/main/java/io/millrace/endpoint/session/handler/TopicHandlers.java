@@ -14,7 +14,6 @@ import io.millrace.endpoint.session.StreamSession;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.control.ControllerCommand;
-import io.millrace.model.control.ControllerResult;
 import io.millrace.model.image.TopicImage;
 import io.millrace.protocol.stream.message.AcceptLoss;
 import io.millrace.protocol.stream.message.AlterReplicationFactor;
@@ -69,9 +68,7 @@ final class TopicHandlers {
     Request request = Request.begin(session, message, frame.readableBytes());
     request.answer(
         access.controller().execute(create),
-        created ->
-            DescribedTopics.topicChanged(
-                message.getRequestId(), ((ControllerResult.TopicChanged) created).topic()));
+        created -> DescribedTopics.topicChanged(message.getRequestId(), created.topic()));
   }
 
   /** Describes the sizes and rates of topics. */
