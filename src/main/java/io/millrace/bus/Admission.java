@@ -25,7 +25,7 @@ public final class Admission {
 
   /**
    * Acquires capacity for a request of this size, if there is enough; the caller then calls {@link
-   * #giveBack} exactly once.
+   * #release} exactly once.
    */
   public boolean tryTake(long sizeBytes) {
     if (messages.incrementAndGet() > maxMessages) {
@@ -42,7 +42,7 @@ public final class Admission {
     return true;
   }
 
-  public void giveBack(long sizeBytes) {
+  public void release(long sizeBytes) {
     if (messages.decrementAndGet() < 0 || bytes.addAndGet(-sizeBytes) < 0) {
       throw new IllegalStateException(
           "more capacity was returned to a shard's admission than was acquired");

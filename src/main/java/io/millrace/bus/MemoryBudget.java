@@ -104,7 +104,7 @@ public final class MemoryBudget {
     }
   }
 
-  private void giveBack(long sizeBytes) {
+  private void releaseBytes(long sizeBytes) {
     reservedBytes.addAndGet(-sizeBytes);
     if (waitingCount > 0) {
       grantWaiting();
@@ -161,7 +161,7 @@ public final class MemoryBudget {
     public void shrinkTo(long neededBytes) {
       long unneeded = Math.min(sizeBytes, sizeBytes + extraBytes - neededBytes);
       sizeBytes -= unneeded;
-      giveBack(unneeded);
+      releaseBytes(unneeded);
     }
 
     /** Adds the memory of another granted reservation, which is released by this. */
@@ -183,7 +183,7 @@ public final class MemoryBudget {
           smallRequestBytes.addAndGet(-extraBytes);
         }
         if (sizeBytes > 0) {
-          giveBack(sizeBytes);
+          releaseBytes(sizeBytes);
         }
       }
     }

@@ -48,13 +48,13 @@ final class PeerSender<M extends BusMessage> implements Sender<M> {
     OutboundMessage outboundMessage = new OutboundMessage(message);
     Future<Void> written = producer.write(outboundMessage);
     if (written.failed() && !outboundMessage.isOpened()) {
-      inFlight.giveBack(sizeBytes);
+      inFlight.release(sizeBytes);
       outage.onFailed(written.cause());
       return false;
     }
     written.onComplete(
         done -> {
-          inFlight.giveBack(sizeBytes);
+          inFlight.release(sizeBytes);
           if (outboundMessage.hasFailed()) {
             lost(outboundMessage, whenLost); // Not a failure of the other node.
           } else if (done.failed()) {

@@ -102,8 +102,8 @@ final class AdminRequests {
   }
 
   private void giveUpIfAllFailed(Promise<Void> connected, long leftMs) {
-    if (leftMs <= 0 || connection.link().hasFailedEverywhere()) {
-      connected.tryFail(connection.link().lastFailure());
+    if (leftMs <= 0 || connection.channel().hasFailedEverywhere()) {
+      connected.tryFail(connection.channel().lastFailure());
     } else if (!connected.future().isComplete()) {
       long waitMs = Math.min(leftMs, LOOK_MS);
       loop.schedule(waitMs, () -> giveUpIfAllFailed(connected, leftMs - waitMs));

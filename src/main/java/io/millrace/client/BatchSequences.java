@@ -57,7 +57,7 @@ final class BatchSequences {
   }
 
   /** Takes back the numbers of the last batch, which nobody has seen. */
-  void giveBack(ProduceBatch last) {
+  void rewind(ProduceBatch last) {
     next = last.baseSequence();
   }
 }

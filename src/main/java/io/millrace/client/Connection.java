@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of one client to the brokers, which outlives the single link: sends requests and
- * matches the replies with them. A request that was not sent yet waits for the next link until its
- * deadline; one that was sent fails with CONNECTION_LOST, in the order of sending, before {@link
- * Listener#onLost}.
+ * The connection of one client to the brokers, which outlives the single channel: sends requests
+ * and matches the replies with them. A request that was not sent yet waits for the next channel
+ * until its deadline; one that was sent fails with CONNECTION_LOST, in the order of sending, before
+ * {@link Listener#onLost}.
  *
  * <p>Threading: the loop only.
  */
@@ -31,7 +31,7 @@ final class Connection {
   private static final long TICK_MS = 50;
 
   private final EventLoop loop;
-  private final Link link;
+  private final BrokerChannel channel;
   private final Listener listener;
   private final int requestTimeoutMs;
   private final int maxQueued;
@@ -73,7 +73,7 @@ final class Connection {
       Listener listener) {
     this.loop = loop;
     this.listener = listener;
-    this.link = new Link(settings, loop, opener, random, this);
+    this.channel = new BrokerChannel(settings, loop, opener, random, this);
     this.requestTimeoutMs = settings.get(ClientSettings.REQUEST_TIMEOUT_MS);
     this.maxQueued = settings.get(ClientSettings.MAX_QUEUED_REQUESTS);
   }
@@ -81,11 +81,11 @@ final class Connection {
   /** Begins to connect. */
   void start() {
     tick = loop.repeat(TICK_MS, this::onTick);
-    link.start();
+    channel.start();
   }
 
-  Link link() {
-    return link;
+  BrokerChannel channel() {
+    return channel;
   }
 
   List<String> features() {
@@ -97,7 +97,7 @@ final class Connection {
   }
 
   private @Nullable Wire readyWire() {
-    return leaving ? null : link.wire();
+    return leaving ? null : channel.wire();
   }
 
   boolean isWritable() {
@@ -107,7 +107,7 @@ final class Connection {
 
   /** The largest frame that the broker accepts; without a limit while there is no connection. */
   int maxFrameBytes() {
-    Welcome welcome = link.welcome();
+    Welcome welcome = channel.welcome();
     return welcome == null ? Integer.MAX_VALUE : welcome.getMaxFrameBytes();
   }
 
@@ -118,7 +118,7 @@ final class Connection {
    * @param message makes the message of a request id
    */
   void request(LongFunction<SpecificRecord> message, long timeoutMs, Reply reply) {
-    if (link.isClosed()) {
+    if (channel.isClosed()) {
       reply.onFailure(new StreamException(ErrorCode.CLOSED));
       return;
     }
@@ -137,7 +137,7 @@ final class Connection {
 
   private void sendPending() {
     Wire wire = readyWire();
-    Welcome broker = link.welcome();
+    Welcome broker = channel.welcome();
     if (wire != null && broker != null) {
       pending.send(wire, broker);
     }
@@ -185,15 +185,15 @@ final class Connection {
     pending.take(requestId);
   }
 
-  /** Closes the link and opens another one. */
+  /** Closes the channel and opens another one. */
   void reset(String reason) {
-    link.reset(reason);
+    channel.reset(reason);
   }
 
   /** Closes the connection for good; requests that wait fail with CLOSED. */
   void close() {
-    if (!link.isClosed()) {
-      link.close();
+    if (!channel.isClosed()) {
+      channel.close();
       tick.cancel();
       pending.fail(true, new StreamException(ErrorCode.CLOSED));
       pending.fail(false, new StreamException(ErrorCode.CLOSED));
@@ -218,17 +218,17 @@ final class Connection {
   private void onGoaway(Goaway goaway) {
     LOG.info("The broker asks to leave: {}", goaway.getCause());
     long delayNanos = TimeUnit.MILLISECONDS.toNanos(goaway.getDelayMs());
-    link.reopenNotBefore(loop.nanoTime() + delayNanos);
-    long patienceNanos = Math.max(delayNanos, TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs));
+    channel.reopenNotBefore(loop.nanoTime() + delayNanos);
+    long timeoutNanos = Math.max(delayNanos, TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs));
     leaving = true;
-    leaveByNanos = loop.nanoTime() + patienceNanos;
+    leaveByNanos = loop.nanoTime() + timeoutNanos;
     if (!pending.anySent()) {
       reset("the broker asked to leave: " + goaway.getCause());
     }
   }
 
   private void onTick() {
-    link.tick();
+    channel.tick();
     if (leaving && loop.nanoTime() - leaveByNanos >= 0) {
       reset("the broker asked to leave");
     }
@@ -252,12 +252,12 @@ final class Connection {
           ErrorCode.CONNECTION_LOST, "the broker did not answer within request.timeout.ms");
     }
     String reached =
-        request.isSent() ? "answered" : "sent (" + link.lastFailure().getMessage() + ")";
+        request.isSent() ? "answered" : "sent (" + channel.lastFailure().getMessage() + ")";
     return new StreamException(
         ErrorCode.REQUEST_TIMED_OUT, "the request was not " + reached + " in time");
   }
 
-  /** The handshake of a new link is complete. */
+  /** The handshake of a new channel is complete. */
   void onUp(Welcome welcome) {
     sendPending();
     listener.onReady(welcome);
@@ -286,7 +286,7 @@ final class Connection {
    * wait for a connection, if the error is not retriable.
    */
   void onRefused(StreamException refusal) {
-    if (!refusal.retriable() && link.wire() == null) {
+    if (!refusal.retriable() && channel.wire() == null) {
       pending.fail(false, refusal);
     }
   }
@@ -303,7 +303,7 @@ final class Connection {
   void onDown(StreamException cause, boolean wasUp) {
     leaving = false;
     pending.fail(true, cause);
-    if (wasUp && !link.isClosed()) {
+    if (wasUp && !channel.isClosed()) {
       listener.onLost(cause);
     }
   }

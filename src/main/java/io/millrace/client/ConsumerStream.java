@@ -161,7 +161,7 @@ final class ConsumerStream implements Connection.Listener {
 
   private void open() {
     Subscription subscription = wanted;
-    Welcome broker = connection.link().welcome();
+    Welcome broker = connection.channel().welcome();
     if (subscription == null || broker == null || !connection.isReady()) {
       return;
     }

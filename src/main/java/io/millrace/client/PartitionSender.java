@@ -129,7 +129,7 @@ final class PartitionSender {
   /** The broker has the batch. */
   void onWritten(ProduceBatch batch, long baseOffset, long logAppendTimeMs) {
     if (inFlight.remove(batch)) {
-      giveBack(batch);
+      releaseMemory(batch);
       lastRefusal = null;
       batch.succeed(baseOffset, logAppendTimeMs, loop);
       sender.pumpAt(this, loop.nanoTime());
@@ -190,7 +190,7 @@ final class PartitionSender {
     if (settings.idempotent()) {
       if (!mayBeWritten && later.isEmpty()) {
         // Nobody has seen its numbers: the next batch takes them.
-        sequences.giveBack(batch);
+        sequences.rewind(batch);
       } else if (!mayBeWritten) {
         // Without it, the broker takes none of those behind it under their numbers, ever.
         startOver(later);
@@ -262,11 +262,11 @@ final class PartitionSender {
   }
 
   private void fail(ProduceBatch batch, StreamException failure) {
-    giveBack(batch);
+    releaseMemory(batch);
     batch.fail(failure, loop);
   }
 
-  private void giveBack(ProduceBatch batch) {
+  private void releaseMemory(ProduceBatch batch) {
     memory.giveArray(batch.memory());
     memory.release(batch.reservedBytes());
   }

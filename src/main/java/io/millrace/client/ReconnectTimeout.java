@@ -52,6 +52,6 @@ final class ReconnectTimeout {
             "no broker was reached for "
                 + timeoutMs
                 + " ms (reconnect.timeout.ms): "
-                + connection.link().lastFailure().getMessage()));
+                + connection.channel().lastFailure().getMessage()));
   }
 }

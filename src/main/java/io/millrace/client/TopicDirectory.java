@@ -56,7 +56,7 @@ final class TopicDirectory {
   /** Why a topic is not known yet. */
   StreamException failureOf(String topic) {
     StreamException failure = lastFailures.get(topic);
-    return failure == null ? connection.link().lastFailure() : failure;
+    return failure == null ? connection.channel().lastFailure() : failure;
   }
 
   private void ask() {

@@ -128,7 +128,7 @@ final class TransactionSender {
 
   /** Sends what can be sent now; to be called when there is a new connection. */
   void proceed() {
-    Welcome welcome = connection.link().welcome();
+    Welcome welcome = connection.channel().welcome();
     Sending next = queue.peek();
     if (next == null || busy || welcome == null || !connection.isReady()) {
       return;
@@ -234,7 +234,7 @@ final class TransactionSender {
     Sending oldest = queue.peek();
     while (oldest != null && !busy && loop.nanoTime() - oldest.deadlineNanos >= 0) {
       StreamException last =
-          oldest.lastFailure == null ? connection.link().lastFailure() : oldest.lastFailure;
+          oldest.lastFailure == null ? connection.channel().lastFailure() : oldest.lastFailure;
       fail(
           oldest,
           new StreamException(

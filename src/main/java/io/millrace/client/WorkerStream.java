@@ -148,7 +148,7 @@ final class WorkerStream implements Connection.Listener {
 
   /** Whether the broker takes records back without counting an attempt. */
   boolean canReturn() {
-    Welcome welcome = connection.link().welcome();
+    Welcome welcome = connection.channel().welcome();
     return welcome != null && welcome.getFeatures().contains(Features.QUEUE_ATTEMPTS);
   }
 
@@ -178,7 +178,7 @@ final class WorkerStream implements Connection.Listener {
   }
 
   private void open() {
-    Welcome welcome = connection.link().welcome();
+    Welcome welcome = connection.channel().welcome();
     Taker told = taker;
     if (told == null || welcome == null) {
       return;

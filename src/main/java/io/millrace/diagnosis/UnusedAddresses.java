@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 public final class UnusedAddresses {
   private static final int MAX_CLIENTS = 10_000;
   private static final int MIN_ANSWERS = 3;
-  private static final long PATIENCE_MS = TimeUnit.SECONDS.toMillis(2);
+  private static final long TIMEOUT_MS = TimeUnit.SECONDS.toMillis(2);
   private static final long REMEMBERED_MS = TimeUnit.MINUTES.toMillis(10);
 
   private final TimeSource time;
@@ -80,7 +80,7 @@ public final class UnusedAddresses {
   private static boolean isSuspect(Answers answers, long nowMs) {
     return !answers.isUsed
         && answers.count >= MIN_ANSWERS
-        && nowMs - answers.firstMs >= PATIENCE_MS
+        && nowMs - answers.firstMs >= TIMEOUT_MS
         && nowMs - answers.lastMs <= REMEMBERED_MS;
   }
 

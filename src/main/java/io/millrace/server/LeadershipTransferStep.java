@@ -14,7 +14,7 @@ final class LeadershipTransferStep implements StartStep {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransferStep.class);
 
   /** Enough time to elect a controller first, and a little more. */
-  private static final long PATIENCE_MS = 8_000;
+  private static final long TIMEOUT_MS = 8_000;
 
   private final SettingValues settings;
   private final MetadataStep metadata;
@@ -40,7 +40,7 @@ final class LeadershipTransferStep implements StartStep {
       return;
     }
     try {
-      Futures.await(metadata.handOver(), PATIENCE_MS, "handing over leaderships");
+      Futures.await(metadata.handOver(), TIMEOUT_MS, "handing over leaderships");
     } catch (TimeoutException e) {
       LOG.warn("{}; the others notice when this node is gone", e.getMessage());
     }

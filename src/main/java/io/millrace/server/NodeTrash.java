@@ -51,10 +51,10 @@ final class NodeTrash implements NodeReportVerticle.Source {
   }
 
   /** A purge that overtook the deletion of its topic would leave all its records. */
-  private Future<JsonObject> report(Question question, long patienceMs) {
+  private Future<JsonObject> report(Question question, long timeoutMs) {
     boolean isBehind = isBehind(question);
-    if (isBehind && patienceMs > 0) {
-      return vertx.timer(POLL_MS).compose(later -> report(question, patienceMs - POLL_MS));
+    if (isBehind && timeoutMs > 0) {
+      return vertx.timer(POLL_MS).compose(later -> report(question, timeoutMs - POLL_MS));
     }
     return vertx.executeBlocking(
         () -> {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** How long the admin client waits for its first connection. */
 final class AdminConnectedTest {
-  private static final long PATIENCE_MS = 3_000;
+  private static final long TIMEOUT_MS = 3_000;
   private static final Map<String, String> SETTINGS =
       Map.of("request.timeout.ms", "10000", "socket.connection.setup.timeout.ms", "60000");
 
@@ -48,7 +48,7 @@ final class AdminConnectedTest {
 
   private Future<Void> connected(Map<String, String> settings, Wire.Opener network) {
     return new Admin(ClientSettings.of(settings), loop, network, new Random(3))
-        .connected(PATIENCE_MS);
+        .connected(TIMEOUT_MS);
   }
 
   /** Each address with a network of its own, by port. */
@@ -86,7 +86,7 @@ final class AdminConnectedTest {
     // then
     assertThat(loop.runUntil(connected::isComplete, 20_000)).isTrue();
     assertThat(connected.cause()).hasMessageContaining("refused");
-    assertThat(elapsedMs()).isEqualTo(PATIENCE_MS);
+    assertThat(elapsedMs()).isEqualTo(TIMEOUT_MS);
   }
 
   @Test

@@ -103,7 +103,7 @@ final class CoordinatorCall implements LoopBus.Pending {
     if (!ended) {
       ended = true;
       loop.forget(correlationId);
-      admission.giveBack(sizeBytes);
+      admission.release(sizeBytes);
     }
   }
 

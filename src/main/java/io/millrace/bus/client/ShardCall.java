@@ -101,15 +101,15 @@ abstract class ShardCall implements LoopBus.Pending {
   /** Unregisters the call, since no more replies can come. */
   final void end() {
     answered = true;
-    giveBack();
+    releaseAdmission();
     loop.forget(correlationId);
   }
 
   /** Ends the admission, since the shard has taken the request out of its queue. */
-  final void giveBack() {
+  final void releaseAdmission() {
     if (admitted) {
       admitted = false;
-      port.admission().giveBack(sizeBytes);
+      port.admission().release(sizeBytes);
     }
   }
 
@@ -135,7 +135,7 @@ abstract class ShardCall implements LoopBus.Pending {
     if (admitted && port.remote()) {
       loop.bus().meters().onShardAnswer(loop.nowNanos() - sentNanos);
     }
-    giveBack();
+    releaseAdmission();
     if (answered) {
       late(reply);
     } else {

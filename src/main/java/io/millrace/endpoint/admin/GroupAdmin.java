@@ -105,7 +105,7 @@ public final class GroupAdmin {
     return requests
         .retryUntil(
             deadline,
-            GroupRequests.FOR_NOW::contains,
+            GroupRequests.COORDINATOR_UNAVAILABLE::contains,
             () -> requests.groups().list(states, types, deadline))
         .map(all -> all.stream().sorted(Comparator.comparing(Listed::groupId)).toList());
   }

@@ -21,7 +21,7 @@ public final class GroupRequests {
   private static final int RETRY_MS = 100;
 
   /** There is no coordinator at the moment. */
-  public static final Set<ErrorCode> FOR_NOW =
+  public static final Set<ErrorCode> COORDINATOR_UNAVAILABLE =
       Set.of(
           ErrorCode.COORDINATOR_NOT_AVAILABLE,
           ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -45,7 +45,7 @@ public final class GroupRequests {
     long deadline = services.requestDeadline();
     return retryUntil(
         deadline,
-        FOR_NOW::contains,
+        COORDINATOR_UNAVAILABLE::contains,
         () ->
             groups
                 .findCoordinator(GroupAccess.operation(request), request.groupId())

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class PreviewAdmin {
   /** Shorter than clients wait, so that a partition without a leader fails no preview. */
-  private static final long PATIENCE_MS = 5_000;
+  private static final long TIMEOUT_MS = 5_000;
 
   private static final RetentionChange NO_CHANGE = new RetentionChange(-1, -1, false, false);
 
@@ -153,7 +153,7 @@ public final class PreviewAdmin {
       }
     }
     Future<LogsReply> logs =
-        services.clients().partitions().describeLogs(ids, services.inMs(PATIENCE_MS));
+        services.clients().partitions().describeLogs(ids, services.inMs(TIMEOUT_MS));
     Future<Iterator<OffsetResult>> starts = offsets(localStarts);
     Future<Iterator<OffsetResult>> young = offsets(youngEnough);
     return Future.all(logs, starts, young)
@@ -175,7 +175,7 @@ public final class PreviewAdmin {
   private Future<Iterator<OffsetResult>> offsets(List<OffsetsRequest.Entry> entries) {
     return services
         .clients()
-        .offsets(entries, services.inMs(PATIENCE_MS))
+        .offsets(entries, services.inMs(TIMEOUT_MS))
         .map(reply -> reply.results().iterator());
   }
 

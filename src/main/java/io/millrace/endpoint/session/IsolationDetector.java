@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class IsolationDetector {
   /** Added to {@code broker.session.timeout.ms}, after which a lease expires. */
-  static final int PATIENCE_MS = 2_000;
+  static final int TIMEOUT_MS = 2_000;
 
   private final Lease lease;
   private boolean missing;
@@ -32,7 +32,7 @@ final class IsolationDetector {
       missing = true;
       missingSinceNanos = nowNanos;
     }
-    boolean isOver = nowNanos - missingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+    boolean isOver = nowNanos - missingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
     boolean isNews = isOver && !noticed;
     noticed |= isOver;
     return isNews;

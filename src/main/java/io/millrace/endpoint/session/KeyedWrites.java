@@ -28,7 +28,7 @@ public final class KeyedWrites {
   private final SessionLoop loop;
   private final ArrayDeque<Write> waiting = new ArrayDeque<>(0);
   private boolean isDeleting;
-  private boolean isPassing;
+  private boolean isDraining;
 
   KeyedWrites(SessionLoop loop) {
     this.loop = loop;
@@ -58,16 +58,16 @@ public final class KeyedWrites {
   }
 
   private void passOn() {
-    if (isPassing) {
+    if (isDraining) {
       return;
     }
-    isPassing = true;
+    isDraining = true;
     try {
       while (!isDeleting && !waiting.isEmpty() && waiting.element().isFound()) {
         waiting.remove().pass();
       }
     } finally {
-      isPassing = false;
+      isDraining = false;
     }
   }
 

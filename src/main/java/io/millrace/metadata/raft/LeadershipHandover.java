@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>Threading: the thread of Raft.
  */
 final class LeadershipHandover {
-  private static final long PATIENCE_MS = 1_000;
+  private static final long TIMEOUT_MS = 1_000;
 
   private final RaftNodeImpl node;
   private final RaftLoop loop;
@@ -30,7 +30,7 @@ final class LeadershipHandover {
 
   /**
    * Hands leadership over, then runs the task, always: at once if this member does not lead or is
-   * the only voter, and after {@link #PATIENCE_MS} if nobody has taken over.
+   * the only voter, and after {@link #TIMEOUT_MS} if nobody has taken over.
    */
   void run(Runnable next) {
     RaftState state = node.state();
@@ -41,7 +41,7 @@ final class LeadershipHandover {
     }
     // The library refuses or delays a transfer while entries are not committed.
     CompletionStage<?> transferred =
-        node.waitFor(state.log().lastLogOrSnapshotIndex(), Duration.ofMillis(PATIENCE_MS))
+        node.waitFor(state.log().lastLogOrSnapshotIndex(), Duration.ofMillis(TIMEOUT_MS))
             .thenCompose(committed -> node.transferLeadership(successor.get()));
     AtomicBoolean ended = new AtomicBoolean();
     Runnable end =
@@ -52,7 +52,7 @@ final class LeadershipHandover {
         };
     // Not at once: this completes within a task of the library, which may still owe its vote.
     transferred.whenComplete((leader, error) -> loop.always(end));
-    loop.always(end, PATIENCE_MS);
+    loop.always(end, TIMEOUT_MS);
   }
 
   /** The other voter that has most of the log, and of these the one that answered last. */

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 final class BlockingCalls {
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long RETRY_MS = 100;
   private static final GroupRequest.Member NOBODY = new GroupRequest.Member("", Optional.empty());
 
@@ -72,7 +72,7 @@ final class BlockingCalls {
   /** Waits for a limited time, since a context that is closed answers nothing. */
   private static <T> T inRealTime(CompletableFuture<T> result)
       throws ExecutionException, InterruptedException, TimeoutException {
-    return result.get(3 * PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    return result.get(3 * TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
   }
 
   /** The node's image, which has the changes of all calls that have returned. */
@@ -148,8 +148,7 @@ final class BlockingCalls {
   /** Makes a request on the context, and returns its answer. */
   <T> T call(Supplier<Future<T>> request) {
     // An attempt that fails within the timeout is followed by another.
-    long endNanos =
-        time.monotonicNanos() + PATIENCE_NANOS + TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
+    long endNanos = time.monotonicNanos() + TIMEOUT_NANOS + TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
     Retry retry = new Retry(RETRY_MS, time::monotonicNanos, this::later);
     Supplier<Future<T>> attempt = () -> Future.succeededFuture().compose(start -> request.get());
     Promise<T> done = Promise.promise();

@@ -258,7 +258,7 @@ public final class StreamSessionTest {
       // when
       fixture.hasLease = false;
       fixture.pass(0);
-      fixture.pass(IsolationDetector.PATIENCE_MS - 1);
+      fixture.pass(IsolationDetector.TIMEOUT_MS - 1);
 
       // then
       assertThat(fixture.transport.closedWith).isNull();
@@ -268,7 +268,7 @@ public final class StreamSessionTest {
           .containsExactly(
               new Goaway(0, "this node cannot reach its cluster; connect to another node"));
       SessionFixture.Client back = fixture.another();
-      fixture.pass(IsolationDetector.PATIENCE_MS);
+      fixture.pass(IsolationDetector.TIMEOUT_MS);
       assertThat(back.transport.closedWith).isNull();
     }
   }
@@ -279,14 +279,14 @@ public final class StreamSessionTest {
       // given
       fixture.hasLease = false;
       fixture.pass(0);
-      fixture.pass(IsolationDetector.PATIENCE_MS - 1);
+      fixture.pass(IsolationDetector.TIMEOUT_MS - 1);
       fixture.hasLease = true;
       fixture.pass(1);
       fixture.hasLease = false;
       fixture.pass(0);
 
       // when
-      fixture.pass(IsolationDetector.PATIENCE_MS - 1);
+      fixture.pass(IsolationDetector.TIMEOUT_MS - 1);
       CloseCode early = fixture.transport.closedWith;
       fixture.pass(1);
 
@@ -307,7 +307,7 @@ public final class StreamSessionTest {
       // when
       fixture.hasLease = false;
       fixture.pass(0);
-      fixture.pass(IsolationDetector.PATIENCE_MS);
+      fixture.pass(IsolationDetector.TIMEOUT_MS);
       fixture.broker.answerProduces();
 
       // then

@@ -60,7 +60,7 @@ final class KeyHandlers {
             .find(Request.deadline(loop, message.getTimeoutMs())),
         partitions -> new KeysLocated(message.getRequestId(), partitions),
         () -> {
-          producers.giveBack(costBytes);
+          producers.release(costBytes);
           frame.release();
         });
   }

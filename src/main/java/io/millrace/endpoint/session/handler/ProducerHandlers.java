@@ -127,7 +127,7 @@ final class ProducerHandlers {
               message.getCommitId());
         },
         () -> {
-          producers.giveBack(costBytes);
+          producers.release(costBytes);
           frame.release();
         });
   }

@@ -91,7 +91,7 @@ public final class ConditionalRequest {
     frame.retain();
     Runnable release =
         () -> {
-          producers.giveBack(costBytes);
+          producers.release(costBytes);
           frame.release();
         };
     done.future().onSuccess(settled -> answer(settled, request, release));

@@ -207,7 +207,7 @@ final class EndpointProducer {
     } else if (error == ErrorCode.APPEND_CONDITION_FAILED && conditional != null) {
       settle(() -> conditional.conflicted(result));
     } else if (error == ErrorCode.KEY_INDEX_BEHIND && conditional != null && timeLeft) {
-      conditional.giveBack(batch.recordCount());
+      conditional.putBack(batch.recordCount());
       settle(() -> defer(conditional));
     } else if (RESENT.contains(error) && timeLeft) {
       resendLater(batch);
@@ -221,7 +221,7 @@ final class EndpointProducer {
       // Each request gets its own result: valid records are not refused because of another
       // request's.
       batchesOfOneRequest = batch.requestCount();
-      batch.giveBack(queue);
+      batch.putBack(queue);
       settle(() -> {});
     } else {
       giveUp(batch, result);

@@ -52,7 +52,7 @@ public final class EndpointProducers {
     node.reserve(sizeBytes);
   }
 
-  public void giveBack(long sizeBytes) {
+  public void release(long sizeBytes) {
     node.release(sizeBytes);
   }
 

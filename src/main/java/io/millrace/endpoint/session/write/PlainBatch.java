@@ -150,10 +150,10 @@ final class PlainBatch {
   }
 
   /** Returns the records to the queue, because the batch will not be written. */
-  void giveBack(ArrayDeque<PlainPart> queue) {
+  void putBack(ArrayDeque<PlainPart> queue) {
     for (int i = runs.size() - 1; i >= 0; i--) {
       Run run = runs.get(i);
-      run.part.giveBack(run.count);
+      run.part.putBack(run.count);
       if (queue.peekFirst() != run.part) {
         queue.addFirst(run.part);
       }

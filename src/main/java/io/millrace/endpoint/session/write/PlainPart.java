@@ -115,7 +115,7 @@ final class PlainPart {
   }
 
   /** Returns the last {@code count} records that were taken, so that they go into another batch. */
-  void giveBack(int count) {
+  void putBack(int count) {
     taken -= count;
   }
 

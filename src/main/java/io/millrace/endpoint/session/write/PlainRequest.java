@@ -168,7 +168,7 @@ public final class PlainRequest {
   }
 
   private void release(ByteBuf frame, int size) {
-    producers.giveBack(costBytes(size, message.getRecords().size()));
+    producers.release(costBytes(size, message.getRecords().size()));
     frame.release();
   }
 

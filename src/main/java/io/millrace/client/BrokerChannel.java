@@ -1,11 +1,11 @@
 package io.millrace.client;
 
+import io.millrace.client.ChannelState.Closed;
+import io.millrace.client.ChannelState.Greeting;
+import io.millrace.client.ChannelState.Opening;
+import io.millrace.client.ChannelState.Up;
+import io.millrace.client.ChannelState.Waiting;
 import io.millrace.client.ClientSettings.IsolationLevel;
-import io.millrace.client.LinkState.Closed;
-import io.millrace.client.LinkState.Greeting;
-import io.millrace.client.LinkState.Opening;
-import io.millrace.client.LinkState.Up;
-import io.millrace.client.LinkState.Waiting;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.SettingValues;
@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the loop only.
  */
-final class Link {
+final class BrokerChannel {
   static final int PROTOCOL_VERSION = 1;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BrokerChannel.class);
 
   private final SettingValues settings;
   private final EventLoop loop;
@@ -46,7 +46,7 @@ final class Link {
   private final List<BrokerAddress> addresses;
   private final Backoff backoff;
 
-  private LinkState state = new Closed();
+  private ChannelState state = new Closed();
   private int generation; // Events of wires of earlier generations are ignored.
   private int addressIndex;
   private int failures;
@@ -61,7 +61,7 @@ final class Link {
   private StreamException lastFailure =
       new StreamException(ErrorCode.CONNECTION_LOST, "no broker was reached yet");
 
-  Link(
+  BrokerChannel(
       SettingValues settings,
       EventLoop loop,
       Wire.Opener opener,
@@ -125,7 +125,7 @@ final class Link {
     }
   }
 
-  /** Closes the link for good; no event follows. */
+  /** Closes the channel for good; no event follows. */
   void close() {
     if (state instanceof Waiting waiting) {
       waiting.timer().cancel();
@@ -338,7 +338,7 @@ final class Link {
     @Override
     public void onOpen(Wire wire) {
       if (mine == generation && state instanceof Opening) {
-        Link.this.onOpen(wire);
+        BrokerChannel.this.onOpen(wire);
       } else {
         wire.close();
       }
@@ -347,7 +347,7 @@ final class Link {
     @Override
     public void onMessage(SpecificRecord message) {
       if (mine == generation) {
-        Link.this.onMessage(message);
+        BrokerChannel.this.onMessage(message);
       }
     }
 
@@ -360,7 +360,7 @@ final class Link {
 
     @Override
     public void onClosed(String reason) {
-      Link.this.onClosed(mine, address + ": " + reason);
+      BrokerChannel.this.onClosed(mine, address + ": " + reason);
     }
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.client;
 import io.millrace.protocol.stream.message.Welcome;
 
 /**
- * The state of a {@link Link}:
+ * The state of a {@link BrokerChannel}:
  *
  * <pre>
  *   Opening --socket open--> Greeting --welcome--> Up
@@ -14,19 +14,19 @@ import io.millrace.protocol.stream.message.Welcome;
  *   any --close()--> Closed
  * </pre>
  */
-sealed interface LinkState {
+sealed interface ChannelState {
   /** Waits for the next attempt to connect. */
-  record Waiting(EventLoop.Timer timer) implements LinkState {}
+  record Waiting(EventLoop.Timer timer) implements ChannelState {}
 
   /** The transport is being opened. */
-  record Opening(long deadlineNanos) implements LinkState {}
+  record Opening(long deadlineNanos) implements ChannelState {}
 
   /** Hello was sent, and Welcome is awaited. */
-  record Greeting(Wire wire, long deadlineNanos) implements LinkState {}
+  record Greeting(Wire wire, long deadlineNanos) implements ChannelState {}
 
   /** The handshake is complete. */
-  record Up(Wire wire, Welcome welcome) implements LinkState {}
+  record Up(Wire wire, Welcome welcome) implements ChannelState {}
 
   /** Closed for good. */
-  record Closed() implements LinkState {}
+  record Closed() implements ChannelState {}
 }
