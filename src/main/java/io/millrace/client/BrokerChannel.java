@@ -44,7 +44,7 @@ final class BrokerChannel {
   private final Wire.Opener opener;
   private final Connection connection;
   private final List<BrokerAddress> addresses;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
 
   private ChannelState state = new Closed();
   private int generation; // Events of wires of earlier generations are ignored.
@@ -74,7 +74,7 @@ final class BrokerChannel {
     this.addresses = BrokerAddress.listOf(settings);
     this.addressIndex = random.nextInt(addresses.size());
     this.backoff =
-        new Backoff(
+        new JitteredBackoff(
             settings.get(ClientSettings.RECONNECT_BACKOFF_MS),
             settings.get(ClientSettings.RECONNECT_BACKOFF_MAX_MS),
             random);

@@ -41,7 +41,7 @@ final class ConsumerStream implements Connection.Listener {
   private final EventLoop loop;
   private final Connection connection;
   private final ConsumerDelivery delivery;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final OffsetReset reset;
   private final ReconnectTimeout reconnectTimeout;
   private final @Nullable GroupMembership group; // Null without a group.id.
@@ -60,7 +60,7 @@ final class ConsumerStream implements Connection.Listener {
       SettingValues settings, EventLoop loop, Wire.Opener opener, RandomGenerator random) {
     this.loop = loop;
     this.reset = settings.get(ConsumerSettings.AUTO_OFFSET_RESET);
-    this.backoff = Backoff.ofRetries(settings, random);
+    this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.delivery = new ConsumerDelivery(settings, loop, this::topUp, this::onUnreadable);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.reconnectTimeout =

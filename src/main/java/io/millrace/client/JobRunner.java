@@ -34,7 +34,7 @@ final class JobRunner implements WorkerStream.Taker {
   private final Executor threads;
   private final JobHandler handler;
   private final int timeoutMs;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final ArrayDeque<QueueRecord> waiting = new ArrayDeque<>();
   private final Map<QueueRecord, Job> running = new LinkedHashMap<>();
   private final Promise<Void> idle = Promise.promise();
@@ -60,7 +60,7 @@ final class JobRunner implements WorkerStream.Taker {
     this.handler = handler;
     this.timeoutMs = settings.get(QueueWorkerSettings.JOB_TIMEOUT_MS);
     this.backoff =
-        new Backoff(
+        new JitteredBackoff(
             settings.get(QueueWorkerSettings.JOB_BACKOFF_MS),
             settings.get(QueueWorkerSettings.JOB_BACKOFF_MAX_MS),
             random);

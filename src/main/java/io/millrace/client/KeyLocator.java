@@ -36,7 +36,7 @@ final class KeyLocator implements Reply {
   private final TopicQueues queues;
   private final Connection connection;
   private final EventLoop loop;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final int timeoutMs;
   private final Runnable onChange;
   private List<Parked> round = List.of();
@@ -53,7 +53,7 @@ final class KeyLocator implements Reply {
       TopicQueues queues,
       Connection connection,
       EventLoop loop,
-      Backoff backoff,
+      JitteredBackoff backoff,
       int timeoutMs,
       Runnable onChange) {
     this.queues = queues;

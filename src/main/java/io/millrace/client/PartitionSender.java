@@ -33,7 +33,7 @@ final class PartitionSender {
   private final RecordSender sender;
   private final BufferMemory memory;
   private final EventLoop loop;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
 
   private final BatchSequences sequences;
   private final ArrayDeque<ProduceBatch> inFlight = new ArrayDeque<>();
@@ -47,7 +47,7 @@ final class PartitionSender {
       RecordSender sender,
       BufferMemory memory,
       EventLoop loop,
-      Backoff backoff) {
+      JitteredBackoff backoff) {
     this.queue = queue;
     this.settings = settings;
     this.sender = sender;

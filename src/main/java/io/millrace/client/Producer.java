@@ -74,7 +74,7 @@ public final class Producer {
     BatchLimits limits = BatchLimits.of(settings);
     this.memory =
         new BufferMemory(settings.get(ProducerSettings.BUFFER_MEMORY), limits.arrayBytes());
-    Backoff retryBackoff = Backoff.ofRetries(settings, random);
+    JitteredBackoff retryBackoff = JitteredBackoff.ofRetries(settings, random);
     this.sender = new RecordSender(settings, loop, opener, random, retryBackoff, this);
     this.flushes =
         new PendingFlushes(

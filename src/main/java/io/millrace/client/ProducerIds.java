@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ProducerIds {
   private final Connection connection;
   private final int requestTimeoutMs;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final EventLoop loop;
   private final Runnable onIdentity;
   private final Handler<StreamException> onRefusal;
@@ -33,7 +33,7 @@ final class ProducerIds {
   ProducerIds(
       Connection connection,
       int requestTimeoutMs,
-      Backoff backoff,
+      JitteredBackoff backoff,
       EventLoop loop,
       Runnable onIdentity,
       Handler<StreamException> onRefusal) {

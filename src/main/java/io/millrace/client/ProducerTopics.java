@@ -25,7 +25,7 @@ final class ProducerTopics {
   private final BufferMemory memory;
   private final EventLoop loop;
   private final RecordSender sender;
-  private final Backoff retryBackoff;
+  private final JitteredBackoff retryBackoff;
   private final TopicDirectory directory;
   private final Runnable onChange;
   private final ConcurrentHashMap<String, TopicQueues> topics = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ final class ProducerTopics {
       BufferMemory memory,
       EventLoop loop,
       RecordSender sender,
-      Backoff retryBackoff,
+      JitteredBackoff retryBackoff,
       Runnable onChange) {
     this.settings = settings;
     this.partitioner = partitioner;

@@ -54,7 +54,7 @@ final class RecordSender implements Connection.Listener {
       EventLoop loop,
       Wire.Opener opener,
       RandomGenerator random,
-      Backoff retryBackoff,
+      JitteredBackoff retryBackoff,
       Producer producer) {
     this.loop = loop;
     this.settings = SendSettings.of(settings);

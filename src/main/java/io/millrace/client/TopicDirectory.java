@@ -22,7 +22,7 @@ import java.util.TreeSet;
 final class TopicDirectory {
   private final Connection connection;
   private final int requestTimeoutMs;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final EventLoop loop;
   private final ProducerTopics topics;
 
@@ -36,7 +36,7 @@ final class TopicDirectory {
   TopicDirectory(
       Connection connection,
       int requestTimeoutMs,
-      Backoff backoff,
+      JitteredBackoff backoff,
       EventLoop loop,
       ProducerTopics topics) {
     this.connection = connection;

@@ -35,7 +35,7 @@ final class TransactionSender {
   private final EventLoop loop;
   private final Connection connection;
   private final RandomGenerator random;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final int requestTimeoutMs;
   private final int deliveryTimeoutMs;
 
@@ -80,7 +80,7 @@ final class TransactionSender {
       EventLoop loop,
       Connection connection,
       RandomGenerator random,
-      Backoff backoff) {
+      JitteredBackoff backoff) {
     this.loop = loop;
     this.connection = connection;
     this.random = random;

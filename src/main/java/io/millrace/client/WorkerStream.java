@@ -39,7 +39,7 @@ final class WorkerStream implements Connection.Listener {
   private final SettingValues settings;
   private final EventLoop loop;
   private final Connection connection;
-  private final Backoff backoff;
+  private final JitteredBackoff backoff;
   private final ReconnectTimeout reconnectTimeout;
   private final WorkerAcknowledgements acknowledgements;
   private final QueueReceiver receiver;
@@ -113,7 +113,7 @@ final class WorkerStream implements Connection.Listener {
     this.keepsLocks = keepsLocks;
     this.settings = settings;
     this.loop = loop;
-    this.backoff = Backoff.ofRetries(settings, random);
+    this.backoff = JitteredBackoff.ofRetries(settings, random);
     this.connection = new Connection(settings, loop, opener, random, this);
     this.reconnectTimeout =
         new ReconnectTimeout(

@@ -1,5 +1,6 @@
 package io.millrace.share;
 
+import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
 import io.millrace.model.StreamException;
@@ -22,8 +23,7 @@ final class StateWriter {
    */
   static final int MAX_CHANGED_PAGES = 512;
 
-  private static final long FIRST_RETRY_MS = 20;
-  private static final long LONGEST_RETRY_MS = 1_000;
+  private static final Backoff BACKOFF = new Backoff(20, 1_000);
 
   private final String groupId;
   private final PartitionId id;
@@ -137,7 +137,7 @@ final class StateWriter {
       listener.onFenced(new StreamException(answer.error(), answer.reason()));
       return;
     } else if (answer.error() != ErrorCode.NONE) {
-      retryMs = Math.min(LONGEST_RETRY_MS, Math.max(FIRST_RETRY_MS, 2 * retryMs));
+      retryMs = BACKOFF.nextMs(retryMs);
       retryNanos = OptionalLong.of(context.inMs(retryMs));
       partition.obstacles().note(ShareObstacle.STATE_WRITE, answer.reason());
       return;

@@ -1,5 +1,6 @@
 package io.millrace.access.login;
 
+import io.millrace.model.Backoff;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -13,8 +14,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: thread-safe.
  */
 public final class FailureDelays {
-  private static final long FIRST_MS = 100;
-  private static final long LONGEST_MS = 5_000;
+  private static final Backoff BACKOFF = new Backoff(100, 5_000);
   private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_ADDRESSES = 10_000;
 
@@ -31,8 +31,8 @@ public final class FailureDelays {
     Failure last = lastByAddress.get(address);
     long delayMs =
         last == null || nowNanos - last.atNanos > FORGOTTEN_NANOS
-            ? FIRST_MS
-            : Math.min(LONGEST_MS, last.delayMs * 2);
+            ? BACKOFF.firstMs()
+            : BACKOFF.nextMs(last.delayMs);
     lastByAddress.put(address, new Failure(delayMs, nowNanos));
     return delayMs;
   }

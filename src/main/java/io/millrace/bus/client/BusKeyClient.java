@@ -3,6 +3,7 @@ package io.millrace.bus.client;
 import io.millrace.bus.LoopBus;
 import io.millrace.bus.request.ShardReply;
 import io.millrace.bus.request.ShardRequest;
+import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyOffsets;
 import io.millrace.model.KeyResult;
@@ -33,7 +34,7 @@ public final class BusKeyClient implements KeyClient {
   private static final int MAX_LOOKUPS = 16_384;
   private static final int MAX_KEY_BYTES = 256 * 1024;
 
-  private static final int MAX_BACKOFF_MS = 100;
+  private static final Backoff BACKOFF = new Backoff(1, 100);
 
   /** A leader that has not answered by then may be gone, and is looked up again. */
   private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -73,7 +74,9 @@ public final class BusKeyClient implements KeyClient {
                 Question question = new Question(some, false, deadlineNanos);
                 found =
                     found.compose(
-                        earlier -> ask(partitions, question, 1).map(more -> join(earlier, more)));
+                        earlier ->
+                            ask(partitions, question, BACKOFF.firstMs())
+                                .map(more -> join(earlier, more)));
               }
               return found;
             });
@@ -118,7 +121,9 @@ public final class BusKeyClient implements KeyClient {
       TopicImage topic, OptionalInt partition, ByteBuffer key, long deadlineNanos) {
     Question question = new Question(List.of(copy(key)), true, deadlineNanos);
     return partitionsOf(topic, partition)
-        .compose(partitions -> ask(partitions, question, 1).map(all -> latest(partitions, all)));
+        .compose(
+            partitions ->
+                ask(partitions, question, BACKOFF.firstMs()).map(all -> latest(partitions, all)));
   }
 
   private static LatestRecord latest(List<PartitionId> partitions, List<KeyResult> results) {
@@ -161,7 +166,7 @@ public final class BusKeyClient implements KeyClient {
 
   /** Asks until every partition has answered without an error. */
   private Future<List<KeyResult>> ask(
-      List<PartitionId> partitions, Question question, int backoffMs) {
+      List<PartitionId> partitions, Question question, long backoffMs) {
     long nowNanos = loop.nowNanos();
     long untilNanos = nowNanos + Math.min(ATTEMPT_NANOS, question.deadlineNanos() - nowNanos);
     return askOnce(
@@ -174,7 +179,7 @@ public final class BusKeyClient implements KeyClient {
   }
 
   private Future<List<KeyResult>> retry(
-      List<PartitionId> partitions, Question question, List<KeyResult> results, int backoffMs) {
+      List<PartitionId> partitions, Question question, List<KeyResult> results, long backoffMs) {
     boolean isLast =
         loop.isClosed()
             || question.deadlineNanos() - loop.nowNanos()
@@ -192,7 +197,7 @@ public final class BusKeyClient implements KeyClient {
       return Future.succeededFuture(results);
     }
     return loop.later(backoffMs)
-        .compose(due -> ask(failed, question, Math.min(MAX_BACKOFF_MS, 2 * backoffMs)))
+        .compose(due -> ask(failed, question, BACKOFF.nextMs(backoffMs)))
         .map(
             again -> {
               Iterator<KeyResult> next = again.iterator();

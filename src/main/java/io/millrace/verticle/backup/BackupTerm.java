@@ -1,6 +1,7 @@
 package io.millrace.verticle.backup;
 
 import io.millrace.diagnosis.BackupStatus;
+import io.millrace.model.Backoff;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.RemoteSettings;
@@ -101,20 +102,20 @@ final class BackupTerm {
   private void repeat(
       long firstPauseMs, Round round, long maxRetryMs, Consumer<IOException> whenFailed) {
     long pauseMs = firstPauseMs;
-    long firstRetryMs = Math.max(FIRST_RETRY_MS, firstPauseMs);
-    long retryMs = firstRetryMs;
+    Backoff backoff = new Backoff(Math.max(FIRST_RETRY_MS, firstPauseMs), maxRetryMs);
+    long retryMs = 0;
     while (!cluster.isClosed()) {
       try {
         cluster.pause(pauseMs);
         pauseMs = round.run();
-        retryMs = firstRetryMs;
+        retryMs = 0;
       } catch (IOException | RuntimeException e) {
         if (!cluster.isClosed()) {
           whenFailed.accept(
               e instanceof IOException known ? known : new IOException(e.toString(), e));
         }
-        pauseMs = Math.min(maxRetryMs, retryMs);
-        retryMs = 2 * pauseMs;
+        retryMs = backoff.nextMs(retryMs);
+        pauseMs = retryMs;
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.verticle.coordinator;
 
+import io.millrace.model.Backoff;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,10 +11,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Threading: one thread.
  */
 final class LoadRetries {
-  private static final long FIRST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final long LONGEST_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Backoff BACKOFF = new Backoff(200, 10_000);
 
-  private long restNanos = FIRST_REST_NANOS;
+  private long delayMs;
   private String lastReason = "";
   private long loadedNanos;
   private boolean loaded;
@@ -21,14 +21,13 @@ final class LoadRetries {
 
   /** Called when a load or a loaded coordinator failed; returns the delay before the next load. */
   long failed(long nowNanos) {
-    if (loaded && nowNanos - loadedNanos >= LONGEST_REST_NANOS) {
+    if (loaded && nowNanos - loadedNanos >= TimeUnit.MILLISECONDS.toNanos(BACKOFF.longestMs())) {
       reset();
     }
     loaded = false;
     failures++;
-    long rest = restNanos;
-    restNanos = Math.min(2 * restNanos, LONGEST_REST_NANOS);
-    return rest;
+    delayMs = BACKOFF.nextMs(delayMs);
+    return TimeUnit.MILLISECONDS.toNanos(delayMs);
   }
 
   /** Whether this reason differs from the last one. */
@@ -49,7 +48,7 @@ final class LoadRetries {
 
   /** Resets the schedule because the circumstances have changed. */
   void reset() {
-    restNanos = FIRST_REST_NANOS;
+    delayMs = 0;
     lastReason = "";
     failures = 0;
   }

@@ -2,6 +2,7 @@ package io.millrace.endpoint.session.group;
 
 import io.millrace.endpoint.session.LoopTimers;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupReply.ConsumerHeartbeatDone;
@@ -27,7 +28,7 @@ final class GroupMembership {
   private static final int LEAVING_EPOCH = -1;
   private static final int LEFT_FOR_A_WHILE_EPOCH = -2;
   private static final int RETRY_MS = 100;
-  private static final int MAX_RETRY_MS = 2_000;
+  private static final Backoff BACKOFF = new Backoff(RETRY_MS, 2_000);
   private static final int MAX_TAKEOVERS = 3;
 
   private final SessionLoop loop;
@@ -225,7 +226,7 @@ final class GroupMembership {
       troubleTold = true;
       stream.onUnavailable(why);
     }
-    beatIn(Math.min(MAX_RETRY_MS, RETRY_MS << Math.min(failures - 1, 5)));
+    beatIn(BACKOFF.delayMs(failures));
   }
 
   private void refuse(StreamException why) {
@@ -234,7 +235,7 @@ final class GroupMembership {
     stream.onRefused(why);
   }
 
-  private void beatIn(int delayMs) {
+  private void beatIn(long delayMs) {
     cancelTimer();
     timer =
         loop.after(

@@ -6,6 +6,7 @@ import io.millrace.bus.request.ShareResult;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Feature;
 import io.millrace.model.PartitionId;
@@ -49,7 +50,7 @@ final class QueueFetcher {
   static final int WAIT_MS = 500;
 
   private static final int RETRY_MS = 100;
-  private static final int MAX_RETRY_MS = 5_000;
+  private static final Backoff BACKOFF = new Backoff(RETRY_MS, 5_000);
   private static final int MAX_STARTING = 64;
 
   private final QueueAccess access;
@@ -422,8 +423,8 @@ final class QueueFetcher {
       source.retryNanos =
           loop.inMs(
               fetched.error() == ErrorCode.REQUEST_TIMED_OUT
-                  ? MAX_RETRY_MS
-                  : Math.min(MAX_RETRY_MS, RETRY_MS << Math.min(source.failures++, 6)));
+                  ? BACKOFF.longestMs()
+                  : BACKOFF.delayMs(++source.failures));
       boolean lasts = elapsedMs(source.failingSinceNanos) >= loop.limits().requestTimeoutMs();
       if (!source.isReported && (lasts || !failure.retriable())) {
         source.isReported = true;

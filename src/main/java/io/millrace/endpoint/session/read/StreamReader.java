@@ -8,6 +8,7 @@ import io.millrace.endpoint.session.Scan;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.UnparsedSchemaException;
 import io.millrace.filter.Filtered;
+import io.millrace.model.Backoff;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Isolation;
 import io.millrace.model.StreamException;
@@ -31,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamReader {
   private static final int MAX_CURSORS_PER_FETCH = 64;
-  private static final int RETRY_MS = 100;
-  private static final int MAX_RETRY_MS = 5_000;
+  private static final Backoff BACKOFF = new Backoff(100, 5_000);
 
   private final RecordStream stream;
   private final SessionLoop loop;
@@ -319,8 +319,7 @@ final class StreamReader {
   private void retryLater(StreamCursor cursor) {
     cursor.state = StreamCursor.State.RETRYING;
     cursor.failures++;
-    long delayMs = Math.min(MAX_RETRY_MS, (long) RETRY_MS << Math.min(cursor.failures - 1, 6));
-    loop.after(delayMs, () -> retry(cursor));
+    loop.after(BACKOFF.delayMs(cursor.failures), () -> retry(cursor));
   }
 
   private void retry(StreamCursor cursor) {

@@ -3,6 +3,7 @@ package io.millrace.endpoint.session.write;
 import io.millrace.bus.request.ProduceRequest;
 import io.millrace.endpoint.session.Pump;
 import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.model.Backoff;
 import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.PartitionId;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndpointProducer {
   private static final int RESEND_MS = 50;
+  private static final Backoff DEFERRAL = new Backoff(1, RESEND_MS);
 
   /** Temporary errors that mean that nothing was written. */
   private static final Set<ErrorCode> RESENT =
@@ -231,7 +233,7 @@ final class EndpointProducer {
   /** The index is mostly behind by one round of replication, so the pauses begin at 1 ms. */
   private void defer(PlainPart part) {
     deferred.add(part);
-    long pauseMs = Math.min(RESEND_MS, 1L << Math.min(part.onDeferred(), Byte.SIZE));
+    long pauseMs = DEFERRAL.delayMs(part.onDeferred() + 1);
     loop.services()
         .later()
         .apply(pauseMs)
