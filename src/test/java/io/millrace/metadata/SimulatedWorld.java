@@ -1,10 +1,9 @@
 package io.millrace.metadata;
 
-import java.util.Comparator;
+import io.millrace.testing.SimulatedTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -17,26 +16,21 @@ final class SimulatedWorld implements SimulatedMetadataLog.World {
   private static final int SLOW_MS = 2_500;
 
   final SplittableRandom random;
-  private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::atMs).thenComparingLong(Event::number));
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final Set<Integer> cut = new HashSet<>();
   private final Map<Integer, Long> pausedUntilMs = new HashMap<>();
-  private long nowMs;
-  private long count;
   private boolean lossy = true;
-
-  private record Event(long atMs, long number, Runnable task) {}
 
   SimulatedWorld(long seed) {
     random = new SplittableRandom(seed);
   }
 
   long nowMs() {
-    return nowMs;
+    return time.wallClockMs();
   }
 
   long nowNanos() {
-    return nowMs * 1_000_000;
+    return time.monotonicNanos();
   }
 
   @Override
@@ -51,16 +45,11 @@ final class SimulatedWorld implements SimulatedMetadataLog.World {
 
   @Override
   public void after(long delayMs, Runnable task) {
-    events.add(new Event(nowMs + delayMs, count++, task));
+    time.afterMs(delayMs, task);
   }
 
   void runUntil(long endMs) {
-    while (!events.isEmpty() && events.peek().atMs() <= endMs) {
-      Event next = events.remove();
-      nowMs = next.atMs();
-      next.task().run();
-    }
-    nowMs = endMs;
+    time.runMs(endMs - nowMs());
   }
 
   boolean chance(int oneIn) {
@@ -82,7 +71,7 @@ final class SimulatedWorld implements SimulatedMetadataLog.World {
 
   /** Nothing happens on this node for so long; what comes meanwhile waits. */
   void pause(int node, long ms) {
-    pausedUntilMs.put(node, nowMs + ms);
+    pausedUntilMs.put(node, nowMs() + ms);
   }
 
   /** The node begins anew. */
@@ -91,12 +80,12 @@ final class SimulatedWorld implements SimulatedMetadataLog.World {
   }
 
   boolean isPaused(int node) {
-    return pausedUntilMs.getOrDefault(node, 0L) > nowMs;
+    return pausedUntilMs.getOrDefault(node, 0L) > nowMs();
   }
 
   @Override
   public void on(int node, Runnable task) {
-    long waitMs = pausedUntilMs.getOrDefault(node, 0L) - nowMs;
+    long waitMs = pausedUntilMs.getOrDefault(node, 0L) - nowMs();
     if (waitMs > 0) {
       after(waitMs, () -> on(node, task));
     } else {

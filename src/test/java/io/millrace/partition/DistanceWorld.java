@@ -12,6 +12,7 @@ import io.millrace.model.TopicPartition;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.IsrProposal;
+import io.millrace.testing.SimulatedTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.millrace.partition;
 import io.millrace.model.NodeId;
 import io.millrace.model.image.PartitionImage;
 import io.millrace.replication.IsrProposal;
+import io.millrace.testing.SimulatedTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

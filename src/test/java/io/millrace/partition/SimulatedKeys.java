@@ -9,6 +9,7 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ClientCondition;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.KeyResult;
+import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.partition;
 
+import io.millrace.testing.SimulatedTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

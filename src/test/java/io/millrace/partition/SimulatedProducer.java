@@ -4,6 +4,7 @@ import io.millrace.model.Acks;
 import io.millrace.model.ErrorCode;
 import io.millrace.record.CompressionType;
 import io.millrace.record.RecordBatchBuilder;
+import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

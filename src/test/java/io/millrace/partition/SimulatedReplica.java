@@ -12,6 +12,7 @@ import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.SettingValues;
 import io.millrace.replication.IsrProposal;
+import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalLong;

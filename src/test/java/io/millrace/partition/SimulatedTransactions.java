@@ -5,6 +5,7 @@ import io.millrace.model.AppendOrigin;
 import io.millrace.model.ErrorCode;
 import io.millrace.record.BatchHeader;
 import io.millrace.record.TransactionMarker;
+import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.function.Consumer;

@@ -12,7 +12,7 @@ import io.millrace.model.TimeSource;
 import io.millrace.model.TopicPartition;
 import io.millrace.node.DiskMetadataDirectory;
 import io.millrace.node.NodeDisk;
-import io.millrace.partition.SimulatedTime;
+import io.millrace.testing.SimulatedTime;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -16,7 +16,7 @@ import io.millrace.model.image.BrokerImage;
 import io.millrace.model.image.BrokerListener;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.node.ClusterStart;
-import io.millrace.partition.SimulatedTime;
+import io.millrace.testing.SimulatedTime;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;

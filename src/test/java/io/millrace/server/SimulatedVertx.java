@@ -2,7 +2,7 @@ package io.millrace.server;
 
 import io.millrace.bus.request.BusMessage;
 import io.millrace.bus.wire.BusCodec;
-import io.millrace.partition.SimulatedTime;
+import io.millrace.testing.SimulatedTime;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.millrace.partition.SimulatedTime;
+import io.millrace.testing.SimulatedTime;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;

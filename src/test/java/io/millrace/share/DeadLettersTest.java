@@ -72,7 +72,7 @@ class DeadLettersTest {
     List<T> answers = new ArrayList<>();
     QueueNode leader = cluster.node(cluster.leader());
     leader.after(2, () -> request.accept(leader, answers::add));
-    assertThat(cluster.time.passUntil(() -> !answers.isEmpty(), 20_000)).isTrue();
+    assertThat(cluster.time.runUntil(() -> !answers.isEmpty(), 20_000)).isTrue();
     return answers.get(0);
   }
 
@@ -108,7 +108,7 @@ class DeadLettersTest {
       all.addAll(taken);
       answer(taken, type);
     }
-    cluster.time.pass(100);
+    cluster.time.runMs(100);
     return all;
   }
 

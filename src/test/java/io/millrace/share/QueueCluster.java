@@ -20,6 +20,7 @@ import io.millrace.model.share.ShareStateRequest;
 import io.millrace.record.RecordHeader;
 import io.millrace.share.state.ShareStateRecord;
 import io.millrace.share.state.StateStore;
+import io.millrace.testing.SimulatedTime;
 import io.millrace.testing.TestImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ final class QueueCluster {
   private static final TopicId TOPIC_ID = new TopicId(1, 1);
   private static final int TIMEOUT_MS = 1_000;
 
-  final Timeline time = new Timeline();
+  final SimulatedTime time = SimulatedTime.startingAt(SimulatedTime.EPOCH_MS);
   final Random random;
   final SettingValues settings;
   final List<JobLog> logs;
@@ -185,7 +186,7 @@ final class QueueCluster {
   /** Carries a request, which may be lost or arrive twice. */
   void carry(Runnable arrival) {
     for (int copies = fails() ? 2 * random.nextInt(2) : 1; copies > 0; copies--) {
-      time.after(delayMs(), arrival);
+      time.afterMs(delayMs(), arrival);
     }
   }
 
@@ -233,7 +234,7 @@ final class QueueCluster {
               reply.accept(request.failed(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "it loads"));
             } else {
               store.send(request, time.wallClockMs(), reply);
-              time.after(delayMs(), store::commitNext);
+              time.afterMs(delayMs(), store::commitNext);
             }
           },
           request.failed(ErrorCode.REQUEST_TIMED_OUT, "no answer"),

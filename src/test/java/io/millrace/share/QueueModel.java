@@ -12,6 +12,7 @@ import io.millrace.model.share.Run;
 import io.millrace.model.share.SharePage;
 import io.millrace.model.share.Worker;
 import io.millrace.share.state.ShareStateRecord;
+import io.millrace.testing.SimulatedTime;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
@@ -32,7 +33,7 @@ final class QueueModel {
   /** An answer this fast leaves no time for another delivery and its release to be stored. */
   private static final int PROMPT_MS = 6;
 
-  private final Timeline time;
+  private final SimulatedTime time;
   private final Rules rules;
   private final TreeMap<Long, Item> items = new TreeMap<>();
   private final Map<Long, OpaqueBytes> keyedPages = new HashMap<>();
@@ -111,7 +112,7 @@ final class QueueModel {
     boolean isFinished;
   }
 
-  QueueModel(Timeline time, Rules rules) {
+  QueueModel(SimulatedTime time, Rules rules) {
     this.time = time;
     this.rules = rules;
   }

@@ -20,6 +20,7 @@ import io.millrace.model.share.ShareInspection;
 import io.millrace.model.share.ShareStatus;
 import io.millrace.record.BufferSlice;
 import io.millrace.record.ReadResult;
+import io.millrace.testing.SimulatedTime;
 import io.millrace.verticle.shard.OpenExchanges;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -38,7 +39,7 @@ final class QueueNode {
   private static final int MAX_STEPS = 100_000;
 
   private final QueueCluster cluster;
-  private final Timeline time;
+  private final SimulatedTime time;
   private final StateMemory memory = new StateMemory(1 << 30);
   private final Deque<Runnable> afterwards = new ArrayDeque<>();
   private final Map<PartitionId, ShareLeader> leaders = new LinkedHashMap<>();
@@ -76,7 +77,7 @@ final class QueueNode {
 
   /** Runs an event on the shard's thread. */
   void after(long delayMs, Runnable event) {
-    time.after(
+    time.afterMs(
         delayMs,
         () -> {
           if (time.wallClockMs() < pausedUntilMs) {

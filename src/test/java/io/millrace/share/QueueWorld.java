@@ -16,6 +16,7 @@ import io.millrace.model.share.ShareStatus;
 import io.millrace.record.RecordSlice;
 import io.millrace.share.state.ShareStateRecord;
 import io.millrace.testing.Seeds;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -45,7 +46,7 @@ final class QueueWorld implements QueueCluster.Observer {
   private final long seed;
   private final Random random;
   private final QueueCluster cluster;
-  private final Timeline time;
+  private final SimulatedTime time;
   private final QueueModel.Rules rules = new QueueModel.Rules();
   private final List<QueueModel> models;
   private final List<SimulatedWorker> workers = new ArrayList<>();
@@ -82,7 +83,7 @@ final class QueueWorld implements QueueCluster.Observer {
       begin();
       for (int step = 0; step < STEPS; step++) {
         act();
-        time.pass(random.nextInt(250));
+        time.runMs(random.nextInt(250));
       }
       drain();
     } catch (AssertionError | RuntimeException e) {
@@ -207,7 +208,7 @@ final class QueueWorld implements QueueCluster.Observer {
                 Map.of(QueueCluster.partition(partition), random.nextBoolean() ? offset : 0)),
             time.wallClockMs(),
             reply -> require(reply.error() == ErrorCode.NONE, "Reset", reply.reason()));
-        time.after(cluster.delayMs(), cluster.store::commitNext);
+        time.afterMs(cluster.delayMs(), cluster.store::commitNext);
       }
       case 4, 5 -> switchRule();
       default -> log.compact(offset, random).forEach(gone -> model.onRemoved(gone, gone));
@@ -437,21 +438,21 @@ final class QueueWorld implements QueueCluster.Observer {
     cluster.configure(
         Map.of("share.partition.max.record.locks", "2000", "share.key.window", "100000"));
     hire();
-    time.pass(5_000);
+    time.runMs(5_000);
     for (int partition = 0; partition < models.size(); partition++) {
       cluster.logs.get(partition).endTransactions(cluster.leaderEpoch());
       // After a read without records, the queue reads there again only when the log has grown.
       append(partition, List.of(JobLog.Job.PLAIN));
     }
     boolean isDrained =
-        time.passUntil(
+        time.runUntil(
             () ->
                 IntStream.range(0, models.size())
                     .allMatch(i -> models.get(i).start() >= cluster.logs.get(i).end()),
             DRAIN_MS);
     require(isDrained, "Drains", "it stays at " + models.stream().map(QueueModel::start).toList());
     workers.forEach(worker -> worker.stop(ShareRequest.Action.LEAVE));
-    time.pass(6_000);
+    time.runMs(6_000);
     IntStream.range(0, QueueCluster.NODES).forEach(index -> cluster.node(index).finish());
   }
 }

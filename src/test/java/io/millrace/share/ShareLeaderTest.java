@@ -69,7 +69,7 @@ class ShareLeaderTest {
     List<T> answers = new ArrayList<>();
     leader().after(2, () -> request.accept(answers::add));
     return () -> {
-      assertThat(cluster.time.passUntil(() -> !answers.isEmpty(), 20_000)).as("answered").isTrue();
+      assertThat(cluster.time.runUntil(() -> !answers.isEmpty(), 20_000)).as("answered").isTrue();
       return answers.get(0);
     };
   }
@@ -149,7 +149,7 @@ class ShareLeaderTest {
 
     // when
     acknowledge(Stream.of(take(1), take(1)).flatMap(List::stream).toList(), REJECT);
-    cluster.time.pass(100);
+    cluster.time.runMs(100);
 
     // then
     assertThat(deadLetters).extracting(QueueCluster.DeadLetter::valueBytes).containsExactly(10, -1);
@@ -175,7 +175,7 @@ class ShareLeaderTest {
     // when
     cluster.failOver(0);
     cluster.kill(cluster.leader());
-    cluster.time.pass(60_000);
+    cluster.time.runMs(60_000);
     List<Long> again = new ArrayList<>();
     for (List<AcquiredRecords> taken = take(2_000); !taken.isEmpty(); taken = take(2_000)) {
       offsetsOf(taken).forEach(again::add);
@@ -203,11 +203,11 @@ class ShareLeaderTest {
       produce(1, new JobLog.Job(null, Long.toString(nowMs + inMs), oneToAFetch));
     }
     assertThat(take(10)).isEmpty();
-    cluster.time.pass(10_000);
+    cluster.time.runMs(10_000);
     acknowledge(take(10), ACCEPT);
 
     // when
-    cluster.time.pass(10_000);
+    cluster.time.runMs(10_000);
 
     // then
     assertThat(offsetsOf(take(10))).containsExactly(2L);
@@ -239,7 +239,7 @@ class ShareLeaderTest {
 
     // when
     cluster.configure(Map.of("share.delivery.count.limit", "1"));
-    cluster.time.pass(2 * LOCK_MS);
+    cluster.time.runMs(2 * LOCK_MS);
 
     // then
     assertThat(take(3)).containsExactly(new AcquiredRecords(0, 0, 2));
@@ -258,7 +258,7 @@ class ShareLeaderTest {
       deliveries += take(1).size();
       cluster.kill(cluster.leader());
       status();
-      cluster.time.pass(2 * LOCK_MS + QueueCluster.GRACE_MS);
+      cluster.time.runMs(2 * LOCK_MS + QueueCluster.GRACE_MS);
     }
 
     // then
@@ -272,7 +272,7 @@ class ShareLeaderTest {
     produce(40, new JobLog.Job(null, null, 100));
     leader().slowThreads(500);
     Supplier<ShareResult> fetch = send(List.of(), 1);
-    cluster.time.pass(100);
+    cluster.time.runMs(100);
     cluster.elect(1, 0, 0);
     List<AcquiredRecords> unsent = fetch.get().fetched().acquired();
 
@@ -292,11 +292,11 @@ class ShareLeaderTest {
     take(1);
 
     // when
-    cluster.time.pass(2 * LOCK_MS);
+    cluster.time.runMs(2 * LOCK_MS);
 
     // then
     assertThat(take(1)).isEmpty();
-    cluster.time.pass(5_000);
+    cluster.time.runMs(5_000);
     assertThat(take(1)).containsExactly(new AcquiredRecords(0, 0, 2));
   }
 
@@ -338,7 +338,7 @@ class ShareLeaderTest {
     List<AcquiredRecords> taken = take(10);
 
     // when
-    cluster.time.pass(600);
+    cluster.time.runMs(600);
     List<Long> order = new ArrayList<>();
     for (; !taken.isEmpty(); taken = take(1)) {
       offsetsOf(taken).forEach(order::add);
@@ -364,7 +364,7 @@ class ShareLeaderTest {
 
     // then
     assertThat(take(10)).isEmpty();
-    cluster.time.pass(10_000);
+    cluster.time.runMs(10_000);
     assertThat(offsetsOf(take(10))).hasSize(4);
   }
 
@@ -377,7 +377,7 @@ class ShareLeaderTest {
     take(1);
 
     // when
-    cluster.time.pass(60_000);
+    cluster.time.runMs(60_000);
 
     // then
     assertThat(deadLetters).hasSize(1);
@@ -406,7 +406,7 @@ class ShareLeaderTest {
 
     // when
     leader().after(0, () -> acceptAndTake(List.of()));
-    cluster.time.pass(5_000);
+    cluster.time.runMs(5_000);
 
     // then
     assertThat(status().startOffset()).isEqualTo(200);
@@ -438,7 +438,7 @@ class ShareLeaderTest {
 
     // when
     for (int i = 0; i < 10; i++) {
-      cluster.time.pass(LOCK_MS / 2);
+      cluster.time.runMs(LOCK_MS / 2);
       assertThat(acknowledge(held, RENEW).refused()).isEmpty();
     }
 
@@ -456,7 +456,7 @@ class ShareLeaderTest {
     // when
     for (int i = 0; i < 4; i++) {
       assertThat(acknowledge(held, RENEW).refused()).isEmpty();
-      cluster.time.pass(LOCK_MS / 2);
+      cluster.time.runMs(LOCK_MS / 2);
     }
 
     // then
@@ -469,7 +469,7 @@ class ShareLeaderTest {
     produce(40, new JobLog.Job(null, null, 100));
     leader().slowThreads(5_000);
     Supplier<ShareResult> fetch = send(List.of(), 1);
-    cluster.time.pass(100);
+    cluster.time.runMs(100);
 
     // when
     cluster.store.ask(

@@ -45,7 +45,7 @@ final class SimulatedWorker {
     this.self = new Worker(QueueCluster.GROUP, memberId, 1);
     this.isByOwner = random.nextBoolean();
     this.target = cluster.leader();
-    cluster.time.after(0, this::ask);
+    cluster.time.afterMs(0, this::ask);
   }
 
   /** Stops without a word (NONE), or releases its records. */
@@ -140,7 +140,7 @@ final class SimulatedWorker {
         generation,
         new ShareRequest(self, entries, limits, waitMs, 0, deadlineNanos),
         results -> onAnswer(number, entries, results));
-    cluster.time.after(TIMEOUT_MS, () -> onAnswer(number, entries, List.of()));
+    cluster.time.afterMs(TIMEOUT_MS, () -> onAnswer(number, entries, List.of()));
   }
 
   /**
@@ -166,7 +166,7 @@ final class SimulatedWorker {
     if (hasFailed) {
       target = cluster.leader();
     }
-    cluster.time.after(random.nextInt(world.isCalm() ? 20 : 120), this::ask);
+    cluster.time.afterMs(random.nextInt(world.isCalm() ? 20 : 120), this::ask);
   }
 
   private void hold(int partition, AcquiredRecords range) {

@@ -14,6 +14,7 @@ import io.millrace.metadata.file.NioMetadataDirectory;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ abstract class ClusterLogFixture {
       BrokerSettings.of(Map.of("metadata.raft.snapshot.entries", "20"));
   static final MemberId FOUNDER = RaftSamples.member(0).id();
 
-  final VirtualTime time = new VirtualTime();
+  final SimulatedTime time = SimulatedTime.startingAt(0);
   final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(5));
   final List<Node> nodes = new ArrayList<>();
   SettingValues settings = SETTINGS;
@@ -114,7 +115,7 @@ abstract class ClusterLogFixture {
     public CompletionStage<RaftMetadataLog> open(RaftTransport transport) {
       opened++;
       CompletableFuture<RaftMetadataLog> done = new CompletableFuture<>();
-      done.completeAsync(() -> opened(transport), task -> time.after(50, task));
+      done.completeAsync(() -> opened(transport), task -> time.afterMs(50, task));
       return done;
     }
 
@@ -127,8 +128,10 @@ abstract class ClusterLogFixture {
             directory,
             transport,
             new RaftReplica.Dependencies(
-                scheduler, time.clock(), new Random(opened * 31L + id.nodeId().value())),
-            task -> time.after(0, task));
+                scheduler,
+                new MonotonicClock(time::monotonicNanos),
+                new Random(opened * 31L + id.nodeId().value())),
+            task -> time.afterMs(0, task));
       } catch (IOException e) {
         throw NioMetadataDirectory.unusable(config().directory(), e, "");
       }
@@ -171,7 +174,7 @@ abstract class ClusterLogFixture {
 
     void propose(MetadataRecord record) {
       log.propose(new Proposal(state.controllerTerm(), state.lastProposal(), List.of(record)));
-      time.run(20);
+      time.runMs(20);
     }
   }
 

@@ -82,7 +82,7 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     // then
     assertThat(time.runUntil(changed::isDone, DEADLINE_MS)).isTrue();
     founder.propose(new VotersChanged(List.of(founder.id.nodeId(), second.id.nodeId()), List.of()));
-    time.run(20_000);
+    time.runMs(20_000);
     founder.propose();
     assertThat(time.runUntil(() -> third.state.nextProducerId() == 520, DEADLINE_MS)).isTrue();
     assertThat(third.log.members().voters()).isEmpty();
@@ -107,9 +107,9 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
 
     // when
     founder.log.changeMembers(new LogMembers(Set.of(FOUNDER), Set.of(full.id)));
-    time.run(5_000);
+    time.runMs(5_000);
     founder.propose();
-    time.run(2_000);
+    time.runMs(2_000);
 
     // then
     assertThat(full.failed).isFalse();
@@ -340,7 +340,7 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     Node founder = founder();
     Node second = new Node(1);
     change(founder, new LogMembers(Set.of(founder.id, second.id), Set.of()));
-    time.run(1_000);
+    time.runMs(1_000);
 
     // when
     try (LogLines steps = new LogLines(MembershipChange.class)) {
@@ -349,7 +349,7 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     }
     network.cut(founder.id.key(), second.id.key());
     network.cut(second.id.key(), founder.id.key());
-    time.run(10_000);
+    time.runMs(10_000);
     network.heal();
 
     // then
@@ -364,17 +364,17 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     List<Node> three = three();
     Node leader = three.get(0);
     Node restored = three.get(1);
-    time.run(2_000);
+    time.runMs(2_000);
     SimulatedDirectory copy = restored.directory.afterKill();
     leader.propose();
     leader.propose();
-    time.run(2_000);
+    time.runMs(2_000);
     long ids = leader.state.nextProducerId();
 
     // when
     restored.kill();
     Node back = new Node(restored.id, copy);
-    time.run(3_000);
+    time.runMs(3_000);
     three.get(2).kill();
     leader.propose();
 
@@ -386,18 +386,18 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
   void shouldLetNoFormerVotersElectEachOtherOnceTheySeeALaterTerm() {
     // given
     List<Node> three = three();
-    time.run(2_000);
+    time.runMs(2_000);
     List<SimulatedDirectory> copies =
         three.stream().map(node -> node.directory.afterKill()).toList();
     three.get(0).log.changeMembers(new LogMembers(Set.of(FOUNDER), Set.of()));
-    time.run(5_000);
+    time.runMs(5_000);
     three.get(0).propose(new VotersChanged(List.of(FOUNDER.nodeId()), List.of()));
     three.forEach(Node::kill);
     Node sole = leaderAmong(three.get(0).restarted());
 
     // when
     Node second = new Node(three.get(1).id, copies.get(1));
-    time.run(1_000);
+    time.runMs(1_000);
     Node third = new Node(three.get(2).id, copies.get(2));
 
     // then
@@ -416,11 +416,11 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     three
         .get(0)
         .propose(new VotersChanged(List.of(FOUNDER.nodeId(), second.id.nodeId()), List.of()));
-    time.run(2_000);
+    time.runMs(2_000);
     three.get(0).kill();
     network.cut(second.id.key(), third.id.key());
     network.cut(third.id.key(), second.id.key());
-    time.run(15_000);
+    time.runMs(15_000);
     assertThat(third.log.members().voters()).as("it has closed its member").isEmpty();
 
     // when
@@ -438,7 +438,7 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
 
     // when
     change(founder, new LogMembers(Set.of(FOUNDER), Set.of(learner.id)));
-    time.run(2_000);
+    time.runMs(2_000);
 
     // then
     assertThat(StoredJournal.read(founder.directory, FOUNDER).orElseThrow().peersNeeded(FOUNDER))
@@ -454,7 +454,7 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     Node founder = founder();
     Node second = new Node(1);
     change(founder, new LogMembers(Set.of(founder.id), Set.of(second.id)));
-    time.run(2_000);
+    time.runMs(2_000);
     second.kill();
 
     // when // then
@@ -561,15 +561,15 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     network.keep(three.get(1).id.key(), founder.id.key());
     network.keep(three.get(2).id.key(), founder.id.key());
     CompletableFuture<Void> before = founder.log.confirmLeadership().toCompletableFuture();
-    time.run(20);
+    time.runMs(20);
     cutOff(founder);
     network.keepNoMore();
 
     // when
     CompletableFuture<Void> after = founder.log.confirmLeadership().toCompletableFuture();
-    time.run(20);
+    time.runMs(20);
     network.deliverKept();
-    time.run(20);
+    time.runMs(20);
 
     // then
     assertThat(before).isCompleted();
@@ -587,7 +587,7 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     network.keep(three.get(1).id.key(), founder.id.key());
     network.keep(three.get(2).id.key(), founder.id.key());
     CompletableFuture<Void> before = founder.log.confirmLeadership().toCompletableFuture();
-    time.run(20);
+    time.runMs(20);
     cutOff(founder);
     network.keepNoMore();
     leaderAmong(three.get(1), three.get(2));
@@ -597,9 +597,9 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     // when
     cutOff(founder);
     CompletableFuture<Void> after = founder.log.confirmLeadership().toCompletableFuture();
-    time.run(20);
+    time.runMs(20);
     network.deliverKept();
-    time.run(20);
+    time.runMs(20);
 
     // then
     assertThat(before).isCompletedExceptionally();
@@ -619,12 +619,12 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
     // when
     Node back = founder.restarted();
     cutOff(back);
-    time.run(5_000);
+    time.runMs(5_000);
     long observedTerm = back.state.controllerTerm();
     if (isReached) {
       network.heal();
     }
-    time.run(isReached ? 5_000 : 11_000);
+    time.runMs(isReached ? 5_000 : 11_000);
 
     // then
     assertThat(observedTerm).isLessThan(leader.state.controllerTerm());
@@ -634,15 +634,15 @@ class ClusterMetadataLogTest extends ClusterLogFixture {
   private void leadAgain(Node wanted, List<Node> three) {
     for (int i = 0; i < 50 && !wanted.leads; i++) {
       network.heal();
-      time.run(3_000);
+      time.runMs(3_000);
       Node leader = leaderAmong(three.toArray(Node[]::new));
       if (leader != wanted) {
         cutOff(leader);
-        time.run(6_000);
+        time.runMs(6_000);
       }
     }
     network.heal();
-    time.run(1_000);
+    time.runMs(1_000);
     assertThat(wanted.leads).isTrue();
   }
 }

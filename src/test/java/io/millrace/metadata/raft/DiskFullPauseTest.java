@@ -13,6 +13,7 @@ import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.StreamException;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class DiskFullPauseTest {
   private static final NodeId SELF = RaftSamples.SELF.nodeId();
   private static final int SNAPSHOT_ENTRIES = 20;
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SimulatedDirectory directory = new SimulatedDirectory();
   private final SimulatedScheduler scheduler = new SimulatedScheduler(time);
   private final List<Long> terms = new ArrayList<>();
@@ -66,7 +67,7 @@ class DiskFullPauseTest {
             throw new AssertionError(cause);
           }
         });
-    time.run(5_000);
+    time.runMs(5_000);
     assertThat(terms).hasSize(1);
   }
 
@@ -81,8 +82,9 @@ class DiskFullPauseTest {
                 Map.of("metadata.raft.snapshot.entries", Integer.toString(SNAPSHOT_ENTRIES)))),
         on,
         new SimulatedNetwork(time, new SplittableRandom(1)).transportOf(RaftSamples.SELF.key()),
-        new RaftReplica.Dependencies(thread, time.clock(), new Random(1)),
-        task -> time.after(0, task));
+        new RaftReplica.Dependencies(
+            thread, new MonotonicClock(time::monotonicNanos), new Random(1)),
+        task -> time.afterMs(0, task));
   }
 
   private CompletableFuture<MetadataLog.Outcome> propose() {
@@ -109,7 +111,7 @@ class DiskFullPauseTest {
 
     // when
     CompletableFuture<MetadataLog.Outcome> waited = propose();
-    time.run(5_000);
+    time.runMs(5_000);
 
     // then
     assertThat(refused)
@@ -127,7 +129,7 @@ class DiskFullPauseTest {
     assertThat(deposed).isEqualTo(1);
     assertThat(terms).hasSize(2).isSorted().doesNotHaveDuplicates();
     CompletableFuture<MetadataLog.Outcome> next = propose();
-    time.run(100);
+    time.runMs(100);
     assertThat(next).isCompletedWithValue(MetadataLog.Outcome.APPLIED);
     assertThat(stateOf(directory.afterKill()).toRecords()).isEqualTo(state.toRecords());
   }
@@ -137,14 +139,14 @@ class DiskFullPauseTest {
     // given
     for (int i = 0; i < SNAPSHOT_ENTRIES; i++) {
       propose();
-      time.run(20);
+      time.runMs(20);
       directory.setFreeBytes(900);
     }
     directory.setFreeBytes(Long.MAX_VALUE);
 
     // when
     propose();
-    time.run(1_000);
+    time.runMs(1_000);
 
     // then
     assertThat(stateOf(directory.afterKill()).toRecords()).isEqualTo(state.toRecords());
@@ -165,7 +167,7 @@ class DiskFullPauseTest {
 
     // when
     propose();
-    time.run(1_000);
+    time.runMs(1_000);
 
     // then
     assertThat(closed).hasSize(1);
@@ -194,7 +196,7 @@ class DiskFullPauseTest {
             throw new AssertionError(cause);
           }
         });
-    time.run(5_000);
+    time.runMs(5_000);
     return states.get(states.size() - 1);
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,7 +22,7 @@ class LeadershipHandoverTest {
   private static final int ELECTED_MS = 20_000;
   private static final int AT_ONCE_MS = 50;
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
   private final History history = new History();
 
@@ -86,9 +87,9 @@ class LeadershipHandoverTest {
     network.cut(behind.key(), leader.id().key());
     network.cut(leader.id().key(), behind.key());
     leader.propose();
-    time.run(ELECTED_MS);
+    time.runMs(ELECTED_MS);
     network.transportOf("anyone").send(behind.key(), voteRequest(leader.id(), 10));
-    time.run(AT_ONCE_MS);
+    time.runMs(AT_ONCE_MS);
 
     // when
     leader.crash();

@@ -7,6 +7,7 @@ import io.millrace.metadata.MetadataState;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +41,7 @@ final class Nemesis {
           List.of(List.of(1, 3, 4), List.of(2)),
           List.of(List.of(0, 1, 3), List.of()));
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SplittableRandom random;
   private final SimulatedNetwork network;
   private final History history = new History();
@@ -83,7 +84,7 @@ final class Nemesis {
         + " changes of members, "
         + network.messages()
         + " messages, "
-        + time.nowMs()
+        + time.wallClockMs()
         + " ms";
   }
 
@@ -114,7 +115,7 @@ final class Nemesis {
             asked.log().source().fetch(request).thenAccept(answer::complete);
           }
           // Of one that crashes before it has answered nothing comes.
-          time.after(ANSWER_MS, () -> answer.completeExceptionally(LogErrors.notLeader()));
+          time.afterMs(ANSWER_MS, () -> answer.completeExceptionally(LogErrors.notLeader()));
           return answer;
         };
     new ObserverMetadataLog(source, new SimulatedOwner(time), () -> 100)
@@ -160,7 +161,7 @@ final class Nemesis {
   private void round(LogMembers target) {
     for (int i = 0; i < 4; i++) {
       members.forEach(SimulatedMember::propose);
-      time.run(ROUND_MS / 4);
+      time.runMs(ROUND_MS / 4);
     }
     leader()
         .filter(leader -> !leader.members().equals(target))
@@ -204,7 +205,7 @@ final class Nemesis {
 
   private void healAll() throws IOException {
     network.heal();
-    time.run(STOPPED_MS);
+    time.runMs(STOPPED_MS);
     startDead();
   }
 
@@ -238,7 +239,7 @@ final class Nemesis {
     for (int round = 0; round < 40; round++) {
       round(target);
     }
-    time.run(5_000);
+    time.runMs(5_000);
     long index = leader().map(leader -> leader.state().index()).orElse(-1L);
     for (SimulatedMember member : members) {
       if (target.contains(member.id()) && member.state().index() != index) {

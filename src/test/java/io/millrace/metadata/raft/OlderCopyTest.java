@@ -7,6 +7,7 @@ import io.millrace.metadata.MemberId;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OlderCopyTest {
   private static final long WAIT_MS = 5_000;
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
   private final History history = new History();
   private final List<SimulatedMember> members = new ArrayList<>();
@@ -129,7 +130,7 @@ class OlderCopyTest {
 
     // when
     whole.start(ofWhole);
-    time.run(10_000);
+    time.runMs(10_000);
 
     // then
     assertThat(history.violations())
@@ -156,11 +157,11 @@ class OlderCopyTest {
             new LogMembers(Set.of(id), Set.of()),
             history);
     sole.start();
-    time.run(3_000);
+    time.runMs(3_000);
 
     // when
     List<Boolean> admitted = List.of(sole.log().admitsTerm(1), sole.log().admitsTerm(1_002));
-    time.run(100);
+    time.runMs(100);
 
     // then
     assertThat(admitted).containsExactly(true, false);
@@ -192,13 +193,13 @@ class OlderCopyTest {
     away.crash();
     for (int forgottenTerms = 0; forgottenTerms < 2; forgottenTerms++) {
       restored.crash();
-      time.run(5_000);
+      time.runMs(5_000);
       restored.start();
       commitSome();
     }
     whole.crash();
     restored.crash();
-    time.run(1_000);
+    time.runMs(1_000);
     restored.setDirectory(snapshot);
     restored.start(new Runs(waitMs));
     away.start();
@@ -212,7 +213,7 @@ class OlderCopyTest {
     assertThat(awaitLeader(WAIT_MS + 3_000)).isTrue();
     for (int i = 0; i < 3; i++) {
       members.forEach(SimulatedMember::propose);
-      time.run(1_000);
+      time.runMs(1_000);
     }
   }
 }

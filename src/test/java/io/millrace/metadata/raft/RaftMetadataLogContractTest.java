@@ -4,6 +4,7 @@ import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataLogContract;
 import io.millrace.metadata.file.SimulatedDirectory;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -13,7 +14,7 @@ import java.util.SplittableRandom;
 class RaftMetadataLogContractTest extends MetadataLogContract {
   private static final long LONG_ENOUGH_MS = 5_000;
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
   private SimulatedDirectory directory = new SimulatedDirectory();
 
@@ -28,12 +29,13 @@ class RaftMetadataLogContractTest extends MetadataLogContract {
             SETTINGS),
         directory,
         network.transportOf(RaftSamples.SELF.key()),
-        new RaftReplica.Dependencies(new SimulatedScheduler(time), time.clock(), new Random(1)),
-        task -> time.after(0, task));
+        new RaftReplica.Dependencies(
+            new SimulatedScheduler(time), new MonotonicClock(time::monotonicNanos), new Random(1)),
+        task -> time.afterMs(0, task));
   }
 
   @Override
   protected void run() {
-    time.run(LONG_ENOUGH_MS);
+    time.runMs(LONG_ENOUGH_MS);
   }
 }

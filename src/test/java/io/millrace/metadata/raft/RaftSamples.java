@@ -9,6 +9,7 @@ import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.RaftMessage;
 import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
+import io.millrace.testing.SimulatedTime;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ final class RaftSamples {
   /** What a member does about a disk that is never full. */
   static DiskFullPause disk() {
     return new DiskFullPause(
-        new SimulatedScheduler(new VirtualTime()),
+        new SimulatedScheduler(SimulatedTime.startingAt(0)),
         new DiskFullPause.Listener() {
           @Override
           public void onFull() {}

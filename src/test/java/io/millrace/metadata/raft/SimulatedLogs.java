@@ -2,7 +2,7 @@ package io.millrace.metadata.raft;
 
 import io.millrace.metadata.file.MetadataDirectory;
 import io.millrace.metadata.file.NioMetadataDirectory;
-import io.millrace.partition.SimulatedTime;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

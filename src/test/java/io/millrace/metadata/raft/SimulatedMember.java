@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataState;
 import io.millrace.metadata.Proposal;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.config.SettingValues;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.SplittableRandom;
  */
 final class SimulatedMember implements MetadataLog.Listener {
   private final MemberId id;
-  private final VirtualTime time;
+  private final SimulatedTime time;
   private final SimulatedNetwork network;
   private final SplittableRandom random;
   private final SettingValues settings;
@@ -39,7 +40,7 @@ final class SimulatedMember implements MetadataLog.Listener {
 
   SimulatedMember(
       MemberId id,
-      VirtualTime time,
+      SimulatedTime time,
       SimulatedNetwork network,
       SplittableRandom random,
       SettingValues settings,
@@ -66,7 +67,8 @@ final class SimulatedMember implements MetadataLog.Listener {
             new RaftConfig(Path.of("unused"), id, initialMembers, settings, earlierRuns),
             directory,
             network.transportOf(id.key()),
-            new RaftReplica.Dependencies(scheduler, time.clock(), new Random(random.nextLong())),
+            new RaftReplica.Dependencies(
+                scheduler, new MonotonicClock(time::monotonicNanos), new Random(random.nextLong())),
             Runnable::run);
     log.subscribe(this);
   }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
 final class SimulatedNetwork {
   private record Way(String from, String to) {}
 
-  private final VirtualTime time;
+  private final SimulatedTime time;
   private final SplittableRandom random;
   private final Map<String, Consumer<ByteBuffer>> receivers = new HashMap<>();
   private final Set<Way> cut = new HashSet<>();
@@ -26,7 +27,7 @@ final class SimulatedNetwork {
   private long messages;
   private int largestBytes;
 
-  SimulatedNetwork(VirtualTime time, SplittableRandom random) {
+  SimulatedNetwork(SimulatedTime time, SplittableRandom random) {
     this.time = time;
     this.random = random;
   }
@@ -100,7 +101,7 @@ final class SimulatedNetwork {
   }
 
   private void deliver(String to, ByteBuffer message) {
-    time.after(
+    time.afterMs(
         random.nextInt(maxDelayMs + 1),
         () -> {
           Consumer<ByteBuffer> receiver = receivers.get(to);

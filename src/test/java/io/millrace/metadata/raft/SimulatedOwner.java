@@ -1,14 +1,16 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.testing.SimulatedTime;
+
 /** The owner's thread in virtual time. */
-record SimulatedOwner(VirtualTime time) implements ObserverMetadataLog.OwnerThread {
+record SimulatedOwner(SimulatedTime time) implements ObserverMetadataLog.OwnerThread {
   @Override
   public void execute(Runnable task) {
-    time.after(0, task);
+    time.afterMs(0, task);
   }
 
   @Override
   public void after(long delayMs, Runnable task) {
-    time.after(delayMs, task);
+    time.afterMs(delayMs, task);
   }
 }

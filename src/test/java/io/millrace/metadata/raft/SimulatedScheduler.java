@@ -1,15 +1,17 @@
 package io.millrace.metadata.raft;
 
+import io.millrace.testing.SimulatedTime;
+
 /** Raft's thread in virtual time. */
 final class SimulatedScheduler implements RaftLoop.Scheduler {
-  private final VirtualTime time;
+  private final SimulatedTime time;
   private boolean stopped;
   private Runnable whenPaused =
       () -> {
         throw new IllegalStateException("nobody makes space on this disk");
       };
 
-  SimulatedScheduler(VirtualTime time) {
+  SimulatedScheduler(SimulatedTime time) {
     this.time = time;
   }
 
@@ -20,7 +22,7 @@ final class SimulatedScheduler implements RaftLoop.Scheduler {
 
   @Override
   public void schedule(Runnable task, long delayMs) {
-    time.after(
+    time.afterMs(
         delayMs,
         () -> {
           if (!stopped) {

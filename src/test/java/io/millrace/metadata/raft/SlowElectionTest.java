@@ -6,6 +6,7 @@ import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.MemberId;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlowElectionTest {
   private static final int RUN_MS = 60_000;
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
   private final History history = new History();
 
@@ -54,8 +55,8 @@ class SlowElectionTest {
     List<SimulatedMember> members = startThree();
 
     // when
-    while (time.nowMs() < RUN_MS) {
-      time.run(messageDelayMs);
+    while (time.wallClockMs() < RUN_MS) {
+      time.runMs(messageDelayMs);
       network.deliverKept();
     }
 

@@ -10,6 +10,7 @@ import io.microraft.model.message.RaftMessage;
 import io.millrace.metadata.LogMembers;
 import io.millrace.metadata.file.SimulatedDirectory;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.testing.SimulatedTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class SnapshotInstallTest {
   private static final RaftMember FOLLOWER = RaftSamples.member(3);
   private static final int PARTS = 2;
 
-  private final VirtualTime time = new VirtualTime();
+  private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final List<RaftMessage> sent = new ArrayList<>();
   private Consumer<ByteBuffer> member;
 
@@ -55,9 +56,10 @@ class SnapshotInstallTest {
             member = handler;
           }
         },
-        new RaftReplica.Dependencies(new SimulatedScheduler(time), time.clock(), new Random(1)),
+        new RaftReplica.Dependencies(
+            new SimulatedScheduler(time), new MonotonicClock(time::monotonicNanos), new Random(1)),
         Runnable::run);
-    time.run(10);
+    time.runMs(10);
   }
 
   /** Sends the first part, or none: a leader begins with saying which snapshot it has. */
@@ -97,7 +99,7 @@ class SnapshotInstallTest {
             .setFlowControlSequenceNumber(0)
             .build();
     member.accept(ByteBuffer.wrap(RaftMessageEncoding.encode(request)));
-    time.run(10);
+    time.runMs(10);
   }
 
   @Test
