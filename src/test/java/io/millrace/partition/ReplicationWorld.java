@@ -8,6 +8,7 @@ import io.millrace.model.NodeId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.replication.IsrProposal;
+import io.millrace.testing.SimulatedNetwork;
 import io.millrace.testing.SimulatedTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.image.ClusterImage;
 import io.millrace.model.image.TopicImage;
-import io.millrace.partition.SimulatedNetwork;
+import io.millrace.testing.SimulatedNetwork;
 import io.millrace.testing.SimulatedTime;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

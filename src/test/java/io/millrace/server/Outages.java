@@ -1,7 +1,7 @@
 package io.millrace.server;
 
 import io.millrace.log.simulation.Loss;
-import io.millrace.partition.SimulatedNetwork;
+import io.millrace.testing.SimulatedNetwork;
 import io.millrace.testing.SimulatedTime;
 import java.util.List;
 import java.util.Random;

@@ -35,7 +35,7 @@ abstract class ClusterLogFixture {
   static final MemberId FOUNDER = RaftSamples.member(0).id();
 
   final SimulatedTime time = SimulatedTime.startingAt(0);
-  final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(5));
+  final SimulatedTransports network = new SimulatedTransports(time, new SplittableRandom(5));
   final List<Node> nodes = new ArrayList<>();
   SettingValues settings = SETTINGS;
   final Map<MemberId, MemberHistory> histories = new HashMap<>();

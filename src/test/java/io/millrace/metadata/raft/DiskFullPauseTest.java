@@ -81,7 +81,7 @@ class DiskFullPauseTest {
             BrokerSettings.of(
                 Map.of("metadata.raft.snapshot.entries", Integer.toString(SNAPSHOT_ENTRIES)))),
         on,
-        new SimulatedNetwork(time, new SplittableRandom(1)).transportOf(RaftSamples.SELF.key()),
+        new SimulatedTransports(time, new SplittableRandom(1)).transportOf(RaftSamples.SELF.key()),
         new RaftReplica.Dependencies(
             thread, new MonotonicClock(time::monotonicNanos), new Random(1)),
         task -> time.afterMs(0, task));

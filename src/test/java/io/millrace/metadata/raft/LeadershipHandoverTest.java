@@ -23,7 +23,8 @@ class LeadershipHandoverTest {
   private static final int AT_ONCE_MS = 50;
 
   private final SimulatedTime time = SimulatedTime.startingAt(0);
-  private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
+  private final SimulatedTransports network =
+      new SimulatedTransports(time, new SplittableRandom(1));
   private final History history = new History();
 
   private List<SimulatedMember> start(int size) throws IOException {

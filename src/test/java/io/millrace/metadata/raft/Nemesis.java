@@ -43,7 +43,7 @@ final class Nemesis {
 
   private final SimulatedTime time = SimulatedTime.startingAt(0);
   private final SplittableRandom random;
-  private final SimulatedNetwork network;
+  private final SimulatedTransports network;
   private final History history = new History();
   private final List<SimulatedMember> members = new ArrayList<>();
   private MetadataState observed = MetadataState.empty();
@@ -54,7 +54,7 @@ final class Nemesis {
 
   Nemesis(long seed) {
     this.random = new SplittableRandom(seed);
-    this.network = new SimulatedNetwork(time, random.split());
+    this.network = new SimulatedTransports(time, random.split());
     LogMembers founder = new LogMembers(Set.of(id(0)), Set.of());
     for (int i = 0; i < 5; i++) {
       members.add(

@@ -27,7 +27,8 @@ class OlderCopyTest {
   private static final long WAIT_MS = 5_000;
 
   private final SimulatedTime time = SimulatedTime.startingAt(0);
-  private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
+  private final SimulatedTransports network =
+      new SimulatedTransports(time, new SplittableRandom(1));
   private final History history = new History();
   private final List<SimulatedMember> members = new ArrayList<>();
   private final Runs ofWhole = new Runs(WAIT_MS);

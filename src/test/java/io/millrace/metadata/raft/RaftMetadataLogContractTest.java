@@ -15,7 +15,8 @@ class RaftMetadataLogContractTest extends MetadataLogContract {
   private static final long LONG_ENOUGH_MS = 5_000;
 
   private final SimulatedTime time = SimulatedTime.startingAt(0);
-  private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
+  private final SimulatedTransports network =
+      new SimulatedTransports(time, new SplittableRandom(1));
   private SimulatedDirectory directory = new SimulatedDirectory();
 
   @Override

@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
 final class SimulatedMember implements MetadataLog.Listener {
   private final MemberId id;
   private final SimulatedTime time;
-  private final SimulatedNetwork network;
+  private final SimulatedTransports network;
   private final SplittableRandom random;
   private final SettingValues settings;
   private final LogMembers initialMembers;
@@ -41,7 +41,7 @@ final class SimulatedMember implements MetadataLog.Listener {
   SimulatedMember(
       MemberId id,
       SimulatedTime time,
-      SimulatedNetwork network,
+      SimulatedTransports network,
       SplittableRandom random,
       SettingValues settings,
       LogMembers initialMembers,

@@ -22,7 +22,8 @@ class SlowElectionTest {
   private static final int RUN_MS = 60_000;
 
   private final SimulatedTime time = SimulatedTime.startingAt(0);
-  private final SimulatedNetwork network = new SimulatedNetwork(time, new SplittableRandom(1));
+  private final SimulatedTransports network =
+      new SimulatedTransports(time, new SplittableRandom(1));
   private final History history = new History();
 
   private List<SimulatedMember> startThree() throws IOException {

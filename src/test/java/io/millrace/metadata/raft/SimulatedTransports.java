@@ -11,8 +11,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** A network that delays, loses, doubles and reorders, and can be cut one way. */
-final class SimulatedNetwork {
+/**
+ * The transports of Raft's members, which delay, lose, double and reorder, and can be cut one way.
+ * Unlike the network of the test kit, they spread all delays evenly, and a cut spares messages
+ * under way, so votes of old terms still arrive.
+ */
+final class SimulatedTransports {
   private record Way(String from, String to) {}
 
   private final SimulatedTime time;
@@ -25,9 +29,8 @@ final class SimulatedNetwork {
   private double doubleRate;
   private int maxDelayMs = 1;
   private long messages;
-  private int largestBytes;
 
-  SimulatedNetwork(SimulatedTime time, SplittableRandom random) {
+  SimulatedTransports(SimulatedTime time, SplittableRandom random) {
     this.time = time;
     this.random = random;
   }
@@ -67,10 +70,6 @@ final class SimulatedNetwork {
     return messages;
   }
 
-  int largestBytes() {
-    return largestBytes;
-  }
-
   void unplug(String member) {
     receivers.remove(member);
   }
@@ -80,7 +79,6 @@ final class SimulatedNetwork {
       @Override
       public void send(String memberKey, ByteBuffer message) {
         messages++;
-        largestBytes = Math.max(largestBytes, message.remaining());
         if (!cut.contains(new Way(member, memberKey)) && random.nextDouble() >= lossRate) {
           if (keeping.contains(new Way(member, memberKey))) {
             kept.add(() -> deliver(memberKey, message));

@@ -1,6 +1,5 @@
-package io.millrace.partition;
+package io.millrace.testing;
 
-import io.millrace.testing.SimulatedTime;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
