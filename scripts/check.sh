@@ -106,9 +106,12 @@ analyse() {
   maven --quiet compile -Dtarget.directory="$PWD/target/analysis" && echo 'ok      Error Prone and NullAway'
 }
 
-# simulate: runs the simulations. Their time is virtual, so they can wait for the CPU that tests on real ports leave; their limits allow for that.
-simulate() {
-  maven surefire:test -Dtest='*SimulationTest' -DtempDir=simulations -Dunit.jvm.arguments="$brief" -Dtest.timeout.seconds=3600 \
+# The tests that only compute, and do not depend on real time.
+readonly COMPUTING='**/*SimulationTest.java,**/*PropertyTest.java,**/architecture/*Test.java'
+
+# compute: runs those, with limits that let them wait for the CPU time that tests on real ports leave.
+compute() {
+  maven surefire:test -Dtest="$COMPUTING" -DtempDir=computing -Dunit.jvm.arguments="$brief" -Dtest.timeout.seconds=3600 \
     -Djunit.jupiter.execution.timeout.{test,lifecycle}.method.default=30m
 }
 
@@ -149,11 +152,11 @@ start sources 19 check_sources
 start analysis 19 analyse
 
 step 'Compile, test, package'
-maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" -Dunit.excludes='**/*FuzzTest.java,**/*SimulationTest.java' \
+maven -Pquick -Dmaven.test.skip=false -Dunit.jvm.arguments="$brief" -Dunit.excludes="**/*FuzzTest.java,$COMPUTING" \
   package dependency:copy@s3proxy || result=1
 
 if [[ -f target/millrace.jar ]]; then
-  start simulations 19 simulate
+  start computing 19 compute
 
   step 'Tests on real ports'
   maven -Dintegration.jvm.arguments="$brief" failsafe:integration-test@integration failsafe:verify@integration || result=1
@@ -174,8 +177,8 @@ if [[ -f target/millrace.jar ]]; then
   noted scripts/compat/run.sh group || result=1
 
   # Before the faults, whose times are held against goals.
-  step 'Simulations'
-  show simulations
+  step 'Simulations, properties and architecture'
+  show computing
 
   start clients 0 scripts/compat/run.sh light
   step 'Faults on a cluster of three nodes'
