@@ -8,13 +8,13 @@ import io.millrace.model.TopicId;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TierPointer;
-import io.millrace.tier.Backoff;
 import io.millrace.tier.DamagedObjectException;
 import io.millrace.tier.ManifestCheck;
 import io.millrace.tier.ObjectAudit;
 import io.millrace.tier.ObjectDraft;
 import io.millrace.tier.RoundDraft;
 import io.millrace.tier.ShardTier;
+import io.millrace.tier.StoreRetries;
 import io.millrace.tier.TierStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,7 +56,7 @@ final class PartitionUploads {
   private final @Nullable LeaderRole role;
   private final int leaderEpoch;
   private final Optional<String> folder;
-  private final Backoff backoff;
+  private final StoreRetries backoff;
 
   /** Older objects are never merged, since this log may have lost records that they have. */
   private final long firstOwnOffset;
@@ -104,7 +104,7 @@ final class PartitionUploads {
     this.role = partition.leading();
     this.leaderEpoch = partition.leaderEpoch();
     this.folder = folder();
-    this.backoff = new Backoff(shard.node());
+    this.backoff = new StoreRetries(shard.node());
     this.firstOwnOffset = partition.tier().pointer().map(TierPointer::endOffset).orElse(0L);
     if (partition.logStartOffset() < firstOwnOffset
         && firstOwnOffset < log.startOffset()

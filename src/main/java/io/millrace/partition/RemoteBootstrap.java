@@ -12,7 +12,7 @@ import io.millrace.model.config.TopicSettings;
 import io.millrace.model.image.TierPointer;
 import io.millrace.record.BatchRewriter;
 import io.millrace.replication.ReplicaReply;
-import io.millrace.tier.Backoff;
+import io.millrace.tier.StoreRetries;
 import io.millrace.tier.StoredLog;
 import io.millrace.tier.TierStatus;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class RemoteBootstrap {
   private final Partition partition;
   private final PartitionLog log;
   private final TierHost host;
-  private final Backoff backoff;
+  private final StoreRetries backoff;
   private boolean isBusy;
   private boolean isLeftBehind;
   private @Nullable Start start;
@@ -52,7 +52,7 @@ final class RemoteBootstrap {
     this.partition = partition;
     this.log = partition.log();
     this.host = host;
-    this.backoff = new Backoff(host.shard().node());
+    this.backoff = new StoreRetries(host.shard().node());
   }
 
   /** See {@link PartitionTier#insteadOf}. */

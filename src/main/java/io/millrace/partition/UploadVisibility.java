@@ -1,10 +1,10 @@
 package io.millrace.partition;
 
 import io.millrace.model.image.TierPointer;
-import io.millrace.tier.Backoff;
 import io.millrace.tier.ObjectAudit;
 import io.millrace.tier.ObjectAudit.Flaw;
 import io.millrace.tier.ShardTier;
+import io.millrace.tier.StoreRetries;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +25,7 @@ final class UploadVisibility {
   private final Partition partition;
   private final TierHost host;
   private final ShardTier shard;
-  private final Backoff backoff;
+  private final StoreRetries backoff;
   private boolean isLooking;
   private OptionalLong lookedNanos = OptionalLong.empty();
   private long auditDueNanos;
@@ -39,7 +39,7 @@ final class UploadVisibility {
     this.partition = partition;
     this.host = host;
     this.shard = host.shard();
-    this.backoff = new Backoff(shard.node());
+    this.backoff = new StoreRetries(shard.node());
     this.auditDueNanos = now() + shard.uploadIntervalNanos();
   }
 

@@ -44,7 +44,7 @@ public final class RemoteReads {
   /** Who waits for each download, by the name of a manifest or by a block. */
   private final Map<Object, Set<Runnable>> running = new HashMap<>();
 
-  private final Map<Object, Backoff> failures = new LinkedHashMap<>();
+  private final Map<Object, StoreRetries> failures = new LinkedHashMap<>();
 
   /**
    * @param local a pool that does not wait for the store
@@ -136,7 +136,7 @@ public final class RemoteReads {
     if (waiting != null) {
       waiting.add(wake);
     }
-    Backoff backoff = failures.get(wanted);
+    StoreRetries backoff = failures.get(wanted);
     if (backoff == null || backoff.failure() == null) {
       return new ReadOutcome.Pending(
           waiting == null
@@ -149,7 +149,7 @@ public final class RemoteReads {
   }
 
   private boolean mayStart(Object wanted, int maxRunning) {
-    Backoff backoff = failures.get(wanted);
+    StoreRetries backoff = failures.get(wanted);
     return runningOnNode.get() < maxRunning
         && !running.containsKey(wanted)
         && (backoff == null || backoff.isOver());
@@ -194,7 +194,7 @@ public final class RemoteReads {
         },
         failure -> {
           undo.run();
-          failures.computeIfAbsent(wanted, first -> new Backoff(node)).onFailed(failure);
+          failures.computeIfAbsent(wanted, first -> new StoreRetries(node)).onFailed(failure);
           if (failures.size() > MAX_FAILURES) {
             failures.remove(failures.keySet().iterator().next());
           }

@@ -1,25 +1,26 @@
 package io.millrace.tier;
 
+import io.millrace.model.Backoff;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The delay before the store is asked again: random, and longer after each failure, up to 30 s. */
-public final class Backoff {
-  private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+public final class StoreRetries {
+  private static final Backoff BACKOFF = new Backoff(200, 30_000);
 
   private final NodeTier node;
-  private long limitNanos;
+  private long limitMs;
   private long untilNanos;
   private @Nullable IOException failure;
 
-  public Backoff(NodeTier node) {
+  public StoreRetries(NodeTier node) {
     this.node = node;
   }
 
   public void onFailed(IOException cause) {
-    limitNanos = failure == null ? FIRST_NANOS : Math.min(MAX_NANOS, 2 * limitNanos);
+    limitMs = BACKOFF.nextMs(failure == null ? 0 : limitMs);
+    long limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMs);
     long extraNanos = Math.floorMod(node.random().getAsLong(), limitNanos / 2);
     untilNanos = node.time().monotonicNanos() + limitNanos / 2 + extraNanos;
     failure = cause;
