@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class AdminSession implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
   private static final int LEAST_SETUP_MS = 2_000;
-  private static final long PATIENCE_MS = 3_000;
+  private static final long CONNECT_TIMEOUT_MS = 3_000;
   private static final Pattern EVERY_ADDRESS = Pattern.compile("^(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
   private static final TopicLoad UNKNOWN_LOAD = new TopicLoad(0, 0, 0);
 
@@ -65,7 +65,7 @@ final class AdminSession implements AutoCloseable {
       throw e;
     }
     try {
-      await(admin.connected(PATIENCE_MS));
+      await(admin.connected(CONNECT_TIMEOUT_MS));
     } catch (StreamException e) {
       close();
       if (e.code() == ErrorCode.AUTHENTICATION_FAILED) {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             + " time from send to receipt, and fails unless each record arrives once.",
     sortOptions = false)
 final class BenchEndToEndCommand implements Callable<Integer> {
-  private static final long PATIENCE_MS = 30_000;
+  private static final long ARRIVAL_TIMEOUT_MS = 30_000;
 
   /** Records are sent in bursts, since a wake-up costs more than a record. */
   private static final long LEAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -138,7 +138,7 @@ final class BenchEndToEndCommand implements Callable<Integer> {
     send(producer, records, count);
     producer.flush();
     requireNoFailure();
-    records.awaitAll(PATIENCE_MS);
+    records.awaitAll(ARRIVAL_TIMEOUT_MS);
     requireNoFailure();
     if (records.lost() > 0 || records.repeated() > 0) {
       throw new IllegalStateException(

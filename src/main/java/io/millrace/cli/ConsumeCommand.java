@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
       "with --property reconnect.timeout.ms=MS."
     })
 final class ConsumeCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
   private static final String NO_BROKER_MS = "10000";
   private static final int OUTPUT_BUFFER_BYTES = 1 << 16;
 
@@ -314,7 +314,7 @@ final class ConsumeCommand implements Callable<Integer> {
       Map<TopicPartition, Long> received =
           ends != null && isIdle ? AdminSession.await(reader.positions()) : Map.of();
       List<ConsumerRecord> records =
-          consumer.poll(PATIENCE, (int) Math.min(Integer.MAX_VALUE, max - written));
+          consumer.poll(POLL_TIMEOUT, (int) Math.min(Integer.MAX_VALUE, max - written));
       isRead = write(records, out);
       isIdle = records.isEmpty();
       if (ends != null && isIdle) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * keys are encoded, such a key would stand beside the record that it is meant to replace.
  */
 final class EncodedKeys {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
   private static final int SAMPLE_RECORDS = 100;
 
   private EncodedKeys() {}
@@ -63,7 +63,7 @@ final class EncodedKeys {
       boolean atEnd = false;
       while (!atEnd && records.size() < SAMPLE_RECORDS) {
         boolean endSeen = caughtUp.get();
-        atEnd = !records.addAll(consumer.poll(PATIENCE, SAMPLE_RECORDS)) && endSeen;
+        atEnd = !records.addAll(consumer.poll(POLL_TIMEOUT, SAMPLE_RECORDS)) && endSeen;
       }
       return records;
     } finally {

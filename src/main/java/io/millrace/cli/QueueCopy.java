@@ -18,7 +18,7 @@ final class QueueCopy {
   /** Few enough for a slow reader of the output to take them within their lock. */
   static final String LOCKED_RECORDS = "100";
 
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
   private final Output output;
   private final Consumer<String> notes;
@@ -52,7 +52,7 @@ final class QueueCopy {
       worker.subscribe(topics);
       while (left > 0) {
         boolean isLast = isCaughtUp && !follow;
-        List<QueueRecord> polled = worker.poll(isLast ? Duration.ZERO : PATIENCE);
+        List<QueueRecord> polled = worker.poll(isLast ? Duration.ZERO : POLL_TIMEOUT);
         List<QueueRecord> records = polled.subList(0, (int) Math.min(left, polled.size()));
         if (records.isEmpty()) {
           if (isLast) {

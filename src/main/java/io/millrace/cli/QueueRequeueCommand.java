@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         "Write the dead letters of a queue to their original topics, each once: the group QUEUE.requeue remembers how far it came. Every reader of these topics gets them again; with 'queue redeliver' only this queue does.",
     sortOptions = false)
 final class QueueRequeueCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
   @Spec private CommandSpec spec;
   @Mixin private ClientOptions client;
@@ -171,7 +171,7 @@ final class QueueRequeueCommand implements Callable<Integer> {
       boolean atEnd = false;
       while (!atEnd && !ends.isEmpty() && requeue.requeued() < max) {
         boolean endSeen = caughtUp.get();
-        List<ConsumerRecord> letters = consumer.poll(PATIENCE);
+        List<ConsumerRecord> letters = consumer.poll(POLL_TIMEOUT);
         atEnd = endSeen && letters.isEmpty();
         if (!letters.isEmpty()) {
           write(letters, ends, consumer.groupPositions(), requeue);

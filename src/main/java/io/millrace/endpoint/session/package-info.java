@@ -1,6 +1,6 @@
 /**
- * Stream sessions, independent of their transport: the handshake, requests and their answers,
- * streams of records with credit, shared reading for subscribers, batching of plain records.
+ * Stream sessions, independent of their transport: the handshake, the log-in, limits, requests and
+ * open streams. The kinds of streams and the writes are in the packages below.
  *
  * <p>Threading: everything belongs to one event loop; a {@link
  * io.millrace.endpoint.session.SessionLoop} and all its sessions are used on it only.
