@@ -58,9 +58,15 @@ public final class LeakRecorder<T> extends ResourceLeakDetector<T> {
 
   /** Whether a resource is neither released nor reported, and so could turn out to be lost. */
   static boolean hasUnreleased() {
-    return UNRELEASED.stream()
-        .flatMap(Set::stream)
-        .anyMatch(tracker -> !tracker.toString().contains(CONSTANT));
+    return !UNRELEASED.stream().flatMap(Set::stream).allMatch(LeakRecorder::isConstant);
+  }
+
+  private static boolean isConstant(Object tracker) {
+    try {
+      return tracker.toString().contains(CONSTANT);
+    } catch (NegativeArraySizeException releasedMeanwhile) {
+      return false; // Netty cannot describe a closed tracker, and that of a constant never closes.
+    }
   }
 
   /** Netty's own set of these, for which it has no accessor. */

@@ -30,8 +30,7 @@ public sealed interface LinkChange {
    *
    * @param promotedFrom the id of the topic of which the source's was a mirror; empty for none
    * @param leaderEpochs those of the source's partitions
-   * @param nowMs the time from which a new mirror is behind; for a reused topic it is in
-   *     the past
+   * @param nowMs the time from which a new mirror is behind; for a reused topic it is in the past
    */
   record FollowSource(
       TopicName source,
