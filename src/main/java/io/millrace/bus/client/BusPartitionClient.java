@@ -155,6 +155,11 @@ public final class BusPartitionClient implements PartitionClient {
 
   /** The image version keeps it behind the session's reads that wait for an image. */
   @Override
+  public int localShards() {
+    return ports.localCount();
+  }
+
+  @Override
   public void endSession(int id) {
     SessionShards session = sessions.remove(id);
     if (session != null) {

@@ -33,6 +33,11 @@ public interface PartitionClient {
   /** Ends a {@link FetchRequest.Session}; a client that watches no partitions has nothing to do. */
   default void endSession(int id) {}
 
+  /** The number of this node's shards, which may watch a session. */
+  default int localShards() {
+    return 1;
+  }
+
   /** Looks up offsets; completes with a result for each entry, never fails. */
   Future<OffsetsReply> offsets(OffsetsRequest request);
 

@@ -32,6 +32,9 @@ public final class FetchSession {
   /** With fewer partitions, reading all costs no more than watching them. */
   private static final int MAX_UNWATCHED = 4;
 
+  /** The same for a node with one shard, which every fetch has to ask anyway. */
+  private static final int MAX_UNWATCHED_IN_ONE_SHARD = 100;
+
   /**
    * Shards drop unused watches, so all partitions are named again if none has answered for this.
    */
@@ -92,8 +95,8 @@ public final class FetchSession {
   }
 
   /** The partitions that the next fetch reads: all, if a lookup may give another result now. */
-  List<FetchedPartition> toRead(long imageVersion, byte level) {
-    isWatched |= size() > MAX_UNWATCHED;
+  List<FetchedPartition> toRead(long imageVersion, byte level, int shards) {
+    isWatched |= size() > (shards == 1 ? MAX_UNWATCHED_IN_ONE_SHARD : MAX_UNWATCHED);
     if (!isWatched) {
       return partitions();
     }

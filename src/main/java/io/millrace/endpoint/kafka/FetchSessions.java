@@ -33,6 +33,7 @@ public final class FetchSessions {
   private final IntSupplier randomIds;
   private final LongSupplier nowNanos;
   private final LongSupplier imageVersion;
+  private final int shards;
   private final IntConsumer endWatch;
   private final Map<Integer, FetchSession> sessions = new HashMap<>();
 
@@ -48,7 +49,9 @@ public final class FetchSessions {
       IntSupplier randomIds,
       LongSupplier nowNanos,
       LongSupplier imageVersion,
+      int shards,
       IntConsumer endWatch) {
+    this.shards = shards;
     this.imageVersion = imageVersion;
     this.endWatch = endWatch;
     this.slots = slots;
@@ -108,7 +111,9 @@ public final class FetchSessions {
   private FetchContext inSession(
       FetchSession session, boolean isIncremental, FetchRequestData request) {
     return new FetchContext.InSession(
-        session, isIncremental, session.toRead(imageVersion.getAsLong(), request.isolationLevel()));
+        session,
+        isIncremental,
+        session.toRead(imageVersion.getAsLong(), request.isolationLevel(), shards));
   }
 
   private boolean makeRoom(int partitionCount) {

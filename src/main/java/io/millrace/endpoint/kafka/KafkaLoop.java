@@ -98,6 +98,7 @@ public final class KafkaLoop {
             () -> ThreadLocalRandom.current().nextInt(),
             this::nowNanos,
             () -> image().version(),
+            partitions.localShards(),
             partitions::endSession);
     this.clusterPartitions = clients.partitions();
     this.shares = clients.localShares();

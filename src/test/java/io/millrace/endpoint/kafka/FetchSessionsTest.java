@@ -13,6 +13,8 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How many sessions there are, who may go on with them, and when they end. */
 final class FetchSessionsTest {
@@ -20,7 +22,7 @@ final class FetchSessionsTest {
   private final AtomicInteger ids = new AtomicInteger(-3);
   private final AtomicLong now = new AtomicLong();
   private final FetchSessions sessions =
-      new FetchSessions(slots, ids::incrementAndGet, now::get, () -> 1, id -> {});
+      new FetchSessions(slots, ids::incrementAndGet, now::get, () -> 1, 4, id -> {});
   private final Object client = new Object();
 
   private static FetchRequestData request(int sessionId, int epoch, int... partitions) {
@@ -44,6 +46,21 @@ final class FetchSessionsTest {
   private void assertUnknown(Object from, FetchSession session) {
     assertThat(scope(from, request(session.id(), session.nextEpoch())))
         .isEqualTo(new FetchContext.Refused(Errors.FETCH_SESSION_ID_NOT_FOUND));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 100, false", "1, 101, true", "2, 4, false", "2, 5, true"})
+  void shouldWatchFewPartitionsOnlyWhereAShardCanBeLeftOut(
+      int shards, int partitions, boolean isWatched) {
+    // given
+    FetchSession session = new FetchSession(7, client, false, 0);
+    session.update(request(0, 0, IntStream.range(0, partitions).toArray()));
+
+    // when
+    session.toRead(1, (byte) 0, shards);
+
+    // then
+    assertThat(session.isWatched()).isEqualTo(isWatched);
   }
 
   @Test
