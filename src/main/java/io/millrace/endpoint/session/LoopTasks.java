@@ -4,6 +4,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The ways to leave an event loop and come back to it. All futures complete on that loop.
@@ -13,6 +14,9 @@ import java.util.concurrent.CompletionStage;
 public interface LoopTasks {
   /** Runs the task once the loop has handled what waits for it. */
   void later(Runnable task);
+
+  /** Runs the task after a delay, which may be 0, and after the loop has read its sockets. */
+  void afterReading(long delayNanos, Runnable task);
 
   /** Runs a task that may block. */
   <T> Future<T> onWorker(Callable<T> task);
@@ -26,6 +30,15 @@ public interface LoopTasks {
       @Override
       public void later(Runnable task) {
         context.runOnContext(now -> task.run());
+      }
+
+      @Override
+      public void afterReading(long delayNanos, Runnable task) {
+        // Netty runs tasks, and those that they add, before it reads again; timers wait for that.
+        context
+            .owner()
+            .timer(Math.max(1, delayNanos), TimeUnit.NANOSECONDS)
+            .onSuccess(due -> task.run());
       }
 
       @Override

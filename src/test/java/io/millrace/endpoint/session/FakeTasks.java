@@ -12,6 +12,15 @@ public final class FakeTasks implements LoopTasks {
   public final List<Runnable> waiting = new ArrayList<>();
   public int onWorkers;
 
+  /** The sum of the delays that were asked for. */
+  public long delayedNanos;
+
+  @Override
+  public void afterReading(long delayNanos, Runnable task) {
+    delayedNanos += delayNanos;
+    waiting.add(task);
+  }
+
   @Override
   public void later(Runnable task) {
     waiting.add(task);

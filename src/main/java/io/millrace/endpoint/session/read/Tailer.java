@@ -10,8 +10,10 @@ import io.millrace.record.ReadResult;
 import io.millrace.record.RecordSlice;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,8 +23,11 @@ import org.slf4j.LoggerFactory;
  * take a delivery, because it has no credit or its socket is full, leaves and is then read by its
  * own stream.
  *
+ * <p>Few followers get each read at once. Many get theirs in {@link TailTurns}, encoded once per
+ * turn, while the tailer reads on into its {@link TailBacklog}.
+ *
  * <p>Invariant: no follower's position is below {@code position}, except while a delivery is being
- * handed out.
+ * handed out or the follower waits for its turn.
  *
  * <p>Threading: its loop's event loop.
  */
@@ -33,12 +38,31 @@ final class Tailer {
   private final Tailers tailers;
   private final PartitionId partition;
   private final Isolation isolation;
-  private final Map<StreamCursor, RecordStream> followers = new LinkedHashMap<>();
+  private final Map<StreamCursor, Follower> followers = new LinkedHashMap<>();
+
+  /** The followers that wait for no turn. */
+  private final Set<Follower> upToDate = new LinkedHashSet<>();
+
+  private final TailBacklog backlog;
   private final Pump pump = new Pump(this::step);
   private final TailFetch fetch;
   private long position;
   private boolean fetching;
   private boolean closed;
+
+  /** A cursor from when it joins until it leaves; if it joins again, it is another follower. */
+  static final class Follower {
+    final Tailer tailer;
+    final RecordStream stream;
+    private final StreamCursor cursor;
+    private boolean hasLeft;
+
+    private Follower(Tailer tailer, RecordStream stream, StreamCursor cursor) {
+      this.tailer = tailer;
+      this.stream = stream;
+      this.cursor = cursor;
+    }
+  }
 
   Tailer(
       SessionLoop loop,
@@ -51,10 +75,11 @@ final class Tailer {
     this.partition = partition;
     this.isolation = isolation;
     this.fetch = new TailFetch(loop, partition, isolation);
+    this.backlog = new TailBacklog(loop.limits().messageMaxBytes());
     this.position = position;
   }
 
-  /** The offset at which the next delivery starts. */
+  /** The offset at which the next read starts. */
   long position() {
     return position;
   }
@@ -64,21 +89,31 @@ final class Tailer {
       throw new IllegalStateException(
           "a follower at " + cursor.position + " of a reader at " + position);
     }
-    followers.put(cursor, stream);
+    Follower follower = new Follower(this, stream, cursor);
+    followers.put(cursor, follower);
+    upToDate.add(follower);
     // First, because the fetch may deliver records at once.
     stream.toTailing(cursor);
     pump.run();
   }
 
   void remove(StreamCursor cursor) {
-    followers.remove(cursor);
+    Follower follower = followers.get(cursor);
+    if (follower != null) {
+      forget(follower);
+    }
     if (followers.isEmpty()) {
       close();
     }
   }
 
+  /** Whether it reads no more until followers have had their turn. */
+  boolean isHeldUp() {
+    return backlog.isFull();
+  }
+
   private void step() {
-    if (closed || fetching) {
+    if (closed || fetching || isHeldUp()) {
       return;
     }
     fetching = true;
@@ -90,7 +125,11 @@ final class Tailer {
     if (result.error() != ErrorCode.NONE) {
       dismissAll();
     }
-    result.slice().ifPresent(slice -> handOut(result, slice));
+    result.slice().ifPresent(slice -> onRecords(result, slice));
+    proceed();
+  }
+
+  private void proceed() {
     if (followers.isEmpty()) {
       close();
     } else {
@@ -98,7 +137,7 @@ final class Tailer {
     }
   }
 
-  private void handOut(ReadResult result, RecordSlice read) {
+  private void onRecords(ReadResult result, RecordSlice read) {
     RecordSlice slice;
     try {
       slice = loop.visible(isolation, result, read);
@@ -110,17 +149,16 @@ final class Tailer {
     }
     long from = position;
     position = slice.nextOffset();
-    try (SharedRecords records = new SharedRecords(loop, slice, from, result.leaderEpoch())) {
-      for (Map.Entry<StreamCursor, RecordStream> follower : List.copyOf(followers.entrySet())) {
-        StreamCursor cursor = follower.getKey();
-        if (!followers.containsKey(cursor) || cursor.position >= position) {
-          continue;
-        }
-        boolean shared = cursor.position == from && slice.baseOffset() <= from;
-        if (!shared || !records.offer(follower.getValue(), cursor)) {
-          dismiss(cursor);
-        }
-      }
+    if (followers.size() > TailTurns.SESSIONS || !backlog.isEmpty()) {
+      TailBacklog.Read kept =
+          new TailBacklog.Read(slice, from, result.leaderEpoch(), read.sizeBytes());
+      backlog.add(kept, upToDate.size());
+      upToDate.forEach(follower -> tailers.turns.add(follower, kept));
+      upToDate.clear();
+      return;
+    }
+    try {
+      handOut(List.copyOf(upToDate), slice, from, result.leaderEpoch());
     } catch (UnparsedSchemaException e) {
       // The records are read again then; cursors that have them already are past them.
       position = from;
@@ -135,16 +173,62 @@ final class Tailer {
     }
   }
 
-  private void dismissAll() {
-    List.copyOf(followers.keySet()).forEach(this::dismiss);
+  /** Gives the followers whose turn it is this read and all later ones. */
+  void serve(List<Follower> some, TailBacklog.Read first) {
+    if (closed) {
+      return;
+    }
+    try {
+      backlog.readFrom(first, (slice, from, epoch) -> handOut(some, slice, from, epoch));
+    } catch (UnparsedSchemaException e) {
+      e.whenParsed(() -> some.forEach(follower -> tailers.turns.add(follower, first)));
+      return;
+    } catch (IOException | RuntimeException e) {
+      // Not thrown on, because the followers of other tailers would lose their turn.
+      LOG.warn("cannot share the records of {}; each stream reads them itself", partition, e);
+      close();
+      return;
+    }
+    for (Follower follower : some) {
+      if (!follower.hasLeft) {
+        upToDate.add(follower);
+      }
+    }
+    backlog.onServed(first, some.size());
+    proceed();
   }
 
-  private void dismiss(StreamCursor cursor) {
-    RecordStream stream = followers.remove(cursor);
-    if (stream != null) {
-      stream.toBehind(cursor);
-      stream.pump();
+  private void handOut(List<Follower> some, RecordSlice slice, long from, int leaderEpoch) {
+    try (SharedRecords records = new SharedRecords(loop, slice, from, leaderEpoch)) {
+      for (Follower follower : some) {
+        StreamCursor cursor = follower.cursor;
+        if (follower.hasLeft || cursor.position >= slice.nextOffset()) {
+          continue;
+        }
+        boolean shared = cursor.position == from && slice.baseOffset() <= from;
+        if (!shared || !records.offer(follower.stream, cursor)) {
+          dismiss(follower);
+        }
+      }
     }
+  }
+
+  private void dismissAll() {
+    List.copyOf(followers.values()).forEach(this::dismiss);
+  }
+
+  private void dismiss(Follower follower) {
+    if (!follower.hasLeft) {
+      forget(follower);
+      follower.stream.toBehind(follower.cursor);
+      follower.stream.pump();
+    }
+  }
+
+  private void forget(Follower follower) {
+    follower.hasLeft = true;
+    followers.remove(follower.cursor);
+    upToDate.remove(follower);
   }
 
   /** Stops the fetch; the remaining cursors are read by their own streams. */
@@ -155,6 +239,7 @@ final class Tailer {
     closed = true;
     tailers.remove(this);
     fetch.cancel();
+    backlog.clear();
     dismissAll();
   }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
  * <p>Threading: its loop's event loop.
  */
 final class Tailers {
+  final TailTurns turns;
   private final SessionLoop loop;
   private final Map<Key, Tailer> tailers = new HashMap<>();
 
@@ -25,6 +26,7 @@ final class Tailers {
 
   Tailers(SessionLoop loop) {
     this.loop = loop;
+    this.turns = new TailTurns(loop);
   }
 
   /**

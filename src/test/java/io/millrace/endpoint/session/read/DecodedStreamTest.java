@@ -9,6 +9,7 @@ import io.millrace.model.access.Principal;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.schema.SchemaContent;
 import io.millrace.protocol.stream.WireFormat;
+import io.millrace.protocol.stream.message.Credit;
 import io.millrace.protocol.stream.message.DecodeStream;
 import io.millrace.protocol.stream.message.Unsubscribe;
 import io.millrace.schema.SchemaImage;
@@ -102,6 +103,35 @@ final class DecodedStreamTest {
           .hasSize(3)
           .allMatch(text -> text.matches(".*\"valueJson\":1,\"schemaId\":1.*\"value\":\"next\".*"));
       assertThat(fixture.transport.sharedBodies).hasSize(1);
+    }
+  }
+
+  @Test
+  void shouldRepeatATurnAfterAWorkerHasParsedTheSchema() {
+    try (SessionFixture fixture = new SessionFixture(WireFormat.JSON)) {
+      // given
+      TopicImage topic = fixture.broker.topic("t", 1);
+      fixture.schemas.set(image(), 2);
+      fixture.sendText(HELLO);
+      fixture.sendText(SUBSCRIBE.formatted(1, "latest"));
+      fixture.transport.takeText();
+      for (int i = 0; i < TailTurns.SESSIONS; i++) {
+        SessionFixture.Client other = fixture.another();
+        other.send(SessionFixture.subscribe(1, "t", "latest"));
+        other.send(new Credit(1, 100L, 100_000L));
+      }
+      fixture.broker.append(topic, 0, one(1));
+      fixture.tasks.runAll();
+      fixture.broker.append(topic, 0, "next");
+
+      // when
+      fixture.parses.remove().run();
+      fixture.tasks.runAll();
+
+      // then
+      assertThat(fixture.transport.takeText())
+          .hasSize(1)
+          .allMatch(text -> text.matches(".*\"valueJson\":1,.*\"value\":\"next\".*"));
     }
   }
 
