@@ -1,7 +1,6 @@
 package io.millrace.group;
 
 import io.millrace.model.StateMemory;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.SubscriptionCodec;
 import java.util.List;
@@ -31,25 +30,5 @@ public record GroupDependencies(
     StateMemory memory) {
   public GroupDependencies {
     assignors = List.copyOf(assignors);
-  }
-
-  /** For coordinators that share their budget with no other state. */
-  public GroupDependencies(
-      SettingValues settings,
-      SubscriptionCodec subscriptions,
-      List<PartitionAssignor> assignors,
-      TaskAssignor taskAssignor,
-      Supplier<UUID> ids,
-      ReadRights rights,
-      RebalanceListener rebalances) {
-    this(
-        settings,
-        subscriptions,
-        assignors,
-        taskAssignor,
-        ids,
-        rights,
-        rebalances,
-        new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)));
   }
 }

@@ -40,11 +40,6 @@ public record NodeDisk(Disk disk, Path path, Opener opener, Inodes inodes) {
     String of(Path directory) throws IOException;
   }
 
-  /** A place where copies cannot be recognised. */
-  public NodeDisk(Disk disk, Path path, Opener opener) {
-    this(disk, path, opener, directory -> "");
-  }
-
   /** A data directory of the local file system. */
   public static NodeDisk local(Path path) {
     return new NodeDisk(

@@ -11,10 +11,12 @@ import io.millrace.group.assignor.UniformAssignor;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.InternalTopics;
 import io.millrace.model.NodeId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TopicId;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.GroupError;
 import io.millrace.model.group.GroupReply;
@@ -83,7 +85,8 @@ final class CoordinatorDriver {
             new StickyTaskAssignor(),
             () -> new UUID(random.nextLong(), random.nextLong()),
             (access, reader, topic) -> true,
-            (groupId, epoch, cause, repeatable) -> {});
+            (groupId, epoch, cause, repeatable) -> {},
+            new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)));
     createTopic(TOPIC, 4, 1);
     createTopic(InternalTopics.OFFSETS, 1, 0);
     reload();

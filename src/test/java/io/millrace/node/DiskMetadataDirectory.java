@@ -24,7 +24,8 @@ public record DiskMetadataDirectory(Disk disk, Path path) implements MetadataDir
             disk.syncDirectory(data);
           }
           return new DiskMetadataDirectory(disk, directory);
-        });
+        },
+        unused -> "");
   }
 
   @Override

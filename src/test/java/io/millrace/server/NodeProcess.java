@@ -46,6 +46,7 @@ import io.millrace.model.Metrics;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
 import io.millrace.model.RestoreRequest;
+import io.millrace.model.StateMemory;
 import io.millrace.model.StrayDirectory;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicRestoreReport;
@@ -427,7 +428,9 @@ final class NodeProcess implements ObserverMetadataLog.OwnerThread {
         node,
         world.random(),
         context -> {},
-        this::giveUp);
+        this::giveUp,
+        new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)),
+        false);
   }
 
   private ClusterEnvironment clusterEnvironment(

@@ -7,7 +7,6 @@ import io.millrace.metadata.Membership;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.vertx.core.Context;
 import java.util.function.Consumer;
@@ -39,33 +38,4 @@ public record MetadataEnvironment(
     Consumer<Context> onOwner,
     Consumer<Throwable> onFailure,
     StateMemory memory,
-    boolean ignoresCase) {
-  /** For a node whose metadata shares its budget with no other state. */
-  public MetadataEnvironment(
-      MetadataLog log,
-      Membership membership,
-      TypedBus bus,
-      BusLimits limits,
-      LatestImage latest,
-      int shards,
-      SettingValues settings,
-      TimeSource time,
-      RandomGenerator random,
-      Consumer<Context> onOwner,
-      Consumer<Throwable> onFailure) {
-    this(
-        log,
-        membership,
-        bus,
-        limits,
-        latest,
-        shards,
-        settings,
-        time,
-        random,
-        onOwner,
-        onFailure,
-        new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)),
-        false);
-  }
-}
+    boolean ignoresCase) {}

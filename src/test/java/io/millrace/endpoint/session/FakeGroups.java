@@ -14,9 +14,11 @@ import io.millrace.group.assignor.UniformAssignor;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.StreamException;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicId;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
@@ -60,7 +62,8 @@ public final class FakeGroups implements GroupClient {
                 new StickyTaskAssignor(),
                 UUID::randomUUID,
                 (access, reader, topic) -> true,
-                (groupId, epoch, cause, repeatable) -> {}));
+                (groupId, epoch, cause, repeatable) -> {},
+                new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES))));
     coordinator.loaded(time.monotonicNanos());
     metadata.onImage(
         image -> carryOut(coordinator.onImage(image, time.monotonicNanos(), time.wallClockMs())));

@@ -19,9 +19,11 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.control.BrokerRegistration;
 import io.millrace.model.control.ControllerCommand;
@@ -110,7 +112,9 @@ class ClusterMetadataVerticleIT {
                 TimeSource.SYSTEM,
                 new Random(1),
                 owner::set,
-                failures::add),
+                failures::add,
+                new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)),
+                false),
             new ClusterEnvironment(
                 new BrokerRegistration(
                     SELF,

@@ -14,9 +14,11 @@ import io.millrace.model.BatchResult;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.Metrics;
 import io.millrace.model.PartitionId;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TimeSource;
 import io.millrace.model.TopicName;
 import io.millrace.model.config.BrokerSettings;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.config.TopicSettings;
 import io.millrace.model.control.ControllerCommand;
@@ -86,7 +88,9 @@ class MetadataVerticleIT {
                 TimeSource.SYSTEM,
                 new Random(1),
                 owner::set,
-                failures::add),
+                failures::add,
+                new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES)),
+                false),
             Metrics.NONE);
     deployment = TestNode.get(node.vertx.deployVerticle(verticle));
     metadata = node.call(() -> new BusMetadataClient(node.loopBus, node.latest, 20_000));

@@ -8,8 +8,10 @@ import io.millrace.group.assignor.RangeAssignor;
 import io.millrace.group.assignor.StickyTaskAssignor;
 import io.millrace.group.assignor.UniformAssignor;
 import io.millrace.model.Metrics;
+import io.millrace.model.StateMemory;
 import io.millrace.model.TopicName;
 import io.millrace.model.TopicPartition;
+import io.millrace.model.config.ServerSettings;
 import io.millrace.model.config.SettingValues;
 import io.millrace.model.group.GroupReply;
 import io.millrace.model.group.GroupRequest;
@@ -37,7 +39,8 @@ public final class TestCoordinators {
                 new StickyTaskAssignor(),
                 UUID::randomUUID,
                 (access, reader, topic) -> true,
-                (groupId, epoch, cause, repeatable) -> {}));
+                (groupId, epoch, cause, repeatable) -> {},
+                new StateMemory(settings.get(ServerSettings.STATE_MEMORY_BYTES))));
   }
 
   /** What their runtime needs to know of them. */
