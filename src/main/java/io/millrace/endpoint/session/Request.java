@@ -2,10 +2,8 @@ package io.millrace.endpoint.session;
 
 import io.millrace.model.StreamException;
 import io.millrace.model.group.GroupRequest;
-import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.avro.specific.SpecificRecord;
 
 /**
@@ -33,22 +31,6 @@ public final class Request {
   public static Request begin(StreamSession session, SpecificRecord message, int sizeBytes) {
     session.requestBegan(sizeBytes);
     return new Request(session, message, sizeBytes);
-  }
-
-  /**
-   * Begins a request, runs its operation, and answers with the result. A refusal that the operation
-   * throws ends the request too.
-   *
-   * @throws StreamException SHUTTING_DOWN if no more requests are taken
-   */
-  public static <T> void answer(
-      StreamSession session,
-      SpecificRecord message,
-      ByteBuf frame,
-      Supplier<Future<T>> operation,
-      Function<T, SpecificRecord> toMessage) {
-    Request request = begin(session, message, frame.readableBytes());
-    request.answer(Future.succeededFuture().compose(begun -> operation.get()), toMessage);
   }
 
   /** The deadline of a request with this timeout; 0 for the default. */

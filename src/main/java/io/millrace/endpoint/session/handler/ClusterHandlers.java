@@ -2,8 +2,9 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.ClusterAdmin;
-import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.NodeId;
 import io.millrace.model.RestoreReport;
@@ -40,29 +41,21 @@ final class ClusterHandlers {
   private ClusterHandlers() {}
 
   /** Moves the replicas of a node to other nodes. */
-  static void drainNode(
-      StreamSession session, DrainNode message, ByteBuf frame, ClientAccess access) {
+  static Call<?> drainNode(SessionLoop loop, DrainNode message, ClientAccess access) {
     NodeId node = node(message.getNodeId());
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).setDraining(node, message.getDraining()),
+    return new Call<>(
+        () -> admin(loop, access).setDraining(node, message.getDraining()),
         replicas ->
             new NodeChanged(
                 message.getRequestId(), message.getNodeId(), message.getDraining(), replicas));
   }
 
   /** Drains or forgets a node, and tells the consequences. */
-  static void removeNode(
-      StreamSession session, RemoveNode message, ByteBuf frame, ClientAccess access) {
+  static Call<?> removeNode(SessionLoop loop, RemoveNode message, ClientAccess access) {
     NodeId node = node(message.getNodeId());
 
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).remove(node, message.getForget(), message.getDryRun()),
+    return new Call<>(
+        () -> admin(loop, access).remove(node, message.getForget(), message.getDryRun()),
         report ->
             new NodeRemovalDescribed(
                 message.getRequestId(),
@@ -73,48 +66,31 @@ final class ClusterHandlers {
   }
 
   /** Loads the newest backup into an empty cluster. */
-  static void restoreCluster(
-      StreamSession session, RestoreCluster message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).restore(message.getReadOnly(), false),
+  static Call<?> restoreCluster(SessionLoop loop, RestoreCluster message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).restore(message.getReadOnly(), false),
         report -> restored(message.getRequestId(), report));
   }
 
   /** Loads the newest backup, even if the store's owner still runs. */
-  static void forceRestore(
-      StreamSession session, ForceRestore message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).restore(false, true),
+  static Call<?> forceRestore(SessionLoop loop, ForceRestore message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).restore(false, true),
         report -> restored(message.getRequestId(), report));
   }
 
   /** Makes the cluster the owner of its object store. */
-  static void claimStore(
-      StreamSession session, ClaimStore message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).claimStore(message.getForce()),
+  static Call<?> claimStore(SessionLoop loop, ClaimStore message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).claimStore(message.getForce()),
         owner -> new StoreClaimed(message.getRequestId(), owner));
   }
 
   /** Brings a deleted topic back. */
-  static void restoreTopic(
-      StreamSession session, RestoreTopic message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> restoreTopic(SessionLoop loop, RestoreTopic message, ClientAccess access) {
+    return new Call<>(
         () ->
-            admin(session, access)
-                .restoreTopic(message.getTopic(), message.getNewName(), -1, "auto"),
+            admin(loop, access).restoreTopic(message.getTopic(), message.getNewName(), -1, "auto"),
         report ->
             new Restored(
                 message.getRequestId(),
@@ -126,14 +102,10 @@ final class ClusterHandlers {
   }
 
   /** Brings a deleted topic back, or deleted records, with a choice of time and source. */
-  static void restoreRecords(
-      StreamSession session, RestoreRecords message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> restoreRecords(SessionLoop loop, RestoreRecords message, ClientAccess access) {
+    return new Call<>(
         () ->
-            admin(session, access)
+            admin(loop, access)
                 .restoreTopic(
                     message.getTopic(),
                     message.getNewName(),
@@ -163,8 +135,8 @@ final class ClusterHandlers {
         report.warnings());
   }
 
-  private static ClusterAdmin admin(StreamSession session, ClientAccess access) {
-    return new ClusterAdmin(session.loop().admin(), access);
+  private static ClusterAdmin admin(SessionLoop loop, ClientAccess access) {
+    return new ClusterAdmin(loop.admin(), access);
   }
 
   static NodeId node(int id) {
@@ -176,20 +148,16 @@ final class ClusterHandlers {
   }
 
   /** Distributes replicas and leaders evenly over the brokers. */
-  static void rebalanceCluster(
-      StreamSession session, RebalanceCluster message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).rebalance(),
+  static Call<?> rebalanceCluster(SessionLoop loop, RebalanceCluster message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).rebalance(),
         moves -> new ClusterRebalanced(message.getRequestId(), moves));
   }
 
   /** Describes the cluster. */
   static void describeCluster(
       StreamSession session, DescribeCluster message, ByteBuf frame, ClientAccess access) {
-    ClusterAdmin.Status status = admin(session, access).status();
+    ClusterAdmin.Status status = admin(session.loop(), access).status();
     ClusterImage image = status.image();
     ReplicationSummary summary = status.replication();
     session.send(

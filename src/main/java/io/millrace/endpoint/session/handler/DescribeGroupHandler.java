@@ -3,8 +3,7 @@ package io.millrace.endpoint.session.handler;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.admin.GroupDescription;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.TopicPartition;
 import io.millrace.model.group.GroupReply.Described;
 import io.millrace.model.group.GroupReply.DescribedMember;
@@ -12,19 +11,14 @@ import io.millrace.protocol.stream.message.DescribeGroup;
 import io.millrace.protocol.stream.message.GroupDescribed;
 import io.millrace.protocol.stream.message.GroupMember;
 import io.millrace.protocol.stream.message.StreamPartition;
-import io.netty.buffer.ByteBuf;
 import java.util.List;
 
 /** Describes a group and its members. */
-final class DescribeGroupHandler implements MessageHandler<DescribeGroup> {
+final class DescribeGroupHandler implements AdminHandler<DescribeGroup> {
   @Override
-  public void handle(
-      StreamSession session, DescribeGroup message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> new GroupAdmin(session.loop().admin(), access).describe(message.getGroup()),
+  public Call<?> translate(SessionLoop loop, DescribeGroup message, ClientAccess access) {
+    return new Call<>(
+        () -> new GroupAdmin(loop.admin(), access).describe(message.getGroup()),
         group -> toMessage(message, group));
   }
 

@@ -3,25 +3,19 @@ package io.millrace.endpoint.session.handler;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.ProblemAdmin;
 import io.millrace.endpoint.admin.ProblemAdmin.Finding;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.message.DescribeProblems;
 import io.millrace.protocol.stream.message.ProblemDescription;
 import io.millrace.protocol.stream.message.ProblemEvidence;
 import io.millrace.protocol.stream.message.ProblemsDescribed;
-import io.netty.buffer.ByteBuf;
 
 /** Describes what is wrong in the cluster. */
-final class DescribeProblemsHandler implements MessageHandler<DescribeProblems> {
+final class DescribeProblemsHandler implements AdminHandler<DescribeProblems> {
   @Override
-  public void handle(
-      StreamSession session, DescribeProblems message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> new ProblemAdmin(session.loop().admin(), access).problems(message.getAbout()),
+  public Call<?> translate(SessionLoop loop, DescribeProblems message, ClientAccess access) {
+    return new Call<>(
+        () -> new ProblemAdmin(loop.admin(), access).problems(message.getAbout()),
         found ->
             new ProblemsDescribed(
                 message.getRequestId(),

@@ -3,9 +3,9 @@ package io.millrace.endpoint.session.handler;
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.GroupAdmin;
 import io.millrace.endpoint.admin.UnstartedQueues;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.group.GroupPositions;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.StreamException;
 import io.millrace.model.TopicPartition;
@@ -26,7 +26,6 @@ import io.millrace.protocol.stream.message.OffsetsFetched;
 import io.millrace.protocol.stream.message.OffsetsReset;
 import io.millrace.protocol.stream.message.ResetOffsets;
 import io.millrace.protocol.stream.message.StreamPartition;
-import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,8 +35,8 @@ import java.util.Set;
 final class GroupHandlers {
   private GroupHandlers() {}
 
-  private static GroupAdmin admin(StreamSession session, ClientAccess access) {
-    return new GroupAdmin(session.loop().admin(), access);
+  private static GroupAdmin admin(SessionLoop loop, ClientAccess access) {
+    return new GroupAdmin(loop.admin(), access);
   }
 
   private static List<TopicPartition> named(List<StreamPartition> partitions) {
@@ -47,24 +46,16 @@ final class GroupHandlers {
   }
 
   /** Deletes a group without members. */
-  static void deleteGroup(
-      StreamSession session, DeleteGroup message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).delete(message.getGroup()),
+  static Call<?> deleteGroup(SessionLoop loop, DeleteGroup message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).delete(message.getGroup()),
         done -> new GroupDeleted(message.getRequestId(), message.getGroup()));
   }
 
   /** Returns a group's committed positions. */
-  static void fetchOffsets(
-      StreamSession session, FetchOffsets message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).offsets(message.getGroup(), named(message.getPartitions())),
+  static Call<?> fetchOffsets(SessionLoop loop, FetchOffsets message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).offsets(message.getGroup(), named(message.getPartitions())),
         offsets ->
             new OffsetsFetched(
                 message.getRequestId(),
@@ -73,20 +64,14 @@ final class GroupHandlers {
   }
 
   /** Deletes committed positions of a group in topics that none of its members reads. */
-  static void deleteOffsets(
-      StreamSession session, DeleteOffsets message, ByteBuf frame, ClientAccess access) {
+  static Call<?> deleteOffsets(SessionLoop loop, DeleteOffsets message, ClientAccess access) {
     if (message.getPartitions().isEmpty()) {
       throw new StreamException(
           ErrorCode.INVALID_REQUEST,
           "the request has no partitions; to delete all positions of a group, use deleteGroup");
     }
-    Request.answer(
-        session,
-        message,
-        frame,
-        () ->
-            admin(session, access)
-                .deleteOffsets(message.getGroup(), named(message.getPartitions())),
+    return new Call<>(
+        () -> admin(loop, access).deleteOffsets(message.getGroup(), named(message.getPartitions())),
         results ->
             new OffsetsDeleted(
                 message.getRequestId(),
@@ -95,15 +80,11 @@ final class GroupHandlers {
   }
 
   /** Sets the committed positions of a group without members. */
-  static void resetOffsets(
-      StreamSession session, ResetOffsets message, ByteBuf frame, ClientAccess access) {
+  static Call<?> resetOffsets(SessionLoop loop, ResetOffsets message, ClientAccess access) {
     List<OffsetCommit> offsets =
         message.getOffsets().stream().map(GroupPositions::toCommit).toList();
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).reset(message.getGroup(), offsets),
+    return new Call<>(
+        () -> admin(loop, access).reset(message.getGroup(), offsets),
         results ->
             new OffsetsReset(
                 message.getRequestId(),
@@ -112,14 +93,10 @@ final class GroupHandlers {
   }
 
   /** Lists groups. */
-  static void listGroups(
-      StreamSession session, ListGroups message, ByteBuf frame, ClientAccess access) {
+  static Call<?> listGroups(SessionLoop loop, ListGroups message, ClientAccess access) {
     if (message.getStates().equals(List.of(QueueDescription.NOT_STARTED))) {
-      Request.answer(
-          session,
-          message,
-          frame,
-          () -> UnstartedQueues.list(session.loop().admin(), access),
+      return new Call<>(
+          () -> UnstartedQueues.list(loop.admin(), access),
           names ->
               new GroupsListed(
                   message.getRequestId(),
@@ -128,15 +105,11 @@ final class GroupHandlers {
                           name ->
                               new ListedGroup(name, "share", QueueDescription.NOT_STARTED, "share"))
                       .toList()));
-      return;
     }
     Set<GroupState> states = chosen("state", message.getStates(), GroupState.values());
     Set<GroupType> types = chosen("type", message.getTypes(), GroupType.values());
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).list(states, types),
+    return new Call<>(
+        () -> admin(loop, access).list(states, types),
         groups -> new GroupsListed(message.getRequestId(), toMessage(groups)));
   }
 

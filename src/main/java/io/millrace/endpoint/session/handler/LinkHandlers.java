@@ -2,8 +2,9 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.LinkAdmin;
-import io.millrace.endpoint.session.Request;
+import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.access.Operation;
 import io.millrace.model.image.TopicImage;
 import io.millrace.model.link.ComparisonRequest;
@@ -28,13 +29,9 @@ import io.netty.buffer.ByteBuf;
 final class LinkHandlers {
   private LinkHandlers() {}
 
-  static void describe(
-      StreamSession session, DescribeLinks message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).describe(message.getName()),
+  static Call<?> describe(SessionLoop loop, DescribeLinks message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).describe(message.getName()),
         links ->
             new LinksDescribed(
                 message.getRequestId(), links.stream().map(LinkEntries::of).toList()));
@@ -45,7 +42,7 @@ final class LinkHandlers {
     long id = message.getRequestId();
     TopicImage topic = access.requireTopic(Operation.DESCRIBE, message.getTopic());
     session.send(
-        admin(session, access)
+        admin(session.loop(), access)
             .originOf(topic)
             .map(
                 of ->
@@ -54,13 +51,10 @@ final class LinkHandlers {
             .orElseGet(() -> new MirrorDescribed(id, "", "", "", "")));
   }
 
-  static void store(StreamSession session, StoreLink message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> store(SessionLoop loop, StoreLink message, ClientAccess access) {
+    return new Call<>(
         () ->
-            admin(session, access)
+            admin(loop, access)
                 .store(
                     message.getName(),
                     message.getSettings(),
@@ -69,14 +63,10 @@ final class LinkHandlers {
         done -> new LinkChanged(message.getRequestId()));
   }
 
-  static void switchTo(
-      StreamSession session, SwitchLink message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> switchTo(SessionLoop loop, SwitchLink message, ClientAccess access) {
+    return new Call<>(
         () ->
-            admin(session, access)
+            admin(loop, access)
                 .switchTo(
                     message.getName(),
                     AclEntries.constant(MirrorState.class, message.getState()),
@@ -84,27 +74,19 @@ final class LinkHandlers {
         done -> new LinkChanged(message.getRequestId()));
   }
 
-  static void compare(
-      StreamSession session, CompareLink message, ByteBuf frame, ClientAccess access) {
+  static Call<?> compare(SessionLoop loop, CompareLink message, ClientAccess access) {
     ComparisonRequest request =
         new ComparisonRequest(
             message.getId(), message.getTopics(), message.getAccepted(), message.getRecords());
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).compare(message.getName(), request),
+    return new Call<>(
+        () -> admin(loop, access).compare(message.getName(), request),
         made -> LinkEntries.of(message.getRequestId(), made));
   }
 
-  static void promote(
-      StreamSession session, PromoteLink message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> promote(SessionLoop loop, PromoteLink message, ClientAccess access) {
+    return new Call<>(
         () ->
-            admin(session, access)
+            admin(loop, access)
                 .promote(
                     message.getName(),
                     message.getTopics(),
@@ -113,28 +95,20 @@ final class LinkHandlers {
         done -> new LinkChanged(message.getRequestId()));
   }
 
-  static void delete(
-      StreamSession session, DeleteLink message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).delete(message.getName()),
+  static Call<?> delete(SessionLoop loop, DeleteLink message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).delete(message.getName()),
         done -> new LinkChanged(message.getRequestId()));
   }
 
-  static void copyAcls(
-      StreamSession session, CopyLinkAcls message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).copyAcls(message.getName(), message.getDryRun()),
+  static Call<?> copyAcls(SessionLoop loop, CopyLinkAcls message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).copyAcls(message.getName(), message.getDryRun()),
         acls ->
             new LinkAclsCopied(message.getRequestId(), acls.stream().map(AclEntries::of).toList()));
   }
 
-  private static LinkAdmin admin(StreamSession session, ClientAccess access) {
-    return new LinkAdmin(session.loop().admin(), access);
+  private static LinkAdmin admin(SessionLoop loop, ClientAccess access) {
+    return new LinkAdmin(loop.admin(), access);
   }
 }

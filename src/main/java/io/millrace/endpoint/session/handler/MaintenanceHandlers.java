@@ -2,8 +2,8 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.MaintenanceAdmin;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.MoveProgress;
 import io.millrace.model.NodeId;
 import io.millrace.protocol.stream.message.CheckNodeStop;
@@ -11,19 +11,14 @@ import io.millrace.protocol.stream.message.DescribeMoves;
 import io.millrace.protocol.stream.message.MoveDescription;
 import io.millrace.protocol.stream.message.MovesDescribed;
 import io.millrace.protocol.stream.message.NodeStopChecked;
-import io.netty.buffer.ByteBuf;
 
 /** The handlers of questions about moves, and about stopping a node. */
 final class MaintenanceHandlers {
   private MaintenanceHandlers() {}
 
-  static void describeMoves(
-      StreamSession session, DescribeMoves message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> new MaintenanceAdmin(session.loop().admin(), access).moves(),
+  static Call<?> describeMoves(SessionLoop loop, DescribeMoves message, ClientAccess access) {
+    return new Call<>(
+        () -> new MaintenanceAdmin(loop.admin(), access).moves(),
         all ->
             new MovesDescribed(
                 message.getRequestId(),
@@ -45,16 +40,12 @@ final class MaintenanceHandlers {
         move.waitsFor());
   }
 
-  static void checkNodeStop(
-      StreamSession session, CheckNodeStop message, ByteBuf frame, ClientAccess access) {
+  static Call<?> checkNodeStop(SessionLoop loop, CheckNodeStop message, ClientAccess access) {
     NodeId node = ClusterHandlers.node(message.getNodeId());
-    Request.answer(
-        session,
-        message,
-        frame,
+    return new Call<>(
         () ->
-            new MaintenanceAdmin(session.loop().admin(), access)
-                .objectionsToStop(node, session.loop().services().settings()),
+            new MaintenanceAdmin(loop.admin(), access)
+                .objectionsToStop(node, loop.services().settings()),
         reasons -> new NodeStopChecked(message.getRequestId(), reasons));
   }
 }

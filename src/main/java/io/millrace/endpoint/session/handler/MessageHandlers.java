@@ -23,6 +23,7 @@ import io.millrace.endpoint.admin.ProblemAdmin;
 import io.millrace.endpoint.admin.QueueAdmin;
 import io.millrace.endpoint.admin.TrashAdmin;
 import io.millrace.endpoint.session.MessageDispatcher;
+import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.StreamSession;
 import io.millrace.endpoint.session.group.MemberClaims;
 import io.millrace.endpoint.session.read.SharedReads;
@@ -297,6 +298,16 @@ public final class MessageHandlers implements MessageDispatcher {
   private <T extends SpecificRecord> void add(
       Class<T> message, Needs needs, MessageHandler<T> handler) {
     byMessage.put(message, new Registered(handler, needs));
+  }
+
+  private <T extends SpecificRecord> void add(Class<T> type, Needs needs, AdminHandler<T> handler) {
+    add(
+        type,
+        needs,
+        (session, message, frame, access) ->
+            handler
+                .translate(session.loop(), message, access)
+                .answer(Request.begin(session, message, frame.readableBytes())));
   }
 
   /** The rights that each message of clients needs. */

@@ -7,6 +7,7 @@ import io.millrace.endpoint.access.Topics;
 import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.ErrorCode;
 import io.millrace.model.OffsetResult;
 import io.millrace.model.PartitionId;
@@ -72,23 +73,21 @@ final class OffsetHandlers {
   }
 
   /** Raises a partition's log start offset. */
-  static void deleteRecords(
-      StreamSession session, DeleteRecords message, ByteBuf frame, ClientAccess access) {
-    SessionLoop loop = session.loop();
+  static Call<?> deleteRecords(SessionLoop loop, DeleteRecords message, ClientAccess access) {
     TopicImage topic = access.requireTopic(Operation.DELETE, message.getTopic());
     PartitionId partition = Topics.requirePartition(topic, message.getPartition());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        before(loop, partition, message.getBeforeOffset())
-            .compose(
-                offset ->
-                    access
-                        .orders()
-                        .noteDeletion(
-                            topic.name(),
-                            partition.partition(),
-                            loop.partitions()
-                                .deleteRecords(partition, offset, loop.requestDeadline()))),
+    return new Call<>(
+        () ->
+            before(loop, partition, message.getBeforeOffset())
+                .compose(
+                    offset ->
+                        access
+                            .orders()
+                            .noteDeletion(
+                                topic.name(),
+                                partition.partition(),
+                                loop.partitions()
+                                    .deleteRecords(partition, offset, loop.requestDeadline()))),
         start -> new RecordsDeleted(message.getRequestId(), start));
   }
 

@@ -2,14 +2,13 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.PreviewAdmin;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.DeletionPreview;
 import io.millrace.protocol.stream.message.PreviewDeletion;
 import io.millrace.protocol.stream.message.PreviewSettings;
 import io.millrace.protocol.stream.message.Previewed;
 import io.millrace.protocol.stream.message.TopicPreview;
-import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,25 +17,17 @@ import java.util.Map;
 final class PreviewHandlers {
   private PreviewHandlers() {}
 
-  static void deletion(
-      StreamSession session, PreviewDeletion message, ByteBuf frame, ClientAccess access) {
+  static Call<?> deletion(SessionLoop loop, PreviewDeletion message, ClientAccess access) {
     Map<Integer, Long> starts = new HashMap<>();
     message.getStarts().forEach(start -> starts.put(start.getPartition(), start.getOffset()));
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).ofRecords(message.getTopic(), starts),
+    return new Call<>(
+        () -> admin(loop, access).ofRecords(message.getTopic(), starts),
         previews -> reply(message.getRequestId(), previews));
   }
 
-  static void settings(
-      StreamSession session, PreviewSettings message, ByteBuf frame, ClientAccess access) {
-    PreviewAdmin admin = admin(session, access);
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> settings(SessionLoop loop, PreviewSettings message, ClientAccess access) {
+    PreviewAdmin admin = admin(loop, access);
+    return new Call<>(
         () ->
             message.getTopic().isEmpty()
                 ? admin.ofClusterSettings(message.getSettings())
@@ -44,8 +35,8 @@ final class PreviewHandlers {
         previews -> reply(message.getRequestId(), previews));
   }
 
-  private static PreviewAdmin admin(StreamSession session, ClientAccess access) {
-    return new PreviewAdmin(session.loop().admin(), session.loop().settings(), access);
+  private static PreviewAdmin admin(SessionLoop loop, ClientAccess access) {
+    return new PreviewAdmin(loop.admin(), loop.settings(), access);
   }
 
   private static Previewed reply(long requestId, List<DeletionPreview> previews) {

@@ -2,8 +2,8 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.QueueAdmin;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.share.QueueRange;
 import io.millrace.model.share.ShareInspection;
 import io.millrace.protocol.stream.QueueEntries;
@@ -15,23 +15,18 @@ import io.millrace.protocol.stream.message.PurgeQueue;
 import io.millrace.protocol.stream.message.QueueAltered;
 import io.millrace.protocol.stream.message.QueueDescribed;
 import io.millrace.protocol.stream.message.QueueInspected;
-import io.netty.buffer.ByteBuf;
 
 /** The handlers of an operator's requests about queues. */
 final class QueueAdminHandlers {
   private QueueAdminHandlers() {}
 
-  private static QueueAdmin admin(StreamSession session, ClientAccess access) {
-    return new QueueAdmin(session.loop().admin(), access);
+  private static QueueAdmin admin(SessionLoop loop, ClientAccess access) {
+    return new QueueAdmin(loop.admin(), access);
   }
 
-  static void describe(
-      StreamSession session, DescribeQueue message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).describe(message.getGroup()),
+  static Call<?> describe(SessionLoop loop, DescribeQueue message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).describe(message.getGroup()),
         queue ->
             new QueueDescribed(
                 message.getRequestId(),
@@ -42,50 +37,40 @@ final class QueueAdminHandlers {
                 QueueEntries.of(queue.partitions())));
   }
 
-  static void peek(StreamSession session, PeekQueue message, ByteBuf frame, ClientAccess access) {
+  static Call<?> peek(SessionLoop loop, PeekQueue message, ClientAccess access) {
     QueueRange range =
         range(
             message.getTopic(),
             message.getPartition(),
             message.getFirstOffset(),
             message.getLastOffset());
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).peek(message.getGroup(), range, message.getMaxRecords()),
+    return new Call<>(
+        () -> admin(loop, access).peek(message.getGroup(), range, message.getMaxRecords()),
         found -> new QueueInspected(message.getRequestId(), QueueEntries.of(found)));
   }
 
-  static void purge(StreamSession session, PurgeQueue message, ByteBuf frame, ClientAccess access) {
+  static Call<?> purge(SessionLoop loop, PurgeQueue message, ClientAccess access) {
     QueueRange range =
         range(
             message.getTopic(),
             message.getPartition(),
             message.getFirstOffset(),
             message.getLastOffset());
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).purge(message.getGroup(), range),
+    return new Call<>(
+        () -> admin(loop, access).purge(message.getGroup(), range),
         found -> new QueueInspected(message.getRequestId(), QueueEntries.of(found)));
   }
 
-  static void deadLetters(
-      StreamSession session, HandleDeadLetters message, ByteBuf frame, ClientAccess access) {
+  static Call<?> deadLetters(SessionLoop loop, HandleDeadLetters message, ClientAccess access) {
     QueueRange range =
         range(
             message.getTopic(),
             message.getPartition(),
             message.getFirstOffset(),
             message.getLastOffset());
-    Request.answer(
-        session,
-        message,
-        frame,
+    return new Call<>(
         () ->
-            admin(session, access)
+            admin(loop, access)
                 .deadLetters(
                     message.getGroup(),
                     range,
@@ -100,12 +85,9 @@ final class QueueAdminHandlers {
     return new QueueRange(topic, partition, first, last == -1 ? ShareInspection.ALL : last);
   }
 
-  static void alter(StreamSession session, AlterQueue message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).alter(message.getGroup(), message.getSettings()),
+  static Call<?> alter(SessionLoop loop, AlterQueue message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).alter(message.getGroup(), message.getSettings()),
         settings -> new QueueAltered(message.getRequestId(), settings));
   }
 }

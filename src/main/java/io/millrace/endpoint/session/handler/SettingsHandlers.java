@@ -2,8 +2,8 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.SettingsAdmin;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.NodeId;
 import io.millrace.model.config.SettingsReport;
 import io.millrace.protocol.stream.message.AlterSettings;
@@ -12,7 +12,6 @@ import io.millrace.protocol.stream.message.SettingDescription;
 import io.millrace.protocol.stream.message.SettingOnNodes;
 import io.millrace.protocol.stream.message.SettingsAltered;
 import io.millrace.protocol.stream.message.SettingsDescribed;
-import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /** The handlers of requests that describe and change broker settings. */
@@ -21,13 +20,9 @@ final class SettingsHandlers {
 
   private SettingsHandlers() {}
 
-  static void describe(
-      StreamSession session, DescribeSettings message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> admin(session, access).describe(node(message.getNodeId()), message.getNames()),
+  static Call<?> describe(SessionLoop loop, DescribeSettings message, ClientAccess access) {
+    return new Call<>(
+        () -> admin(loop, access).describe(node(message.getNodeId()), message.getNames()),
         report ->
             new SettingsDescribed(
                 message.getRequestId(),
@@ -35,20 +30,16 @@ final class SettingsHandlers {
                 report.missing()));
   }
 
-  static void alter(
-      StreamSession session, AlterSettings message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
+  static Call<?> alter(SessionLoop loop, AlterSettings message, ClientAccess access) {
+    return new Call<>(
         () ->
-            admin(session, access)
+            admin(loop, access)
                 .alter(node(message.getNodeId()), message.getSettings(), message.getValidateOnly()),
         changed -> new SettingsAltered(message.getRequestId(), changed));
   }
 
-  private static SettingsAdmin admin(StreamSession session, ClientAccess access) {
-    return new SettingsAdmin(session.loop().admin(), access);
+  private static SettingsAdmin admin(SessionLoop loop, ClientAccess access) {
+    return new SettingsAdmin(loop.admin(), access);
   }
 
   private static Optional<NodeId> node(int id) {

@@ -8,9 +8,9 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 import io.millrace.bus.report.TopicReport;
 import io.millrace.bus.report.Traffic;
 import io.millrace.endpoint.access.ClientAccess;
-import io.millrace.endpoint.session.Request;
 import io.millrace.endpoint.session.SessionLoop;
 import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.NodeId;
 import io.millrace.model.TopicName;
 import io.millrace.model.control.ControllerCommand;
@@ -43,21 +43,23 @@ final class TopicHandlers {
   private TopicHandlers() {}
 
   /** Creates a topic. */
-  static void createTopic(
-      StreamSession session, CreateTopic message, ByteBuf frame, ClientAccess access) {
+  static Call<?> createTopic(SessionLoop loop, CreateTopic message, ClientAccess access) {
     TopicName name = new TopicName(message.getTopic());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access
-            .controller()
-            .createTopic(
-                name, message.getPartitions(), message.getSettings(), message.getValidateOnly()),
+    return new Call<>(
+        () ->
+            access
+                .controller()
+                .createTopic(
+                    name,
+                    message.getPartitions(),
+                    message.getSettings(),
+                    message.getValidateOnly()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
   }
 
   /** Creates a topic with a replication factor. */
-  static void createReplicatedTopic(
-      StreamSession session, CreateReplicatedTopic message, ByteBuf frame, ClientAccess access) {
+  static Call<?> createReplicatedTopic(
+      SessionLoop loop, CreateReplicatedTopic message, ClientAccess access) {
     ControllerCommand.CreateTopic create =
         new ControllerCommand.CreateTopic(
             new TopicName(message.getTopic()),
@@ -65,23 +67,21 @@ final class TopicHandlers {
             message.getReplicationFactor(),
             message.getSettings(),
             message.getValidateOnly());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().execute(create),
+    return new Call<>(
+        () -> access.controller().execute(create),
         created -> DescribedTopics.topicChanged(message.getRequestId(), created.topic()));
   }
 
   /** Describes the sizes and rates of topics. */
-  static void describeTopicLoads(
-      StreamSession session, DescribeTopicLoads message, ByteBuf frame, ClientAccess access) {
+  static Call<?> describeTopicLoads(
+      SessionLoop loop, DescribeTopicLoads message, ClientAccess access) {
     List<String> names =
         message.getTopics().isEmpty()
             ? access.topics(DESCRIBE).stream().map(topic -> topic.name().value()).toList()
             : message.getTopics();
     message.getTopics().forEach(name -> access.requireTopic(DESCRIBE, name));
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        TopicReport.ask(session.loop().clients().reports(), names.size() == 1 ? names.get(0) : ""),
+    return new Call<>(
+        () -> TopicReport.ask(loop.clients().reports(), names.size() == 1 ? names.get(0) : ""),
         reports ->
             new TopicLoadsDescribed(
                 message.getRequestId(),
@@ -95,42 +95,35 @@ final class TopicHandlers {
   }
 
   /** Changes settings of a topic. */
-  static void alterTopic(
-      StreamSession session, AlterTopic message, ByteBuf frame, ClientAccess access) {
+  static Call<?> alterTopic(SessionLoop loop, AlterTopic message, ClientAccess access) {
     TopicName name = new TopicName(message.getTopic());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().alterTopic(name, message.getSettings()),
+    return new Call<>(
+        () -> access.controller().alterTopic(name, message.getSettings()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
   }
 
   /** Changes the replication factor of a topic. */
-  static void alterReplicationFactor(
-      StreamSession session, AlterReplicationFactor message, ByteBuf frame, ClientAccess access) {
+  static Call<?> alterReplicationFactor(
+      SessionLoop loop, AlterReplicationFactor message, ClientAccess access) {
     TopicName name = access.requireTopic(ALTER, message.getTopic()).name();
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().alterReplicationFactor(name, message.getReplicationFactor()),
+    return new Call<>(
+        () -> access.controller().alterReplicationFactor(name, message.getReplicationFactor()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
   }
 
   /** Adds partitions to a topic. */
-  static void createPartitions(
-      StreamSession session, CreatePartitions message, ByteBuf frame, ClientAccess access) {
+  static Call<?> createPartitions(SessionLoop loop, CreatePartitions message, ClientAccess access) {
     TopicName name = new TopicName(message.getTopic());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().createPartitions(name, message.getTotalPartitions()),
+    return new Call<>(
+        () -> access.controller().createPartitions(name, message.getTotalPartitions()),
         topic -> DescribedTopics.topicChanged(message.getRequestId(), topic));
   }
 
   /** Lets partitions continue without the records that they have lost. */
-  static void acceptLoss(
-      StreamSession session, AcceptLoss message, ByteBuf frame, ClientAccess access) {
+  static Call<?> acceptLoss(SessionLoop loop, AcceptLoss message, ClientAccess access) {
     TopicName name = new TopicName(message.getTopic());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().acceptLoss(name, message.getPartitions(), message.getDryRun()),
+    return new Call<>(
+        () -> access.controller().acceptLoss(name, message.getPartitions(), message.getDryRun()),
         reports ->
             new LossAccepted(
                 message.getRequestId(),
@@ -143,12 +136,10 @@ final class TopicHandlers {
   }
 
   /** Deletes a topic. */
-  static void deleteTopic(
-      StreamSession session, DeleteTopic message, ByteBuf frame, ClientAccess access) {
+  static Call<?> deleteTopic(SessionLoop loop, DeleteTopic message, ClientAccess access) {
     TopicImage topic = access.requireTopic(DELETE, message.getTopic());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        access.controller().deleteTopic(topic.name()),
+    return new Call<>(
+        () -> access.controller().deleteTopic(topic.name()),
         deleted ->
             new TopicChanged(
                 message.getRequestId(), topic.name().value(), topic.id().toString(), 0));
@@ -168,13 +159,11 @@ final class TopicHandlers {
   }
 
   /** Finds the transactions behind which readers of committed records wait. */
-  static void listBlockingTransactions(
-      StreamSession session, ListBlockingTransactions message, ByteBuf frame, ClientAccess access) {
-    SessionLoop loop = session.loop();
+  static Call<?> listBlockingTransactions(
+      SessionLoop loop, ListBlockingTransactions message, ClientAccess access) {
     TopicImage topic = access.requireTopic(DESCRIBE, message.getTopic());
-    Request request = Request.begin(session, message, frame.readableBytes());
-    request.answer(
-        loop.services().blockingTransactions().find(topic, loop.requestDeadline()),
+    return new Call<>(
+        () -> loop.services().blockingTransactions().find(topic, loop.requestDeadline()),
         found ->
             new BlockingTransactionsListed(
                 message.getRequestId(),

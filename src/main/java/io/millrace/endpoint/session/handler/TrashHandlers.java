@@ -2,37 +2,28 @@ package io.millrace.endpoint.session.handler;
 
 import io.millrace.endpoint.access.ClientAccess;
 import io.millrace.endpoint.admin.TrashAdmin;
-import io.millrace.endpoint.session.Request;
-import io.millrace.endpoint.session.StreamSession;
+import io.millrace.endpoint.session.SessionLoop;
+import io.millrace.endpoint.session.handler.AdminHandler.Call;
 import io.millrace.model.TrashListing;
 import io.millrace.protocol.stream.message.ListTrash;
 import io.millrace.protocol.stream.message.PurgeTrash;
 import io.millrace.protocol.stream.message.SetAsideFolder;
 import io.millrace.protocol.stream.message.TrashListed;
 import io.millrace.protocol.stream.message.TrashedRecords;
-import io.netty.buffer.ByteBuf;
 
 /** The handlers of requests that list and purge the trash. */
 final class TrashHandlers {
   private TrashHandlers() {}
 
-  static void list(StreamSession session, ListTrash message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () -> new TrashAdmin(session.loop().admin(), access).list(message.getTopic()),
+  static Call<?> list(SessionLoop loop, ListTrash message, ClientAccess access) {
+    return new Call<>(
+        () -> new TrashAdmin(loop.admin(), access).list(message.getTopic()),
         listing -> reply(message.getRequestId(), listing));
   }
 
-  static void purge(StreamSession session, PurgeTrash message, ByteBuf frame, ClientAccess access) {
-    Request.answer(
-        session,
-        message,
-        frame,
-        () ->
-            new TrashAdmin(session.loop().admin(), access)
-                .purge(message.getTopic(), message.getAll()),
+  static Call<?> purge(SessionLoop loop, PurgeTrash message, ClientAccess access) {
+    return new Call<>(
+        () -> new TrashAdmin(loop.admin(), access).purge(message.getTopic(), message.getAll()),
         listing -> reply(message.getRequestId(), listing));
   }
 
